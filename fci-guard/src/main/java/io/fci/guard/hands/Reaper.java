@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Notices the end of every child at once, through its pidfd, on one thread for all of them, and collects it. Those that go on cost nothing,
 /// however many there are.
 public final class Reaper {
     private static final int LATE_MILLIS = 1_000;
+    private static final long REST_NANOS = 1_000_000;
 
     private record Watched(Child child, Consumer<Child.Ending> ended) {}
 
@@ -26,7 +28,11 @@ public final class Reaper {
     private final Consumer<String> notes;
 
     public Reaper(Consumer<String> notes) throws SystemCallException {
-        this.news = new News();
+        this(new News(), notes);
+    }
+
+    Reaper(News news, Consumer<String> notes) {
+        this.news = news;
         this.notes = notes;
         Thread.ofPlatform().daemon().name("reaper").start(this::run);
     }
@@ -57,6 +63,12 @@ public final class Reaper {
     /// @return whether it is over
     private boolean look(long number) {
         var each = watched.get(number);
+        if (each == null) {
+            // Its descriptor could not be taken off the list, as was noted then. The kernel tells of it again and again until the last copy
+            // is closed, and whoever has that needs a processor for it.
+            LockSupport.parkNanos(REST_NANOS);
+            return true;
+        }
         Optional<Child.Ending> ending;
         try {
             ending = each.child().collect();
