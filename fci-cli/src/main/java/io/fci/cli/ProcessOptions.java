@@ -24,6 +24,9 @@ final class ProcessOptions {
     @Option(names = "--ocf", paramLabel = "'AGENT NAME=VALUE...'", converter = OcfConverter.class, description = "What an OCF resource agent manages, like 'heartbeat:Dummy state=/run/dummy'; may be given again.")
     private List<Ocf> agents = new ArrayList<>();
 
+    @Option(names = "--skip-validation", description = "With --ocf: the agents' validate-all is not called before a start.")
+    private boolean skipValidation;
+
     @Option(names = "--check", paramLabel = "CHECK", converter = CheckConverter.class, description = "The processes are online when they pass it, and have failed when they do not any more: tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE] or exec:COMMAND; may be given again.")
     private List<HealthCheck> checks = new ArrayList<>();
 
@@ -85,7 +88,7 @@ final class ProcessOptions {
         var managed = Stream.concat(units.stream().map(unit -> resource(Resource.newBuilder().setSystemdUnit(
                 SystemdUnit.newBuilder().setUnit(unit)))),
                 agents.stream().map(agent -> resource(Resource.newBuilder().setOcf(
-                        agent.toBuilder().addAllEnvironmentFiles(environmentFiles)))));
+                        agent.toBuilder().addAllEnvironmentFiles(environmentFiles).setSkipValidation(skipValidation)))));
         return Stream.concat(managed,
                 processes.stream().map(process -> resource(ShellWords.split(process), limits))).toList();
     }

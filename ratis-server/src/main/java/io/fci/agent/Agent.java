@@ -11,6 +11,13 @@ import java.util.OptionalLong;
 /// The life of one resource under one ownership. Calls block for a bounded time and are made one at a time, each on a
 /// thread of its own that may be interrupted: then the agent gives up soon, and `stop` follows.
 public interface Agent {
+    /// Throws when the resource itself says that it could not be started. Asked before each start, so what it depends on is online.
+    ///
+    /// @return whether a program was run for that
+    default boolean validate(Duration limit) throws AgentFailed, HandsRefused, InterruptedException {
+        return false;
+    }
+
     /// Brings the resource online. When it returns, the resource serves.
     void start() throws AgentFailed, HandsRefused, InterruptedException;
 

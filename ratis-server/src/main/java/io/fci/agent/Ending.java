@@ -1,11 +1,13 @@
 package io.fci.agent;
 
+import io.fci.hands.Remaining;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -16,10 +18,13 @@ public final class Ending {
     private static final int EARLY = 8;
 
     private final Consumer<String> onEnd;
-    private final Map<Long, String> early = new HashMap<>();
+    private final Map<Long, End> early = new HashMap<>();
+    private final Semaphore news = new Semaphore(0);
     private final CountDownLatch ended = new CountDownLatch(1);
     private OptionalLong pid = OptionalLong.empty();
     private Optional<String> how = Optional.empty();
+
+    record End(Remaining.Main process, String sentence) {}
 
     /// @param onEnd told once how the process has ended; must return at once
     public Ending(Consumer<String> onEnd) {
@@ -29,16 +34,17 @@ public final class Ending {
     /// The process that counts.
     synchronized void expect(long process) {
         pid = OptionalLong.of(process);
-        Optional.ofNullable(early.get(process)).ifPresent(this::end);
+        Optional.ofNullable(early.get(process)).map(End::sentence).ifPresent(this::end);
     }
 
     /// Some process of the resource ended, in a sentence.
-    public synchronized void exited(long process, String sentence) {
+    public synchronized void exited(Remaining.Main process, String sentence) {
         if (pid.isEmpty()) {
             if (early.size() < EARLY) {
-                early.put(process, sentence);
+                early.put(process.pid(), new End(process, sentence));
+news.release();
             }
-        } else if (pid.getAsLong() == process) {
+        } else if (pid.getAsLong() == process.pid()) {
             end(sentence);
         }
     }
@@ -63,5 +69,17 @@ public final class Ending {
     /// False when it still runs after this long.
     boolean await(Duration atMost) throws InterruptedException {
         return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /// The end of a process that runs before the one that counts; empty: nothing was heard for this long.
+    Optional<End> awaitEarlier(long process, Duration atMost) throws InterruptedException {
+        while (news.tryAcquire(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
+            synchronized (this) {
+                if (early.containsKey(process)) {
+                    return Optional.of(early.remove(process));
+                }
+            }
+        }
+        return Optional.empty();
     }
 }

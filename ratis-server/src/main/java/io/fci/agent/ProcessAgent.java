@@ -6,8 +6,8 @@ import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.hands.Beginning;
-import io.fci.hands.GroupClaim;
 import io.fci.hands.Examined;
+import io.fci.hands.GroupClaim;
 import io.fci.hands.Hands;
 import io.fci.hands.HandsRefused;
 import io.fci.hands.MainProcess;
@@ -43,6 +43,8 @@ final class ProcessAgent implements Agent {
     private volatile Duration stopTimeout;
     private final Ending ending;
     private volatile boolean completed;
+    /// What was started last.
+    private volatile List<String> begun;
     private volatile Optional<String> forced = Optional.empty();
 
     /// @param identity what the process is told about itself: FCI_GROUP and the like
@@ -54,11 +56,37 @@ final class ProcessAgent implements Agent {
         this.resource = resource;
         this.program = program;
         this.kind = program.process();
+this.begun = kind.command();
         this.outlivesProcesses = program.outlivesProcesses();
         this.identity = identity;
         this.addresses = addresses;
         this.stopTimeout = stopTimeout;
         this.ending = ending;
+    }
+
+    /// It runs in the place of the main process, so under the lease, and a stop ends it. The stop command does not follow it: that might
+    /// fail for the same reason, and then keep the group on a node where nothing of it was started.
+    @Override
+    public boolean validate(Duration limit) throws AgentFailed, HandsRefused, InterruptedException {
+        if (program.trial().isEmpty()) {
+            return false;
+        }
+        takeBack();
+        var trial = program.trial().get();
+        var environment = new TreeMap<>(program(trial.command()).environment());
+        environment.putAll(trial.environment());
+        begun = trial.command();
+        long pid = hands.spawn(claim, resource, new MainProcess(trial.command(), environment, kind.user(),
+                kind.workingDirectory(), new Beginning.Started(), terms(kind.provision())));
+        var end = ending.awaitEarlier(pid, limit).orElseThrow(() -> new AgentFailed(
+                HealthAnswer.late(program.called(trial.command()), limit.toMillis()).words()));
+        if (end.process().signal() != 0 || !program.exit(trial.command(), end.process().status()).well()) {
+            throw new AgentFailed(end.sentence());
+        }
+        // The start must find its place free.
+        hands.kill(claim, resource);
+        begun = kind.command();
+        return true;
     }
 
     @Override
@@ -231,7 +259,7 @@ final class ProcessAgent implements Agent {
     @Override
     public String ended(Remaining.Main main) {
         return kind.readiness() instanceof Readiness.Completed && main.signal() == 0 && main.status() > 0
-                ? program.exit(kind.command(), main.status()).words()
+                ? program.exit(begun, main.status()).words()
                 : main.sentence();
     }
 

@@ -362,6 +362,10 @@ public final class Monitor implements AutoCloseable {
         var agent = residents.begin(start, now());
         begin(start.number(), step, () -> {
             printed.starts(step.owned().group().value(), step.resource().name().value());
+            if (agent.validate(Duration.ofMillis(step.resource().policy().startTimeoutMillis()))) {
+                // What that printed is no reason why the start fails.
+                printed.starts(step.owned().group().value(), step.resource().name().value());
+            }
             agent.start();
             return new Result.Done(agent.leavesDoubt(), Optional.empty());
         });

@@ -76,7 +76,7 @@ final class Residents {
                 memo.attempt(), false, now);
         resident.agent()
                 .resume(resource.main().map(main -> OptionalLong.of(main.pid())).orElse(OptionalLong.empty()));
-        resource.main().filter(Remaining.Main::ended).ifPresent(main -> resident.ending().exited(main.pid(),
+        resource.main().filter(Remaining.Main::ended).ifPresent(main -> resident.ending().exited(main,
                 resident.agent().ended(main) + " while its node had no daemon"));
     }
 
@@ -95,7 +95,7 @@ final class Residents {
     /// @param words that follow the sentence
     /// @param advice to follow them if it ended soon after its start
     void exited(EpochKey key, ResourceName resource, Remaining.Main main, String words, String advice, long now) {
-        Optional.ofNullable(all.get(Subject.of(key, resource))).ifPresent(it -> it.ending().exited(main.pid(),
+        Optional.ofNullable(all.get(Subject.of(key, resource))).ifPresent(it -> it.ending().exited(main,
                 it.agent().ended(main) + words + (now - it.started() < AT_ONCE_MILLIS ? advice : "")));
     }
 

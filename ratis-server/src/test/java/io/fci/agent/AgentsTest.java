@@ -19,11 +19,11 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourcePolicy.OnFailure;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
+import io.fci.hands.Beginning;
 import io.fci.hands.FakeHands;
 import io.fci.hands.GroupClaim;
 import io.fci.hands.HandsRefused;
 import io.fci.hands.HandsRefused.Reason;
-import io.fci.hands.Beginning;
 import io.fci.hands.MainProcess;
 import io.fci.hands.Peer;
 import io.fci.hands.Remaining;
@@ -43,6 +43,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentsTest {
     private static final GroupClaim ORDERS = new GroupClaim(1, "orders", 7);
@@ -121,7 +123,7 @@ class AgentsTest {
     private static ResourceSpec managed(String agent) {
         return new ResourceSpec(WEB.name(), WEB.dependsOn(), POLICY, new OcfAgent(agent, Sorted.with(
                 Sorted.<String, String>empty(), "state", "a b\n$(c)"), List.of("/etc/secrets"), 30_000,
-                List.of(new OcfAgent.DeepMonitor(10, 60_000))));
+                List.of(new OcfAgent.DeepMonitor(10, 60_000)), true));
     }
 
     @Test
@@ -136,6 +138,35 @@ class AgentsTest {
                 "OCF_RESOURCE_PROVIDER", "heartbeat", "OCF_RESOURCE_TYPE", "Dummy", "OCF_RESOURCE_INSTANCE",
                 "orders_web", "OCF_RA_VERSION_MAJOR", "1", "OCF_RESKEY_state", "a b\n$(c)",
                 "OCF_RESKEY_CRM_meta_interval", "5000", "OCF_RESKEY_CRM_meta_timeout", "20", "FCI_GROUP", "orders"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x:exit-0", "x:exit-3"})
+    void anOcfAgentStartsThatAgreesOrCannotValidate(String name) throws Exception {
+        var agent = agent(managed(name));
+        assertThat(agent.validate(Duration.ofSeconds(20))).isTrue();
+        assertThat(hands.started("orders", "web").orElseThrow().environment()).containsEntry("OCF_CHECK_LEVEL", "10")
+                .containsKeys("OCF_RESKEY_state", "OCF_RESOURCE_INSTANCE");
+        agent.start();
+        assertThat(hands.started("orders", "web").orElseThrow().argv()).endsWith("start");
+    }
+
+    @Test
+    void anOcfAgentThatDoesNotAgreeIsNotAskedToStop() throws Exception {
+        var agent = agent(managed("x:exit-5"));
+        assertThatThrownBy(() -> agent.validate(Duration.ofSeconds(20))).isInstanceOf(AgentFailed.class);
+        assertThat(agent.ended(new Remaining.Main(4711, true, 5, 0))).startsWith("x:exit-5 validate-all exits with 5");
+        agent.stop();
+        assertThat(hands.done()).doesNotContain("undo web of orders");
+    }
+
+    @Test
+    void aValidationThatHangsIsEnded() throws Exception {
+        var agent = agent(managed("x:mute"));
+        assertThatThrownBy(() -> agent.validate(Duration.ofMillis(10)))
+                .hasMessage("x:mute validate-all: no answer within 10 ms");
+        agent.stop();
+        assertThat(hands.runs("orders", "web")).isFalse();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.fci.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.hands.Remaining;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -15,8 +16,8 @@ class EndingTest {
         ending.expect(7);
         assertThat(ending.running()).isTrue();
         assertThat(ending.await(Duration.ZERO)).isFalse();
-        ending.exited(7, "process 7 exited with status 3");
-        ending.exited(7, "again");
+        ending.exited(process(7), "process 7 exited with status 3");
+        ending.exited(process(7), "again");
         assertThat(ending.how()).contains("process 7 exited with status 3");
         assertThat(ending.running()).isFalse();
         assertThat(ending.await(Duration.ZERO)).isTrue();
@@ -25,8 +26,8 @@ class EndingTest {
 
     @Test
     void newsThatComeBeforeTheProcessIdIsKnownCountWhenItIs() {
-        ending.exited(6, "process 6 exited");
-        ending.exited(7, "process 7 exited");
+        ending.exited(process(6), "process 6 exited");
+        ending.exited(process(7), "process 7 exited");
         assertThat(told).hasValue(0);
         ending.expect(7);
         assertThat(ending.how()).contains("process 7 exited");
@@ -35,10 +36,14 @@ class EndingTest {
 
     @Test
     void theEndOfAnotherProcessIsNoEnd() {
-        ending.exited(6, "process 6 exited");
+        ending.exited(process(6), "process 6 exited");
         ending.expect(7);
-        ending.exited(6, "process 6 exited");
+        ending.exited(process(6), "process 6 exited");
         assertThat(ending.running()).isTrue();
         assertThat(told).hasValue(0);
+    }
+
+    private static Remaining.Main process(long pid) {
+        return new Remaining.Main(pid, true, 3, 0);
     }
 }

@@ -3,6 +3,7 @@ package io.fci.agent;
 import io.fci.guard.wire.LeaseHealth;
 import io.fci.guard.wire.Profile;
 import io.fci.hands.GuardEvents;
+import io.fci.hands.Remaining;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.UUID;
 record Exits(Ending ending) implements GuardEvents {
     @Override
     public void exited(String group, long epoch, String resource, long pid, int status, int signal) {
-        ending.exited(pid, "process " + pid + " ended with status " + status + ", signal " + signal);
+        ending.exited(new Remaining.Main(pid, true, status, signal), "process " + pid + " ended with status " + status + ", signal " + signal);
     }
 
     @Override

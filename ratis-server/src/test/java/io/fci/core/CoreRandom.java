@@ -11,6 +11,7 @@ import io.fci.core.state.Event;
 import io.fci.core.state.Failback;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -25,14 +26,13 @@ import io.fci.core.state.Names;
 import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
-import io.fci.core.state.FileSystem;
-import io.fci.core.state.OcfAgent;
 import io.fci.core.state.PauseState;
-import io.fci.core.state.Requests;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
+import io.fci.core.state.Requests;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -370,7 +370,7 @@ final class CoreRandom {
                     : ResourceKind.Ipv6Tunnel.Protocol.SIX_TO_FOUR, maybe(this::text), maybe(this::text), flag());
             case 5 -> new FileSystem(text(), text(), text(), text(), flag(), flag());
             case 4 -> new OcfAgent("x:" + text(), labels(), some(this::text), natural(),
-                    some(() -> new OcfAgent.DeepMonitor(number(), natural())));
+                    some(() -> new OcfAgent.DeepMonitor(number(), natural())), flag());
             default -> new ResourceKind.Process(some(this::text), labels(), maybe(this::text), maybe(this::text),
                     number(), some(this::text), readiness(), provision());
         };

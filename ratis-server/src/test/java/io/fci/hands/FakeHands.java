@@ -371,6 +371,8 @@ public final class FakeHands implements Hands {
         }
         if (ends) {
             exit(claim.group(), resource, 1);
+        } else if (process.argv().getLast().equals("validate-all") && !process.argv().getFirst().endsWith("/mute")) {
+            exit(claim.group(), resource, status(process.argv().getFirst()));
         }
         return pid;
     }

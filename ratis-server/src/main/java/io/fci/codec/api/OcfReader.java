@@ -36,7 +36,7 @@ final class OcfReader {
                         ? Durations.millis(field + ".monitor_timeout", "monitor timeout", ocf.getMonitorTimeout(),
                                 LEAST_MONITOR, MOST_MONITOR)
                         : OcfAgent.MONITOR_MILLIS,
-                deepMonitors(field + ".deep_monitors", ocf.getDeepMonitorsList()));
+                deepMonitors(field + ".deep_monitors", ocf.getDeepMonitorsList()), !ocf.getSkipValidation());
     }
 
     private static List<OcfAgent.DeepMonitor> deepMonitors(String field, List<Ocf.DeepMonitor> given) {

@@ -19,9 +19,9 @@ import io.fci.v1.NetworkName;
 import io.fci.v1.Ocf;
 import io.fci.v1.Process;
 import io.fci.v1.Resource;
-import io.fci.v1.SystemdUnit;
 import io.fci.v1.ResourcePolicy.OnFailure;
 import io.fci.v1.SafetyPolicy;
+import io.fci.v1.SystemdUnit;
 import java.util.Optional;
 
 /// A specification with all that was left to defaults when it was given.
@@ -75,7 +75,7 @@ final class SpecWriter {
                     .setSafeWithoutFencing(system.safeWithoutFencing()));
             case OcfAgent ocf -> message.setOcf(Ocf.newBuilder().setAgent(ocf.agent())
                     .putAllParameters(ocf.parameters()).addAllEnvironmentFiles(ocf.environmentFiles())
-                    .setMonitorTimeout(Durations.of(ocf.monitorMillis()))
+                    .setMonitorTimeout(Durations.of(ocf.monitorMillis())).setSkipValidation(!ocf.validates())
                     .addAllDeepMonitors(ocf.deepMonitors().stream().map(deep -> Ocf.DeepMonitor.newBuilder()
                             .setDepth(deep.depth()).setInterval(Durations.of(deep.intervalMillis())).build())
                             .toList()));

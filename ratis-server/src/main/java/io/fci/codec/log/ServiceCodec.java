@@ -47,6 +47,7 @@ final class ServiceCodec {
     static SpecProto.Ocf encode(OcfAgent ocf) {
         return SpecProto.Ocf.newBuilder().setAgent(ocf.agent()).addAllParameters(SpecCodec.encode(ocf.parameters()))
                 .addAllEnvironmentFiles(ocf.environmentFiles()).setMonitorMillis(ocf.monitorMillis())
+.setSkipValidation(!ocf.validates())
                 .addAllDeepMonitors(ocf.deepMonitors().stream().map(deep -> SpecProto.Ocf.DeepMonitor.newBuilder()
                         .setDepth(deep.depth()).setIntervalMillis(deep.intervalMillis()).build()).toList())
                 .build();
@@ -60,7 +61,7 @@ final class ServiceCodec {
                     place.known(deep);
                     return new OcfAgent.DeepMonitor(deep.getDepth(),
                             place.natural("interval_millis", deep.getIntervalMillis()));
-                })));
+                }), !in.getSkipValidation()));
     }
 
     private static SpecProto.Provision encode(Provision provision) {

@@ -1,6 +1,7 @@
 package io.fci.core.state;
 
 import io.fci.core.state.ResourceKind.Process;
+import io.fci.core.view.FencingOrders.Trial;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,8 +17,9 @@ import java.util.stream.Stream;
 /// @param environmentFiles of the node, with more parameters: secrets need not be in the log
 /// @param monitorMillis how long it may take to look
 /// @param deepMonitors looks at more than whether it runs
+/// @param validates it is asked before each start whether its parameters are right
 public record OcfAgent(String agent, SortedMap<String, String> parameters, List<String> environmentFiles,
-        long monitorMillis, List<DeepMonitor> deepMonitors) implements ResourceKind.Program {
+        long monitorMillis, List<DeepMonitor> deepMonitors, boolean validates) implements ResourceKind.Program {
     /// What agents advise is less for most of them.
     public static final long MONITOR_MILLIS = 30_000;
 
@@ -27,6 +29,8 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
     private static final String PARAMETER = "OCF_RESKEY_";
     private static final String REASON = "ocf-exit-reason:";
     private static final String MONITOR = "monitor";
+    private static final String VALIDATE = "validate-all";
+    private static final int UNIMPLEMENTED = 3;
     private static final String ENV = "/usr/bin/env";
     private static final String LEVEL = "OCF_CHECK_LEVEL=";
     /// It serves, and something about it is not as it should be.
@@ -51,6 +55,14 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
                         OptionalInt.empty(), OptionalLong.empty(), OptionalInt.empty()));
     }
 
+    /// At level 10 agents look at their machine, too, and not only at whether their parameters fit each other.
+    @Override
+    public Optional<Trial> trial() {
+        return validates
+                ? Optional.of(new Trial(command(VALIDATE), Sorted.with(Sorted.<String, String>empty(), "OCF_CHECK_LEVEL", "10")))
+                : Optional.empty();
+    }
+
     private List<String> command(String action) {
         return List.of(ROOT + "/resource.d/" + agent.replace(':', '/'), action);
     }
@@ -70,7 +82,7 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
         return environment;
     }
 
-    /// Its three actions find the same. None of them takes an interval above 0 for what it is not, and only stops depend on their time.
+    /// All its actions find the same. None of them takes an interval above 0 for what it is not, and only stops depend on their time.
     @Override
     public SortedMap<String, String> told(String group, String resource, ResourcePolicy policy) {
         var told = new TreeMap<String, String>();
@@ -123,7 +135,7 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
         var meaning = switch (status) {
             case 1 -> " (error)";
             case 2 -> " (a parameter is not valid on this node)";
-            case 3 -> " (it cannot do that)";
+            case UNIMPLEMENTED -> " (it cannot do that)";
             case 4 -> " (not permitted)";
             case 5 -> " (something that it needs is not installed)";
             case 6 -> " (not configured)";
@@ -133,7 +145,8 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
             case DEGRADED, DEGRADED + 1 -> " (running, but degraded)";
             default -> "";
         };
-        return new Exit(status == 0 || status == DEGRADED && command.getLast().equals(MONITOR),
+        return new Exit(status == 0 || status == DEGRADED && command.getLast().equals(MONITOR)
+|| status == UNIMPLEMENTED && command.getLast().equals(VALIDATE),
                 called(command) + " exits with " + status + meaning);
     }
 

@@ -165,10 +165,20 @@ public sealed interface ResourceKind {
     /// @param words a sentence
     record Exit(boolean well, String words) {}
 
+    /// A program that says whether a start could succeed, and leaves nothing that had to be taken back.
+    ///
+    /// @param environment what it finds otherwise than the start does
+    record Trial(List<String> command, SortedMap<String, String> environment) {}
+
     /// What runs programs on its node, whatever it is called.
     sealed interface Program extends ResourceKind permits Process, SystemdUnit, OcfAgent, FileSystem {
         /// It as a process that is started and supervised.
         Process process();
+
+        /// What has to end well before each start.
+        default Optional<Trial> trial() {
+            return Optional.empty();
+        }
 
         /// Whether a kill of its processes leaves something of it behind, which its stop command takes back.
         default boolean outlivesProcesses() {

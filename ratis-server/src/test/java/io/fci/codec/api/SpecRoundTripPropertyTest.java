@@ -3,17 +3,17 @@ package io.fci.codec.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.state.Failback;
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.GroupSpec.FailoverPolicy;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.ResourceKind.Ipv6Tunnel.Protocol;
-import io.fci.core.state.FileSystem;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.Announce;
+import io.fci.core.state.ResourceKind.Ipv6Tunnel.Protocol;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourcePolicy.OnFailure;
@@ -135,7 +135,8 @@ class SpecRoundTripPropertyTest {
                 .combine(arguments, Arbitraries.of("heartbeat:pgsql", "me:x-1.2"), millis(100, 3_600_000))
                 .as((values, agent, monitor) -> (ResourceKind) new OcfAgent(agent, environment(values),
                         values.isEmpty() ? List.of() : List.of("-/etc/secrets"), monitor,
-                        values.isEmpty() ? List.of() : List.of(new OcfAgent.DeepMonitor(10, monitor + 1_000))));
+                        values.isEmpty() ? List.of() : List.of(new OcfAgent.DeepMonitor(10, monitor + 1_000)),
+monitor % 2 == 0));
         var systems = Combinators
                 .combine(Arbitraries.of("/dev/sdb1", "UUID=a-b", "nas:/x"), Arbitraries.of("", "ro,noatime"),
                         Arbitraries.of(true, false))
