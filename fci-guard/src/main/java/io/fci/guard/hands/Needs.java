@@ -9,6 +9,7 @@ import io.fci.guard.machine.UnitFiles;
 import io.fci.guard.wire.HandsReason;
 import io.fci.guard.wire.HandsRequest;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,11 @@ record Needs(Processes processes, Addresses addresses, Reaper reaper, Lookout lo
                 new UnitFiles(Path.of("/")).require(need.name());
             }
             case "DEVICE" -> requireDevice(need.name());
+            case "PORT" -> {
+                int colon = need.name().lastIndexOf(':');
+                addresses.requirePort(InetAddress.ofLiteral(need.name().substring(0, colon)),
+                        Integer.parseInt(need.name().substring(colon + 1)));
+            }
             default -> throw new RefusedException(HandsReason.SYSTEM, "this guard does not know what a " + need.kind()
                     + " is");
         }

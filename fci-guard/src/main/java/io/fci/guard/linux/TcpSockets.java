@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The TCP connections of this machine, over sock_diag. Safe for use by several threads, one at a time.
 public final class TcpSockets implements AutoCloseable {
@@ -17,6 +18,10 @@ public final class TcpSockets implements AutoCloseable {
     private static final byte INET = 2;
     /// Every state but LISTEN, TIME_WAIT and CLOSE: what has a peer that may wait for it.
     private static final int WITH_A_PEER = ((1 << 12) - 1) & ~(1 << 10 | 1 << 6 | 1 << 7 | 1);
+    private static final int LISTENING = 1 << 10;
+    /// INET_DIAG_SKV6ONLY, among the attributes that follow the two headers.
+    private static final int IPV6_ONLY = 11;
+    private static final int HEADERS = 16 + 72;
     private static final int ID_LENGTH = 48;
     private static final int ENOENT = 2;
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xff, (byte) 0xff};
@@ -72,6 +77,31 @@ public final class TcpSockets implements AutoCloseable {
                     }
                 }, found::clear);
         return found;
+    }
+
+    /// Whether somebody listens who would get connections to that port of `address` on any interface, if this machine had the address.
+    public synchronized boolean listens(InetAddress address, int port) throws SystemCallException {
+        var found = new AtomicBoolean();
+        // The kernel tells of this port only.
+        var body = ByteBuffer.allocate(4 + ID_LENGTH + 8).putShort(4, (short) port).order(ByteOrder.nativeOrder())
+                .putInt(4 + ID_LENGTH, LISTENING);
+        netlink.dump("reading who listens on this machine", OF_ANY_FAMILY, body.array(), OF_ANY_FAMILY,
+                (message, at) -> {
+                    byte[] bound = new byte[message.get(at + 16) == INET ? 4 : 16];
+                    message.get(at + 24, bound);
+                    boolean anyInterface = message.getInt(at + 56) == 0;
+                    boolean both = Netlink.find(message, at, HEADERS, IPV6_ONLY).filter(only -> only[0] == 0).isPresent();
+                    if (anyInterface && covers(ipv6(bound), both, address.getAddress())) {
+                        found.set(true);
+                    }
+                }, () -> found.set(false));
+        return found.get();
+    }
+
+    /// @param both whether a socket of IPv6 takes IPv4, too
+    private static boolean covers(byte[] bound, boolean both, byte[] address) {
+        return Arrays.equals(bound, ipv6(address)) || Arrays.equals(bound, ipv6(new byte[address.length]))
+                || both && Arrays.equals(bound, new byte[16]);
     }
 
     /// An IPv4 address as servers have it that listen for both families on one socket.

@@ -24,6 +24,9 @@ public interface Addresses extends HostAddresses {
     /// Refused when this machine has no interface of that name, whether it works or not.
     void requireInterface(String name) throws IOException, RefusedException;
 
+    /// Refused when somebody listens on that TCP port, for `address` or for all addresses.
+    void requirePort(InetAddress address, int port) throws IOException, RefusedException;
+
     /// Asks the wire for up to `millis` whether somebody has `address`, and is refused with its hardware address if so.
     void probe(Target target, InetAddress address, int millis) throws IOException, RefusedException;
 

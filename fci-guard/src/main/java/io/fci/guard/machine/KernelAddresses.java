@@ -5,6 +5,7 @@ import io.fci.guard.linux.LocalAddress;
 import io.fci.guard.linux.LocalAddresses;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.linux.TcpSockets;
 import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.HandsReason;
 import io.fci.guard.wire.HandsRequest.Tickle.Peer;
@@ -43,6 +44,15 @@ final class KernelAddresses implements Addresses {
     @Override
     public void requireInterface(String name) throws IOException, RefusedException {
         new InterfaceChoice(netlink.links(), List.of()).called(name);
+    }
+
+    @Override
+    public void requirePort(InetAddress address, int port) throws IOException, RefusedException {
+        try (var sockets = TcpSockets.open()) {
+            if (sockets.listens(address, port)) {
+                throw RefusedException.lacking("has port " + port + " taken by another program", "port", Integer.toString(port));
+            }
+        }
     }
 
     @Override

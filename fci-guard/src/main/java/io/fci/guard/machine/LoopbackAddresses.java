@@ -30,6 +30,11 @@ final class LoopbackAddresses implements Addresses {
     }
 
     @Override
+    public void requirePort(InetAddress address, int port) {
+        // All nodes share the ports of one machine, so whoever listens may be the group itself on its owner.
+    }
+
+    @Override
     public void probe(Target target, InetAddress address, int millis) {
         // Nobody else is on the loopback wire.
     }

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// On addresses of the loopback network that nothing else uses. Needs root, as the guard has it.
 class TcpSocketsTest {
@@ -72,6 +77,25 @@ class TcpSocketsTest {
             assertThat(pair.client().getInputStream().read()).isEqualTo('x');
             pair.client().getOutputStream().write('y');
             assertThat(pair.server().getInputStream().read()).isEqualTo('y');
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INET, 0.0.0.0, 10.77.0.50, true", "INET, 0.0.0.0, fd77::50, false", "INET6, ::, 10.77.0.50, true",
+            "INET6, ::, fd77::50, true", "INET, 127.99.0.5, 127.99.0.5, true", "INET6, 127.99.0.5, 127.99.0.5, true",
+            "INET, 127.99.0.5, 10.77.0.50, false", "INET6, 127.99.0.5, 10.77.0.50, false"})
+    void aPortIsTakenByWhoListensForTheAddressOrForAll(StandardProtocolFamily family, String bound, String wanted,
+            boolean taken) throws IOException {
+        try (var listening = ServerSocketChannel.open(family).bind(new InetSocketAddress(bound, 0));
+                var sockets = TcpSockets.open()) {
+            assertThat(sockets.listens(InetAddress.ofLiteral(wanted), listening.socket().getLocalPort())).isEqualTo(taken);
+        }
+    }
+
+    @Test
+    void neitherAConnectionNorAListenerOnAnotherPortTakesAPort() throws IOException {
+        try (var _ = new ServerSocket(0); var pair = Pair.on("127.99.0.6"); var sockets = TcpSockets.open()) {
+            assertThat(sockets.listens(pair.server().getLocalAddress(), pair.server().getLocalPort())).isFalse();
         }
     }
 }

@@ -54,6 +54,7 @@ final class LackCodec {
                     case INTERFACE -> SpecProto.Lack.Kind.INTERFACE;
                     case DEVICE -> SpecProto.Lack.Kind.DEVICE;
                     case UNIT -> SpecProto.Lack.Kind.UNIT;
+case PORT -> SpecProto.Lack.Kind.PORT;
                 })
                 .setName(lack.need().name())
                 .setWords(lack.words())
@@ -71,6 +72,7 @@ final class LackCodec {
             case INTERFACE -> Need.Kind.INTERFACE;
             case DEVICE -> Need.Kind.DEVICE;
             case UNIT -> Need.Kind.UNIT;
+case PORT -> Need.Kind.PORT;
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw at.in("kind").wrong("unknown value " + in.getKindValue());
         }, in.getName()), in.getWords());
     }

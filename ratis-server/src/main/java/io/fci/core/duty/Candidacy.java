@@ -31,7 +31,8 @@ public final class Candidacy {
     private final SortedMap<Need, Optional<String>> answers = new TreeMap<>();
     private long allNotBefore = Long.MIN_VALUE;
 
-    private record Needed(GroupSpec spec, SortedSet<Need> needs) {}
+    /// @param here whether this node owns the group
+    private record Needed(GroupSpec spec, boolean here, SortedSet<Need> needs) {}
 
     public Candidacy(NodeName self) {
         this.self = self;
@@ -86,8 +87,14 @@ public final class Candidacy {
 
     private SortedSet<Need> needs(Group group) {
         var known = groups.get(group.name());
-        if (known == null || !known.spec().equals(group.spec())) {
-            known = new Needed(group.spec(), group.spec().mayRunOn(self) ? Need.of(group.spec()) : new TreeSet<>());
+        boolean here = group.owner().filter(owner -> owner.node().equals(self)).isPresent();
+        boolean changed = known == null || !known.spec().equals(group.spec());
+        if (changed || known.here() != here) {
+            SortedSet<Need> needs = group.spec().mayRunOn(self) ? Need.of(group.spec()) : new TreeSet<>();
+            needs.removeIf(need -> here && need.isOccupied());
+            // What was answered for another group may be older than what the cluster knows of this one, or may tell of its own processes.
+            needs.stream().filter(need -> changed || need.isOccupied()).forEach(answers::remove);
+            known = new Needed(group.spec(), here, needs);
             groups.put(group.name(), known);
         }
         return known.needs();

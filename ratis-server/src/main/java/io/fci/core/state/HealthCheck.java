@@ -11,6 +11,16 @@ public record HealthCheck(Way way, long intervalMillis, long timeoutMillis, int 
     public static final int FAILURES = 3;
     public static final long TIMEOUT_MILLIS = 3_000;
 
+    /// Where it is asked, if that is a port.
+    Optional<Port> port() {
+        return switch (way) {
+            case Tcp tcp -> Optional.of(tcp.port());
+            case Http http -> Optional.of(http.port());
+            case Grpc grpc -> Optional.of(grpc.port());
+            case Exec _,Itself _ -> Optional.empty();
+        };
+    }
+
     /// How it is asked.
     public sealed interface Way {
         /// What is asked, as sentences begin: "port 8080".

@@ -30,7 +30,9 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
         /// `memory_max` or `pids_max`: not every machine can keep them.
         LIMIT,
         /// A network interface by its name.
-        INTERFACE
+        INTERFACE,
+        /// A TCP port on which nobody else listens, behind its address and a colon.
+        PORT
     }
 
     /// All that has to be there before the group is online: not of what it can do without.
@@ -39,7 +41,7 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
     public static SortedSet<Need> of(GroupSpec spec) {
         var needs = new TreeSet<Need>();
         for (var resource : spec.resources()) {
-            var its = of(resource.kind());
+            var its = Stream.concat(of(resource.kind()).stream(), ports(spec, resource)).toList();
             if (!its.isEmpty() && !isDispensable(spec, resource) && !isMade(spec, resource)) {
                 needs.addAll(its);
             }
@@ -50,6 +52,22 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
                 .toList();
         needs.removeIf(need -> mounted.stream().anyMatch(directory -> (need.name() + "/").startsWith(directory + "/")));
         return needs;
+    }
+
+    /// A service listens where its checks ask. Those of other programs may well ask something that the node runs by itself.
+    private static Stream<Need> ports(GroupSpec spec, ResourceSpec resource) {
+        if (resource.kind() instanceof ResourceKind.Address address) {
+            return address.clients().probePort().stream().mapToObj(number -> port(address.ip(), number));
+        }
+        if (!(resource.kind() instanceof ResourceKind.Program program && program.serves())) {
+            return Stream.of();
+        }
+        return resource.checks().stream().flatMap(check -> check.port().stream()).map(port -> port(
+                port.address().or(() -> spec.ips().stream().findFirst()).orElse("127.0.0.1"), port.number()));
+    }
+
+    private static Need port(String address, int number) {
+        return new Need(Kind.PORT, address + ":" + number);
     }
 
     /// Its failure moves nobody, or something else serves in its place.
@@ -94,6 +112,11 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
                         .map(path -> new Need(Kind.ENVIRONMENT_FILE, path)),
                 limit("memory_max", provision.memoryMax().isPresent()).stream(),
                 limit("pids_max", provision.pidsMax().isPresent()).stream()).flatMap(s -> s).toList();
+    }
+
+    /// Whether the group takes it for itself while it runs, so that its owner cannot lack it.
+    public boolean isOccupied() {
+        return kind == Kind.PORT;
     }
 
     /// Whether its machine has to start a program to look for it.
