@@ -26,6 +26,9 @@ import io.fci.monitor.GuardVoice;
 import io.fci.monitor.Inspection;
 import io.fci.monitor.Monitor;
 import io.fci.monitor.NodeLife;
+import io.fci.needs.NeedsService;
+import io.fci.needs.Stock;
+import io.fci.needs.Survey;
 import io.fci.ocf.AgentsOfNodes;
 import io.fci.ocf.InstalledAgents;
 import io.fci.ocf.OcfAgentsService;
@@ -69,6 +72,8 @@ public final class FciServer implements AutoCloseable {
     private static final Duration REHEARSAL = Duration.ofSeconds(5);
     /// A node that is not up by then has somebody to wait for.
     private static final long UP_SECONDS = 10;
+    /// A node that has just died holds up the creation of a group for so long.
+    private static final Duration SURVEY = Duration.ofSeconds(2);
 
     private final NodeConfig config;
     private final boolean rehearses;
@@ -93,7 +98,7 @@ public final class FciServer implements AutoCloseable {
 
     /// What nearly every part needs.
     private record Shared(Optional<Credentials> credentials, RaftJournal journal, GuardLink guard, FenceAgents agents,
-            Printed printed) {}
+            Printed printed, Stock stock) {}
 
     /// Returns when the node serves its API and takes part in the log; the first start waits for all nodes. It takes part in
     /// running groups as soon as the cluster has a leader.
@@ -127,7 +132,7 @@ public final class FciServer implements AutoCloseable {
             var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
             leading.tell(losses::leading);
             talkToOtherNodes(shared, others);
-            keep(new Inspection(config.node(), shared.journal(), shared.guard(), clock, ending::because));
+            keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
             keep(new Soundness(shared.journal()::state));
             var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));
             news.tell(monitor, life, losses, transfer(shared, losses), followers,
@@ -155,7 +160,7 @@ public final class FciServer implements AutoCloseable {
         ending.of(guard, journal);
         return new Shared(credentials, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
-                new Printed(config.data(), clock));
+                new Printed(config.data(), clock), new Stock(guard));
     }
 
     private void serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
@@ -165,11 +170,12 @@ public final class FciServer implements AutoCloseable {
         keep(ApiServer.start(config, shared.credentials(), journal, neighbours,
                 new LeaseOfGuard(shared.guard(), news), shared.agents()::objection,
                 keep(new Outputs(config.node(), clusterId, shared.printed(), peers)),
-                keep(new AgentsOfNodes(clusterId, peers)),
+                keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,
                 List.of(journal.forwardService(),
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
                         new SightService(clusterId, shared.guard()),
+new NeedsService(clusterId, shared.stock()),
                         new OutputService(clusterId, shared.printed()),
                         new OcfAgentsService(clusterId, InstalledAgents.ofThisMachine()))));
     }

@@ -278,6 +278,32 @@ class ProcessesIT {
         lab.onNode(owner, "umount", tools.toString()).orFail();
     }
 
+    @Test
+    void aNewGroupBeginsNothingWhereItsPortIsTaken() {
+        var strangers = Map.of("n1", stranger("n1", "0.0.0.0"), "n2", stranger("n2", "127.0.0.1"));
+        var address = lab.plan.host(53);
+        lab.fci("create", "port", "--ip", address + "/24", "--preferred", "n1,n2", "--process",
+                Tool.python() + " -m http.server 8090 --bind " + address, "--check", "tcp:8090").orFail();
+        assertThat(lab.group("port").owner()).isEqualTo("n2");
+        assertThat(lab.fci("history", "port").orFail().out()).doesNotContain("starts on n1");
+        assertThat(lab.fci("move", "port", "n1").err()).contains("it has port 8090 taken by another program");
+
+        strangers.forEach((node, pid) -> lab.onNode(node, "kill", pid).orFail());
+        eventually("the port is free", LIMIT, () -> note("port"), said -> !said.contains("taken"));
+        lab.fci("move", "port", "n1").orFail();
+        lab.fci("move", "port", "n2").orFail();
+        assertThat(lab.fci("history", "port").orFail().out()).containsOnlyOnce("taken by another program");
+        lab.fci("delete", "port", "--force").orFail();
+    }
+
+    /// The number of a process that is no group's and listens on port 8090.
+    private String stranger(String node, String address) {
+        var pid = lab.onNode(node, "/bin/sh", "-c", Tool.python() + " -m http.server 8090 --bind " + address
+                + " > /dev/null 2>&1 & echo $!").orFail().out().strip();
+        eventually("it listens", LIMIT, () -> lab.onNode(node, "ss", "-ltn").out(), said -> said.contains(":8090"));
+        return pid;
+    }
+
     /// As on a file server that is gone, whoever looks there stands still.
     @Test
     void storageThatDoesNotAnswerHoldsUpNobodyElse() throws IOException {

@@ -7,10 +7,9 @@ import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
 import io.fci.core.state.Need;
 import io.fci.core.state.NodeName;
-import io.fci.hands.Hands;
-import io.fci.hands.HandsRefused;
 import io.fci.journal.Change;
 import io.fci.journal.Journal;
+import io.fci.needs.Stock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +34,7 @@ public final class Inspection implements AutoCloseable {
             "LEVEL_RAISED");
 
     private final Journal journal;
-    private final Hands hands;
+    private final Stock stock;
     private final Clock clock;
     private final Candidacy candidacy;
     private final Semaphore changed = new Semaphore(0);
@@ -43,9 +42,9 @@ public final class Inspection implements AutoCloseable {
     private final Thread loop;
 
     /// @param fatal ends the process: groups would go to where they cannot run
-    public Inspection(NodeName self, Journal journal, Hands hands, Clock clock, Consumer<Throwable> fatal) {
+    public Inspection(NodeName self, Journal journal, Stock stock, Clock clock, Consumer<Throwable> fatal) {
         this.journal = journal;
-        this.hands = hands;
+        this.stock = stock;
         this.clock = clock;
         this.candidacy = new Candidacy(self);
         this.subscription = journal.follow(change -> {
@@ -75,11 +74,7 @@ public final class Inspection implements AutoCloseable {
     }
 
     private void ask(Need need) {
-        try {
-            candidacy.answered(need, hands.lack(need.kind().name(), need.name()));
-        } catch (HandsRefused e) {
-            LOG.debug("it is not known whether {} is here: {}", need, e.getMessage());
-        }
+        stock.look(need, lack -> candidacy.answered(need, lack));
     }
 
     /// Waits until it is decided, so that nothing is said twice.

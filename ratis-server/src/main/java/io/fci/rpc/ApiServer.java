@@ -49,11 +49,12 @@ public final class ApiServer implements AutoCloseable {
     /// @param fencing whether this node could use a fencing device
     /// @param outputs what processes print
     /// @param agents which OCF agents nodes have
+    /// @param lacks what nodes lack of a group that is about to be proposed
     /// @param more services of other parts of the node that listen on the same port
     /// @throws StartFailed with one sentence for whoever started the node
     public static ApiServer start(NodeConfig config, Optional<Credentials> credentials, Journal journal,
             AddressProbe probe, OwnLease lease,
-            FencingCheck fencing, Outputs outputs, AgentsOfNodes agents,
+            FencingCheck fencing, Outputs outputs, AgentsOfNodes agents, LackProbe lacks,
             List<BindableService> more)
             throws StartFailed {
         requireSecrecy(config, credentials);
@@ -84,7 +85,7 @@ public final class ApiServer implements AutoCloseable {
         List.of(new GroupCalls(answers, consensus, mutations, new GroupReader(config.demoLoopback()),
                 new SiteChecks(new ServedZone(config.clusterName(), config.dns().zone(),
                         config.dns().update().map(NodeConfig.DnsUpdate::zone)),
-                        new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe))),
+                        new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe), lacks)),
                 new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing),
                 new InstanceCalls(answers, consensus, config.node(), lease), new OperationCalls(answers, consensus),
                 new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),

@@ -4,8 +4,8 @@ import io.fci.core.state.GroupSpec;
 import io.fci.v1.ErrorReason;
 import java.util.Optional;
 
-/// What is wrong with a group that the rules of the cluster cannot know: the zone it answers for, the wire, and the agents that are installed.
-record SiteChecks(ServedZone zone, OcfCheck agents, WireCheck wire) {
+/// What is wrong with a group that the rules of the cluster cannot know: the zone it answers for, the wire, and what nodes have installed.
+record SiteChecks(ServedZone zone, OcfCheck agents, WireCheck wire, LackProbe nodes) {
     /// @param before what the group is now, if there is one
     void require(GroupSpec spec, Optional<GroupSpec> before) {
         zone.requireInside(spec, before);

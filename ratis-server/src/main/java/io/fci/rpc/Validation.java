@@ -8,6 +8,8 @@ import io.fci.core.Cluster;
 import io.fci.core.log.Refusal;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Lack;
+import io.fci.core.state.State;
 import io.fci.core.view.Placement;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
@@ -49,12 +51,22 @@ final class Validation {
             var name = ApiNames.group("name", group.getName());
             objections.addAll(whole(name, looked.spec()));
             if (objections.isEmpty()) {
-                Placement.standbyOf(state, name, looked.spec()).stream().map(ApiNames::of)
-                        .forEach(response::addEligibleNodes);
-                response.addAllObstacles(GroupWriter.obstacles(state, name, looked.spec()));
+                places(state, name, looked.spec(), response);
             }
         }
         return response.addAllObjections(objections).build();
+    }
+
+    private void places(State state, GroupName name, GroupSpec spec, ValidateGroupResponse.Builder response) {
+        var lacks = site.nodes().lacks(state, name, spec);
+        response.addAllObstacles(GroupWriter.obstacles(state, name, spec));
+        for (var node : Placement.standbyOf(state, name, spec)) {
+            if (lacks.containsKey(node)) {
+                response.addObstaclesBuilder().setNode(ApiNames.of(node)).setMessage(Lack.words(lacks.get(node)));
+            } else {
+                response.addEligibleNodes(ApiNames.of(node));
+            }
+        }
     }
 
     private List<Objection> whole(GroupName name, GroupSpec spec) {

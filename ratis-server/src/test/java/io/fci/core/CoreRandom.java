@@ -119,8 +119,8 @@ final class CoreRandom {
             case 19 -> new Command.DrainNode(nodeName(), text(), maybe(this::nodeName), flag(), flag(),
                     1 + random.nextInt(100));
             case 20 -> new Command.ResumeNode(nodeName(), of(Command.ResumeNode.Back.values()));
-            case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()));
-            case 3 -> new Command.UpdateGroup(groupName(), spec(), labels(), maybeNatural(), flag(), flag());
+            case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()), lacks());
+            case 3 -> new Command.UpdateGroup(groupName(), spec(), labels(), maybeNatural(), flag(), flag(), lacks());
             case 4 -> new Command.DeleteGroup(groupName(), maybeNatural(), flag());
             case 5 -> new Command.BringOnline(groupName(), maybe(this::nodeName), maybeNatural());
             case 6 -> new Command.TakeOffline(groupName(), maybeNatural());

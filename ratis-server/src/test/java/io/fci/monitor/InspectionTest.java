@@ -7,6 +7,7 @@ import io.fci.core.state.Event;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Lack;
 import io.fci.core.view.Placement;
+import io.fci.needs.Stock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,7 +19,7 @@ class InspectionTest {
 
     private final Station station = new Station();
     private final List<Throwable> faults = new CopyOnWriteArrayList<>();
-    private final Inspection inspection = new Inspection(Station.N1, station.journal, station.hands, station.clock,
+    private final Inspection inspection = new Inspection(Station.N1, station.journal, new Stock(station.hands), station.clock,
             faults::add);
 
     @AfterEach

@@ -383,7 +383,7 @@ class ApiServerTest {
     void aNodeWithoutAClusterDoesNotServe() throws StartFailed {
         var journal = new FakeJournal(new NodeName("n1"), State.EMPTY);
         try (var server = ApiServer.start(TestNode.config("127.0.0.1", 0, Optional.empty()), Optional.empty(), journal,
-                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, List.of())) {
+                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, List.of())) {
             var channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
             try {
                 assertThat(HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance())
@@ -400,7 +400,7 @@ class ApiServerTest {
             var config = TestNode.config("127.0.0.1", other.getLocalPort(), Optional.empty());
             assertThat(catchThrowableOfType(StartFailed.class,
                     () -> ApiServer.start(config, Optional.empty(), node.journal, AddressProbe.NONE, OwnLease.NONE,
-                            FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS,
+                            FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE,
                             List.of())))
                     .hasMessageContaining("port " + other.getLocalPort() + " of 127.0.0.1: another process does");
         }
@@ -411,7 +411,7 @@ class ApiServerTest {
         var config = TestNode.config("192.0.2.1", 7400, Optional.empty());
         assertThat(catchThrowableOfType(StartFailed.class,
                 () -> ApiServer.start(config, Optional.empty(), node.journal, AddressProbe.NONE, OwnLease.NONE,
-                        FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS,
+                        FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE,
                         List.of())))
                 .hasMessageContaining("192.0.2.1").hasMessageContaining("insecure: true");
     }

@@ -69,7 +69,7 @@ class ResourceTypesTest {
         other = listen().addService(new OcfAgentsService(CLUSTER, new OcfScripts(second).installed())).build().start();
         old = listen().build().start();
         server = ApiServer.start(TestNode.config("127.0.0.1", 0, Optional.empty()), Optional.empty(), journal,
-                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, agents,
+                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, agents, LackProbe.NONE,
                 List.of(new OcfAgentsService(CLUSTER, new OcfScripts(first).installed())));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
         decide(new Command.ClusterInit(CLUSTER, List.of(member("n1", server.port()), member("n2", other.getPort()),

@@ -46,6 +46,7 @@ final class TestNode implements AutoCloseable {
     final FakeJournal journal = new FakeJournal(new NodeName("n1"));
     final ApiServer server;
     final ManagedChannel channel;
+    volatile LackProbe lacks = LackProbe.NONE;
 
     TestNode() throws StartFailed {
         this(j -> j);
@@ -63,7 +64,7 @@ final class TestNode implements AutoCloseable {
     TestNode(Between between, OwnLease lease) throws StartFailed {
         server = ApiServer.start(config("127.0.0.1", 0, Optional.empty()), Optional.empty(), between.of(journal),
                 AddressProbe.NONE,
-                lease, FencingCheck.NONE, OUTPUTS, AGENTS,
+                lease, FencingCheck.NONE, OUTPUTS, AGENTS, (state, name, spec) -> lacks.lacks(state, name, spec),
                 List.of());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
         decide(birth());

@@ -175,6 +175,6 @@ class TlsTest {
     private ApiServer start(NodeConfig config, Optional<Credentials> credentials, List<BindableService> more)
             throws StartFailed {
         return ApiServer.start(config, credentials, journal, AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE,
-                TestNode.OUTPUTS, TestNode.AGENTS, more);
+                TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, more);
     }
 }

@@ -59,8 +59,7 @@ final class GroupCodec {
                 SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at),
                 at.map("former", in.getFormerList(),
                         (r, place) -> SpecCodec.RESOURCE.apply(r.getName(), place.in("name")), SpecCodec::decode),
-                at.map("lacks", in.getLacksList(), (l, place) -> NODE.apply(l.getNode(), place.in("node")),
-                        LackCodec::decode));
+                LackCodec.byNode(in.getLacksList(), at));
         var administration = new Group.Administration(
                 new TreeSet<>(at.list("kept", in.getKeptList(), SpecCodec.RESOURCE)),
                 at.optional("holds", in.hasHolds(), in.getHolds(), HoldCodec::decode).orElse(Holds.NONE));

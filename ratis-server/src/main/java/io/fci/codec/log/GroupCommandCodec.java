@@ -20,6 +20,7 @@ final class GroupCommandCodec {
                 .setSpec(SpecCodec.encode(c.spec()))
                 .addAllLabels(SpecCodec.encode(c.labels()))
                 .setDesired(SpecCodec.encode(c.desired()))
+.addAllLacks(LackCodec.encode(c.lacks()))
                 .build();
     }
 
@@ -28,7 +29,7 @@ final class GroupCommandCodec {
         return new Command.CreateGroup(group(in.getGroup(), at),
                 at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
                 SpecCodec.labels("labels", in.getLabelsList(), at),
-                SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at));
+                SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at), LackCodec.byNode(in.getLacksList(), at));
     }
 
     static EntryProto.UpdateGroup encode(Command.UpdateGroup update) {
@@ -37,7 +38,8 @@ final class GroupCommandCodec {
                 .setSpec(SpecCodec.encode(update.spec()))
                 .addAllLabels(SpecCodec.encode(update.labels()))
                 .setAllowDisruption(update.allowDisruption())
-                .setDefer(update.defer());
+                .setDefer(update.defer())
+.addAllLacks(LackCodec.encode(update.lacks()));
         update.generation().ifPresent(out::setGeneration);
         return out.build();
     }
@@ -48,7 +50,7 @@ final class GroupCommandCodec {
                 at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
                 SpecCodec.labels("labels", in.getLabelsList(), at),
                 at.natural("generation", in.hasGeneration(), in.getGeneration()), in.getAllowDisruption(),
-                in.getDefer());
+                in.getDefer(), LackCodec.byNode(in.getLacksList(), at));
     }
 
     static EntryProto.DeleteGroup encode(Command.DeleteGroup c) {

@@ -9,8 +9,8 @@ import io.fci.core.state.Need;
 import io.fci.core.state.NodeName;
 import io.fci.proto.journal.EntryProto;
 import io.fci.proto.journal.SpecProto;
-import io.fci.proto.journal.StateProto;
 import java.util.List;
+import java.util.SortedMap;
 
 /// What nodes lack of what groups need.
 final class LackCodec {
@@ -34,11 +34,19 @@ final class LackCodec {
                 at.list("lacks", in.getLacksList(), LackCodec::decode));
     }
 
-    static StateProto.NodeLacks encode(NodeName node, List<Lack> lacks) {
-        return StateProto.NodeLacks.newBuilder().setNode(node.value()).addAllLacks(encode(lacks)).build();
+    static SpecProto.NodeLacks encode(NodeName node, List<Lack> lacks) {
+        return SpecProto.NodeLacks.newBuilder().setNode(node.value()).addAllLacks(encode(lacks)).build();
     }
 
-    static List<Lack> decode(StateProto.NodeLacks in, At at) {
+    static List<SpecProto.NodeLacks> encode(SortedMap<NodeName, List<Lack>> lacks) {
+        return lacks.entrySet().stream().map(each -> encode(each.getKey(), each.getValue())).toList();
+    }
+
+    static SortedMap<NodeName, List<Lack>> byNode(List<SpecProto.NodeLacks> in, At at) {
+        return at.map("lacks", in, (each, place) -> NODE.apply(each.getNode(), place.in("node")), LackCodec::decode);
+    }
+
+    static List<Lack> decode(SpecProto.NodeLacks in, At at) {
         at.known(in);
         return at.list("lacks", in.getLacksList(), LackCodec::decode);
     }

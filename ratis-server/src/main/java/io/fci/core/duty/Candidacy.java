@@ -108,9 +108,7 @@ public final class Candidacy {
             if (answer == null) {
                 before.stream().filter(lack -> lack.need().equals(need)).forEach(lacks::add);
             } else {
-                answer.ifPresent(words -> lacks.add(new Lack(need, words.length() <= Lack.LONGEST
-                        ? words
-                        : words.substring(0, Lack.LONGEST - 3) + "...")));
+                answer.ifPresent(words -> lacks.add(Lack.of(need, words)));
             }
         }
         return List.copyOf(lacks.subList(0, Math.min(lacks.size(), Lack.MOST)));

@@ -47,31 +47,51 @@ public sealed interface Command {
         }
     }
 
-    record CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired)
-            implements
-                Command {
+    /// @param lacks what nodes said beforehand that they lack of it
+    record CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired,
+            SortedMap<NodeName, List<Lack>> lacks) implements Command {
         public CreateGroup {
             labels = Sorted.copyOf(labels);
+            lacks = Sorted.copyOf(lacks);
+        }
+
+        public CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired) {
+            this(group, spec, labels, desired, Sorted.empty());
+        }
+
+        public CreateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
+            return new CreateGroup(group, spec, labels, desired, found);
         }
 
         @Override
         public Optional<Feature> needs() {
-            return spec.needs();
+            return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
         }
     }
 
     /// @param generation if present, must be the group's present one
     /// @param allowDisruption permits a change that restarts what is online
     /// @param defer what would restart something takes effect when it is started next
+    /// @param lacks what nodes said beforehand that they lack of it
     record UpdateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, OptionalLong generation,
-            boolean allowDisruption, boolean defer) implements Command {
+            boolean allowDisruption, boolean defer, SortedMap<NodeName, List<Lack>> lacks) implements Command {
         public UpdateGroup {
             labels = Sorted.copyOf(labels);
+            lacks = Sorted.copyOf(lacks);
+        }
+
+        public UpdateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, OptionalLong generation,
+                boolean allowDisruption, boolean defer) {
+            this(group, spec, labels, generation, allowDisruption, defer, Sorted.empty());
+        }
+
+        public UpdateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
+            return new UpdateGroup(group, spec, labels, generation, allowDisruption, defer, found);
         }
 
         @Override
         public Optional<Feature> needs() {
-            return spec.needs();
+            return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
         }
     }
 

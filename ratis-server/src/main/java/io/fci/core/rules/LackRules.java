@@ -19,6 +19,7 @@ import io.fci.core.view.GroupStates.GroupState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 
 /// What nodes lack of what groups need. Such a node gets the group no more, and what runs there already goes on. What waited for it starts
 /// when it is there.
@@ -32,15 +33,7 @@ public final class LackRules {
                     + " is not its present one: what it lacks is outdated");
         }
         var group = GroupRules.find(turn, c.group(), OptionalLong.of(c.generation()));
-        if (c.lacks().size() > Lack.MOST || c.lacks().stream().anyMatch(lack -> lack.words().isBlank()
-                || lack.words().length() > Lack.LONGEST)) {
-            throw Refused.because(INVALID_FIELD, "node " + c.node() + " tells of more than " + Lack.MOST
-                    + " things that it lacks, or of one in none or more than " + Lack.LONGEST + " characters");
-        }
-        if (!Need.of(group.spec()).containsAll(c.lacks().stream().map(Lack::need).toList())) {
-            throw Refused.because(INVALID_FIELD, "node " + c.node() + " lacks what group " + c.group()
-                    + " does not need");
-        }
+        check(group, c.node(), c.lacks());
         if (group.lacksOf(c.node()).equals(c.lacks())) {
             return;
         }
@@ -48,6 +41,34 @@ public final class LackRules {
         turn.put(next);
         told(turn, next, c.node(), c.lacks());
         follow(turn, next, c.node());
+    }
+
+    /// What nodes said before the group was specified so: it counts before a place is chosen.
+    static Group foreseen(Turn turn, Group group, SortedMap<NodeName, List<Lack>> found) {
+        var next = group;
+        for (var node : found.keySet()) {
+            var lacks = found.get(node);
+            check(group, node, lacks);
+            // A node may have been removed since it was asked.
+            if (turn.state().node(node).isPresent() && !group.lacksOf(node).equals(lacks)) {
+                next = next.withLacks(node, lacks);
+                turn.put(next);
+                told(turn, next, node, lacks);
+            }
+        }
+        return next;
+    }
+
+    private static void check(Group group, NodeName node, List<Lack> lacks) {
+        if (lacks.size() > Lack.MOST || lacks.stream().anyMatch(lack -> lack.words().isBlank()
+                || lack.words().length() > Lack.LONGEST)) {
+            throw Refused.because(INVALID_FIELD, "node " + node + " tells of more than " + Lack.MOST
+                    + " things that it lacks, or of one in none or more than " + Lack.LONGEST + " characters");
+        }
+        if (!Need.of(group.spec()).containsAll(lacks.stream().map(Lack::need).toList())) {
+            throw Refused.because(INVALID_FIELD, "node " + node + " lacks what group " + group.name()
+                    + " does not need");
+        }
     }
 
     private static void told(Turn turn, Group group, NodeName node, List<Lack> lacks) {

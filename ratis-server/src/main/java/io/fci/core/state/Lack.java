@@ -11,6 +11,11 @@ public record Lack(Need need, String words) {
     public static final int MOST = 4;
     public static final int LONGEST = 300;
 
+    /// In no more words than are remembered.
+    public static Lack of(Need need, String words) {
+        return new Lack(need, words.length() <= LONGEST ? words : words.substring(0, LONGEST - 3) + "...");
+    }
+
     /// All of a node.
     public static String words(List<Lack> lacks) {
         return lacks.stream().map(Lack::words).collect(Collectors.joining(" and "));
