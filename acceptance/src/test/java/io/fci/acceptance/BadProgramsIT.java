@@ -215,7 +215,6 @@ class BadProgramsIT {
                 .isEqualTo("711");
     }
 
-    /// Whoever may read the group sees its variables; everything else is for everybody.
     @Test
     void whatIsSecretIsNowhereToBeRead() throws IOException {
         var file = lab.file("secrets");
@@ -232,12 +231,10 @@ class BadProgramsIT {
         eventually("its last words are told", LIMIT, this::history,
                 said -> said.contains("it printed last: no *** and ***"));
         for (var command : List.of("status " + NAME, "status", "explain " + NAME, "history " + NAME,
-                "get operations")) {
+                "get groups", "get operations")) {
             for (var format : List.of("", " -o json")) {
                 var said = lab.fci((command + format).split(" ")).orFail().out();
-                // Where it was specified.
-                assertThat(said.replace("\"API_TOKEN\": \"swordfish-two\"", "")).as(command)
-                        .doesNotContain("swordfish");
+                assertThat(said).as(command).doesNotContain("swordfish");
                 if (!format.isEmpty()) {
                     new JsonStreamParser(said).forEachRemaining(_ -> {});
                 }
@@ -246,5 +243,11 @@ class BadProgramsIT {
         for (var node : lab.plan.nodes()) {
             assertThat(Files.readString(lab.log(node))).as("log of " + node).doesNotContain("swordfish");
         }
+        assertThat(lab.fci("logs", NAME).orFail().out()).contains("and ***").doesNotContain("swordfish-two");
+        var edited = Files.writeString(lab.file("edited.json"),
+                lab.fci("get", "group", NAME, "-o", "json").orFail().out().replace("exit 1", "sleep 999"));
+        lab.fci("update", "-f", edited.toString(), "--allow-disruption", "--no-wait").orFail();
+        assertThat(lab.fci("get", "group", NAME, "-o", "json", "--show-secrets").orFail().out())
+                .contains("sleep 999", "swordfish-two");
     }
 }

@@ -70,7 +70,8 @@ final class CreateCommand implements Callable<Integer> {
         var wanted = group();
         try (var client = connection.open()) {
             var committed = client.groups()
-                    .create(wanted, r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
+                    .create(GroupSecrets.restored(wanted, client.groups()::get),
+ r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
             committed.operation().ifPresent(handle -> waiting.follow(client, handle, terminal, output.format()));
             var group = waiting.dryRun() ? committed.group() : latest(client.groups(), committed);
             show(group);

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci get`: objects as they are.
@@ -32,6 +33,9 @@ final class GetCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "NAME", description = "Only these; without, all.")
     private List<String> names = List.of();
 
+    @Option(names = "--show-secrets", description = "With -o json: also the values that are called like secrets, as a backup needs them.")
+    private boolean showSecrets;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
 
@@ -45,6 +49,10 @@ final class GetCommand implements Callable<Integer> {
             case "group", "groups" -> {
                 var groups = read(c -> c.groups().list(), (c, name) -> c.groups().get(name));
                 print("groups", groups, Group::getName, () -> groups(groups));
+                if (output.format() == Output.Format.JSON && !showSecrets
+                        && groups.stream().anyMatch(group -> !GroupSecrets.hidden(group).equals(group))) {
+                    terminal.note("secrets are left out: an update keeps them, a backup needs --show-secrets");
+                }
             }
             case "node", "nodes" -> {
                 var nodes = read(c -> c.nodes().list(), (c, name) -> c.nodes().get(name));
@@ -101,10 +109,11 @@ final class GetCommand implements Callable<Integer> {
     }
 
     private <M extends Message> void print(String key, List<M> items, Function<M, String> name, Rows table) {
+Function<Message, String> json = showSecrets ? Json::withSecrets : Json::text;
         switch (output.format()) {
             case JSON -> terminal.line(names.size() == 1
-                    ? Json.text(items.getFirst())
-                    : new Json().with(key, items).toString());
+                    ? json.apply(items.getFirst())
+                    : new Json(json).with(key, items).toString());
             case NAME -> items.forEach(item -> terminal.line(ShortNames.of(name.apply(item))));
             case TABLE -> {
                 if (items.isEmpty()) {

@@ -3,8 +3,10 @@ package io.fci.cli;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.fci.v1.Group;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Function;
 
 /// `-o json`: the canonical JSON of the API's messages (camelCase, 64-bit numbers as strings, enums by name) with short
 /// names. Lists are objects with one key, so that more can be added beside it.
@@ -13,15 +15,25 @@ final class Json {
 
     private final StringJoiner fields = new StringJoiner(",\n", "{\n", "\n}");
 
+    private final Function<Message, String> printer;
+
+    Json() {
+        this(Json::text);
+    }
+
+    Json(Function<Message, String> printer) {
+        this.printer = printer;
+    }
+
     Json with(String key, Message message) {
-        fields.add(indented("\"" + key + "\": " + text(message)));
+        fields.add(indented("\"" + key + "\": " + printer.apply(message)));
         return this;
     }
 
     Json with(String key, List<? extends Message> messages) {
         var items = messages.isEmpty()
                 ? "[]"
-                : "[\n" + String.join(",\n", messages.stream().map(m -> indented(text(m))).toList()) + "\n]";
+                : "[\n" + String.join(",\n", messages.stream().map(m -> indented(printer.apply(m))).toList()) + "\n]";
         fields.add(indented("\"" + key + "\": " + items));
         return this;
     }
@@ -32,6 +44,10 @@ final class Json {
     }
 
     static String text(Message message) {
+        return withSecrets(message instanceof Group group ? GroupSecrets.hidden(group) : message);
+    }
+
+    static String withSecrets(Message message) {
         try {
             return PRINTER.print(ShortNames.in(message));
         } catch (InvalidProtocolBufferException e) {

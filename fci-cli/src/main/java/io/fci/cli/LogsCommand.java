@@ -1,6 +1,7 @@
 package io.fci.cli;
 
 import com.google.protobuf.util.Timestamps;
+import io.fci.v1.GetGroupRequest;
 import io.fci.v1.ReadOptions;
 import io.fci.v1.ReadOptions.Consistency;
 import io.fci.v1.ReadOutputRequest;
@@ -10,6 +11,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,6 +53,9 @@ final class LogsCommand implements Callable<Integer> {
     @Option(names = "--local", description = "Works without a majority.")
     private boolean local;
 
+    @Option(names = "--show-secrets", description = "Also the values of the group that are called like secrets.")
+    private boolean showSecrets;
+
     private String shown = "";
 
     LogsCommand(Terminal terminal) {
@@ -65,8 +70,13 @@ final class LogsCommand implements Callable<Integer> {
                         : Consistency.CONSISTENCY_LINEARIZABLE))
                 .build();
         try (var client = connection.open(); var printed = client.output(request)) {
-            while (!terminal.broken() && printed.hasNext()) {
-                show(printed.next());
+            var discreet = showSecrets
+? UnaryOperator.<String>identity()
+: GroupSecrets.hiding(client.groups().read(GetGroupRequest.newBuilder().setName(name.split("/", 2)[0])
+.setRead(request.getRead()).build()).getGroup());
+while (!terminal.broken() && printed.hasNext()) {
+var part = printed.next();
+show(part.toBuilder().clearLines().addAllLines(part.getLinesList().stream().map(discreet).toList()).build());
             }
         }
         return ExitCode.OK.number();

@@ -49,7 +49,8 @@ final class UpdateCommand implements Callable<Integer> {
             throw new IllegalArgumentException(file + " does not say what the group is: it has no spec");
         }
         try (var client = connection.open()) {
-            var committed = client.groups().update(wanted, r -> r.setRequestId(waiting.requestId())
+            var whole = GroupSecrets.restored(wanted, client.groups()::get);
+var committed = client.groups().update(whole, r -> r.setRequestId(waiting.requestId())
                     .setValidateOnly(waiting.dryRun())
                     // All of both, also where the file has no labels any more.
                     .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))

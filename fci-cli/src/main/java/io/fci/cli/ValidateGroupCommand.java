@@ -31,7 +31,7 @@ final class ValidateGroupCommand implements Callable<Integer> {
         var group = GroupFile.read(file);
         ValidateGroupResponse answer;
         try (var client = connection.open()) {
-            answer = client.groups().validate(group);
+            answer = client.groups().validate(GroupSecrets.restored(group, client.groups()::get));
         }
         boolean right = answer.getObjectionsCount() == 0;
         switch (output.format()) {
