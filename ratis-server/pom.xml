@@ -24,6 +24,8 @@
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId></dependency>
+    <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-core</artifactId></dependency>
+    <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-transport-native-unixsocket</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>

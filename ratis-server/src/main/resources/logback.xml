@@ -13,5 +13,6 @@
   <logger name="org.apache.ratis.util.JmxRegister" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <logger name="org.freedesktop" level="WARN"/>
   <root level="INFO"><appender-ref ref="stderr"/></root>
 </configuration>

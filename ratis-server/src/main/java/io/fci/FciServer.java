@@ -48,6 +48,7 @@ import io.fci.sight.Others;
 import io.fci.sight.Rivals;
 import io.fci.sight.SightService;
 import io.fci.sight.Sights;
+import io.fci.systemd.UnitStates;
 import io.fci.tls.Credentials;
 import io.fci.tls.Unusable;
 import java.io.IOException;
@@ -160,7 +161,7 @@ public final class FciServer implements AutoCloseable {
         ending.of(guard, journal);
         return new Shared(credentials, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
-                new Printed(config.data(), clock), new Stock(guard));
+                new Printed(config.data(), clock), new Stock(guard, keep(UnitStates.ofThisMachine())));
     }
 
     private void serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
@@ -175,7 +176,7 @@ public final class FciServer implements AutoCloseable {
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
                         new SightService(clusterId, shared.guard()),
-new NeedsService(clusterId, shared.stock()),
+                        new NeedsService(clusterId, shared.stock()),
                         new OutputService(clusterId, shared.printed()),
                         new OcfAgentsService(clusterId, InstalledAgents.ofThisMachine()))));
     }

@@ -49,6 +49,7 @@ class UnitsIT {
         answers();
 
         var second = DebianMachines.other(first);
+        startedByHand(second);
         machines.on("n1", "fci move web " + second).orFail();
         assertThat(process(first)).isEmpty();
         var moved = process(second);
@@ -61,6 +62,8 @@ class UnitsIT {
         answers();
 
         machines.on("n1", "fci offline web").orFail();
+        machines.on(first, "systemctl restart dbus").orFail();
+        startedByHand(first);
         for (var node : DebianMachines.NODES) {
             assertThat(process(node)).isEmpty();
             machines.on(node, "systemctl mask nginx").orFail();
@@ -68,6 +71,19 @@ class UnitsIT {
         machines.on("n1", "fci online web --no-wait").orFail();
         told("systemctl unmask nginx.service");
         machines.on("n1", "fci delete web --force").orFail();
+    }
+
+    /// The node has found the unit idle before, and asks again only after a signal or on a new connection.
+    private void startedByHand(String node) {
+        var words = "runs nginx.service outside of the group";
+        eventually("nothing is lacked", LIMIT, () -> machines.on("n1", "fci move web --dry-run " + node),
+                ran -> ran.code() == 0);
+        machines.on(node, "systemctl start nginx").orFail();
+        eventually("it is known to run", LIMIT, () -> machines.on("n1", "fci move web --dry-run " + node),
+                ran -> ran.err().contains(words));
+        machines.on(node, "systemctl stop nginx").orFail();
+        eventually("it is known to be stopped", LIMIT, () -> machines.on("n1", "fci move web --dry-run " + node),
+                ran -> ran.code() == 0);
     }
 
     private void answers() {

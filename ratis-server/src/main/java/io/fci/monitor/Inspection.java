@@ -11,8 +11,10 @@ import io.fci.journal.Change;
 import io.fci.journal.Journal;
 import io.fci.needs.Stock;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,7 @@ public final class Inspection implements AutoCloseable {
     private final Clock clock;
     private final Candidacy candidacy;
     private final Semaphore changed = new Semaphore(0);
+    private final Queue<Need> doubted = new ConcurrentLinkedQueue<>();
     private final Journal.Subscription subscription;
     private final Thread loop;
 
@@ -53,6 +56,10 @@ public final class Inspection implements AutoCloseable {
                 changed.release();
             }
         });
+        stock.follow(need -> {
+            doubted.add(need);
+            changed.release();
+        });
         this.loop = Thread.ofVirtual().name("inspection")
                 .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
                 .start(this::run);
@@ -64,6 +71,9 @@ public final class Inspection implements AutoCloseable {
                 if (changed.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     Thread.sleep(QUIET_MILLIS);
                     changed.drainPermits();
+                }
+                for (var need = doubted.poll(); need != null; need = doubted.poll()) {
+                    candidacy.doubt(need);
                 }
                 candidacy.questions(journal.state(), clock.monotonicNanos() / 1_000_000).forEach(this::ask);
                 tell(candidacy.news(journal.state()));

@@ -3,6 +3,7 @@ package io.fci.needs;
 import io.fci.core.state.Need;
 import io.fci.hands.Hands;
 import io.fci.hands.HandsRefused;
+import io.fci.systemd.UnitStates;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -13,17 +14,33 @@ public final class Stock {
     private static final Logger LOG = LoggerFactory.getLogger(Stock.class);
 
     private final Hands hands;
+    private final UnitStates units;
 
-    public Stock(Hands hands) {
+    public Stock(Hands hands, UnitStates units) {
         this.hands = hands;
+        this.units = units;
+    }
+
+    /// @param doubted is told of what was there and may be lacked now; must return at once
+    public void follow(Consumer<Need> doubted) {
+        units.follow(unit -> doubted.accept(new Need(Need.Kind.IDLE_UNIT, unit)));
     }
 
     /// @param answer is told the lack in words to follow the node's name, or that there is none; it is not called when nobody knows
     public void look(Need need, Consumer<Optional<String>> answer) {
         try {
-            answer.accept(hands.lack(need.kind().name(), need.name()));
+            answer.accept(need.kind() == Need.Kind.IDLE_UNIT
+                    ? running(need.name())
+                    : hands.lack(need.kind().name(), need.name()));
         } catch (HandsRefused e) {
             LOG.debug("it is not known whether {} is here: {}", need, e.getMessage());
         }
+    }
+
+    /// Of a unit that this node cannot use anyway enough is said. Nor does a bus that is lost keep a group away: a start looks itself.
+    private Optional<String> running(String unit) throws HandsRefused {
+        return hands.lack(Need.Kind.UNIT.name(), unit).isEmpty() && units.runs(unit).orElse(false)
+                ? Optional.of("runs " + unit + " outside of the group (systemctl stop " + unit + ")")
+                : Optional.empty();
     }
 }

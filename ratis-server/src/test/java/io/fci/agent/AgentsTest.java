@@ -100,7 +100,7 @@ class AgentsTest {
         var unit = agent(new ResourceSpec(WEB.name(), WEB.dependsOn(), POLICY, new ResourceKind.SystemdUnit(
                 "web.service")));
         assertThat(Need.of(new ResourceKind.SystemdUnit("web.service"))).as("its program comes with the daemon")
-                .containsExactly(new Need(Need.Kind.UNIT, "web.service"));
+                .extracting(Need::name).containsOnly("web.service");
         unit.start();
         var program = hands.started("orders", "web").orElseThrow();
         assertThat(program.argv()).endsWith("run", "web.service");

@@ -8,6 +8,9 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.Lack;
 import io.fci.core.view.Placement;
 import io.fci.needs.Stock;
+import io.fci.systemd.UnitStates;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,7 +22,8 @@ class InspectionTest {
 
     private final Station station = new Station();
     private final List<Throwable> faults = new CopyOnWriteArrayList<>();
-    private final Inspection inspection = new Inspection(Station.N1, station.journal, new Stock(station.hands), station.clock,
+    private final Inspection inspection = new Inspection(Station.N1, station.journal, new Stock(station.hands,
+            new UnitStates(Path.of("/nowhere"), Duration.ZERO)), station.clock,
             faults::add);
 
     @AfterEach

@@ -18,10 +18,12 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.hands.FakeHands;
 import io.fci.journal.FakeJournal;
+import io.fci.systemd.UnitStates;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +38,10 @@ class SurveyTest {
     private static final GroupName ORDERS = new GroupName("orders");
     private static final Lack LACK = new Lack(new Need(Need.Kind.PROGRAM, "/bin/web"), "has no program /bin/web");
     private static final GroupSpec SPEC = new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT,
-            List.of(new ResourceSpec(new ResourceName("web"), List.of(), ResourcePolicy.DEFAULT, new ResourceKind.Process(
-                    List.of("/bin/web"), Sorted.empty(), Optional.of("web"), Optional.empty(), 15))), "");
+            List.of(new ResourceSpec(new ResourceName("web"), List.of(), ResourcePolicy.DEFAULT,
+                    new ResourceKind.Process(
+                            List.of("/bin/web"), Sorted.empty(), Optional.of("web"), Optional.empty(), 15))),
+            "");
 
     private final FakeHands hands = new FakeHands();
     private final FakeJournal journal = new FakeJournal(N1, Beginning.STATE);
@@ -46,7 +50,9 @@ class SurveyTest {
 
     private void serve(int port) throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.99.1.1", port))
-                .addService(new NeedsService("c", new Stock(hands))).build().start();
+                .addService(new NeedsService("c", new Stock(hands,
+                        new UnitStates(Path.of("/nowhere"), Duration.ZERO))))
+                .build().start();
     }
 
     @BeforeEach

@@ -62,7 +62,8 @@ final class LackCodec {
                     case INTERFACE -> SpecProto.Lack.Kind.INTERFACE;
                     case DEVICE -> SpecProto.Lack.Kind.DEVICE;
                     case UNIT -> SpecProto.Lack.Kind.UNIT;
-case PORT -> SpecProto.Lack.Kind.PORT;
+                    case IDLE_UNIT -> SpecProto.Lack.Kind.IDLE_UNIT;
+                    case PORT -> SpecProto.Lack.Kind.PORT;
                 })
                 .setName(lack.need().name())
                 .setWords(lack.words())
@@ -80,7 +81,8 @@ case PORT -> SpecProto.Lack.Kind.PORT;
             case INTERFACE -> Need.Kind.INTERFACE;
             case DEVICE -> Need.Kind.DEVICE;
             case UNIT -> Need.Kind.UNIT;
-case PORT -> Need.Kind.PORT;
+            case IDLE_UNIT -> Need.Kind.IDLE_UNIT;
+            case PORT -> Need.Kind.PORT;
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw at.in("kind").wrong("unknown value " + in.getKindValue());
         }, in.getName()), in.getWords());
     }

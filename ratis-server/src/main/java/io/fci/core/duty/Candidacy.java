@@ -62,6 +62,11 @@ public final class Candidacy {
         answers.put(need, lack);
     }
 
+    /// What was answered may not hold any more: it is among the next questions.
+    public void doubt(Need need) {
+        answers.remove(need);
+    }
+
     /// What the cluster does not know yet, or not any more; some of it, if that is very much. What the machine did not answer stays as it was
     /// said before.
     public List<Command.ReportLacks> news(State state) {

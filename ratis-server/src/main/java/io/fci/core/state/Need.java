@@ -23,6 +23,8 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
         PROGRAM,
         /// A service of systemd that FCI alone starts.
         UNIT,
+        /// Such a service that nobody else has started.
+        IDLE_UNIT,
         /// Where a process works.
         DIRECTORY,
         /// One that may not be missing.
@@ -93,7 +95,8 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
             case FileSystem system -> system.isOnDevice()
                     ? List.of(new Need(Kind.DEVICE, system.device()))
                     : List.of();
-            case ResourceKind.SystemdUnit service -> List.of(new Need(Kind.UNIT, service.unit()));
+            case ResourceKind.SystemdUnit service -> List.of(new Need(Kind.UNIT, service.unit()),
+new Need(Kind.IDLE_UNIT, service.unit()));
             case ResourceKind.Program program -> of(program.process());
             case ResourceKind.Address address -> address.iface().filter(name -> !Networks.isNetwork(name))
                     .map(name -> new Need(Kind.INTERFACE, name)).stream().toList();
@@ -116,7 +119,7 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
 
     /// Whether the group takes it for itself while it runs, so that its owner cannot lack it.
     public boolean isOccupied() {
-        return kind == Kind.PORT;
+        return kind == Kind.PORT || kind == Kind.IDLE_UNIT;
     }
 
     /// Whether its machine has to start a program to look for it.

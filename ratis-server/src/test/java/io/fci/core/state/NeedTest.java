@@ -38,7 +38,7 @@ class NeedTest {
     @Test
     void aUnitIsNeededByItsName() {
         assertThat(Need.of(new ResourceKind.SystemdUnit("page.service"))).containsExactly(new Need(Need.Kind.UNIT,
-                "page.service"));
+                "page.service"), new Need(Need.Kind.IDLE_UNIT, "page.service"));
     }
 
     private static FileSystem disk(String source) {
