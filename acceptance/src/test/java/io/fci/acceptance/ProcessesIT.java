@@ -165,10 +165,12 @@ class ProcessesIT {
     void whyAnOcfAgentDoesNotStartIsTold() {
         lab.fci("create", "wrong", "--ocf", "heartbeat:Delay startdelay=soon", "--no-wait").orFail();
         eventually("it is not started", LIMIT, () -> lab.fci("history", "wrong").orFail().out(),
-                told -> told.contains("heartbeat:Delay validate-all exits with 2 (a parameter is not valid on this node): "
-                        + "Some of the instance parameters are invalid"));
+                told -> told
+                        .contains("heartbeat:Delay validate-all exits with 2 (a parameter is not valid on this node): "
+                                + "Some of the instance parameters are invalid"));
         lab.fci("delete", "wrong", "--force").orFail();
-        lab.fci("create", "late", "--ocf", "heartbeat:Delay startdelay=soon", "--skip-validation", "--no-wait").orFail();
+        lab.fci("create", "late", "--ocf", "heartbeat:Delay startdelay=soon", "--skip-validation", "--no-wait")
+                .orFail();
         eventually("its reason is told", LIMIT, () -> lab.fci("history", "late").orFail().out(),
                 told -> told.contains("heartbeat:Delay start exits with 2 (a parameter is not valid on this node): "
                         + "Some of the instance parameters are invalid"));

@@ -71,7 +71,7 @@ final class CreateCommand implements Callable<Integer> {
         try (var client = connection.open()) {
             var committed = client.groups()
                     .create(GroupSecrets.restored(wanted, client.groups()::get),
- r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
+                            r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
             committed.operation().ifPresent(handle -> waiting.follow(client, handle, terminal, output.format()));
             var group = waiting.dryRun() ? committed.group() : latest(client.groups(), committed);
             show(group);

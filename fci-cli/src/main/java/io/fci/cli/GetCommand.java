@@ -109,7 +109,7 @@ final class GetCommand implements Callable<Integer> {
     }
 
     private <M extends Message> void print(String key, List<M> items, Function<M, String> name, Rows table) {
-Function<Message, String> json = showSecrets ? Json::withSecrets : Json::text;
+        Function<Message, String> json = showSecrets ? Json::withSecrets : Json::text;
         switch (output.format()) {
             case JSON -> terminal.line(names.size() == 1
                     ? json.apply(items.getFirst())

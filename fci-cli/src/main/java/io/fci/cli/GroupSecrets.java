@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /// given back, also under other names.
 final class GroupSecrets {
     /// The guard goes by the same names.
-    private static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL", Pattern.CASE_INSENSITIVE);
+    private static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL",
+            Pattern.CASE_INSENSITIVE);
     private static final Pattern REFERENCE = Pattern.compile("\\(secret ([^/ ]+)/[^/ ]+/.+\\)");
     /// A comma within the value of a mount option is quoted or doubled.
     private static final Pattern OPTION = Pattern.compile("([^,=]+)=((?:\"[^\"]*\"|[^,]|,,)*+)");

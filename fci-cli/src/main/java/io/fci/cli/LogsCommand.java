@@ -71,12 +71,14 @@ final class LogsCommand implements Callable<Integer> {
                 .build();
         try (var client = connection.open(); var printed = client.output(request)) {
             var discreet = showSecrets
-? UnaryOperator.<String>identity()
-: GroupSecrets.hiding(client.groups().read(GetGroupRequest.newBuilder().setName(name.split("/", 2)[0])
-.setRead(request.getRead()).build()).getGroup());
-while (!terminal.broken() && printed.hasNext()) {
-var part = printed.next();
-show(part.toBuilder().clearLines().addAllLines(part.getLinesList().stream().map(discreet).toList()).build());
+                    ? UnaryOperator.<String>identity()
+                    : GroupSecrets
+                            .hiding(client.groups().read(GetGroupRequest.newBuilder().setName(name.split("/", 2)[0])
+                                    .setRead(request.getRead()).build()).getGroup());
+            while (!terminal.broken() && printed.hasNext()) {
+                var part = printed.next();
+                show(part.toBuilder().clearLines().addAllLines(part.getLinesList().stream().map(discreet).toList())
+                        .build());
             }
         }
         return ExitCode.OK.number();

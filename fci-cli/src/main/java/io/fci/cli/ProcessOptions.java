@@ -88,7 +88,8 @@ final class ProcessOptions {
         var managed = Stream.concat(units.stream().map(unit -> resource(Resource.newBuilder().setSystemdUnit(
                 SystemdUnit.newBuilder().setUnit(unit)))),
                 agents.stream().map(agent -> resource(Resource.newBuilder().setOcf(
-                        agent.toBuilder().addAllEnvironmentFiles(environmentFiles).setSkipValidation(skipValidation)))));
+                        agent.toBuilder().addAllEnvironmentFiles(environmentFiles)
+                                .setSkipValidation(skipValidation)))));
         return Stream.concat(managed,
                 processes.stream().map(process -> resource(ShellWords.split(process), limits))).toList();
     }

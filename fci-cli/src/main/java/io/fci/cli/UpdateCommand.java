@@ -50,7 +50,7 @@ final class UpdateCommand implements Callable<Integer> {
         }
         try (var client = connection.open()) {
             var whole = GroupSecrets.restored(wanted, client.groups()::get);
-var committed = client.groups().update(whole, r -> r.setRequestId(waiting.requestId())
+            var committed = client.groups().update(whole, r -> r.setRequestId(waiting.requestId())
                     .setValidateOnly(waiting.dryRun())
                     // All of both, also where the file has no labels any more.
                     .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))

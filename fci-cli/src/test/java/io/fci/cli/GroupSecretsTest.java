@@ -20,7 +20,8 @@ class GroupSecretsTest {
                 .putEnvironment("COLOR", "red").putEnvironment("KEYS", "1");
         spec.addResourcesBuilder().setId("db").getOcfBuilder().putParameters("passwd", "swordfish two")
                 .putParameters("options", "ro,pass=a,,swordfish");
-        spec.addResourcesBuilder().setId("disk").getFileSystemBuilder().setOptions("ro,password=\"$a,swordfish\",vers=3");
+        spec.addResourcesBuilder().setId("disk").getFileSystemBuilder()
+                .setOptions("ro,password=\"$a,swordfish\",vers=3");
         return group.build();
     }
 
@@ -37,7 +38,8 @@ class GroupSecretsTest {
                 Json.text(orders()).replace("\"orders\"", "\"copy\"").replace("\"web\"", "\"front\""));
         var expected = orders().toBuilder().setName("copy");
         expected.getSpecBuilder().getResourcesBuilder(0).setId("front");
-        assertThat(GroupSecrets.restored(GroupFile.read(file), Map.of("orders", orders())::get)).isEqualTo(expected.build());
+        assertThat(GroupSecrets.restored(GroupFile.read(file), Map.of("orders", orders())::get))
+                .isEqualTo(expected.build());
     }
 
     @Test

@@ -42,7 +42,7 @@ public final class Ending {
         if (pid.isEmpty()) {
             if (early.size() < EARLY) {
                 early.put(process.pid(), new End(process, sentence));
-news.release();
+                news.release();
             }
         } else if (pid.getAsLong() == process.pid()) {
             end(sentence);

@@ -56,7 +56,7 @@ final class ProcessAgent implements Agent {
         this.resource = resource;
         this.program = program;
         this.kind = program.process();
-this.begun = kind.command();
+        this.begun = kind.command();
         this.outlivesProcesses = program.outlivesProcesses();
         this.identity = identity;
         this.addresses = addresses;

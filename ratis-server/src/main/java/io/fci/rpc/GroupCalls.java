@@ -139,8 +139,8 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
                     reader.labels("group.labels", group), desired);
             site.require(command.spec(), Optional.empty());
-var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-command.withLacks(site.nodes().lacks(consensus.journal().state(), name, command.spec())));
+            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
+                    command.withLacks(site.nodes().lacks(consensus.journal().state(), name, command.spec())));
             var response = CreateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setGroup(stored(done, name));
@@ -183,7 +183,7 @@ command.withLacks(site.nodes().lacks(consensus.journal().state(), name, command.
         var command = update.command(request, state, stored);
         site.require(command.spec(), Optional.of(stored.spec()));
         if (stored.owner().isEmpty() && !(stored.spec().resources().equals(command.spec().resources())
-&& stored.spec().possibleNodes().equals(command.spec().possibleNodes()))) {
+                && stored.spec().possibleNodes().equals(command.spec().possibleNodes()))) {
             // It may get a node by this very change.
             command = command.withLacks(site.nodes().lacks(state, name, command.spec()));
         }

@@ -13,7 +13,8 @@ import java.util.UUID;
 record Exits(Ending ending) implements GuardEvents {
     @Override
     public void exited(String group, long epoch, String resource, long pid, int status, int signal) {
-        ending.exited(new Remaining.Main(pid, true, status, signal), "process " + pid + " ended with status " + status + ", signal " + signal);
+        ending.exited(new Remaining.Main(pid, true, status, signal),
+                "process " + pid + " ended with status " + status + ", signal " + signal);
     }
 
     @Override

@@ -383,7 +383,8 @@ class ApiServerTest {
     void aNodeWithoutAClusterDoesNotServe() throws StartFailed {
         var journal = new FakeJournal(new NodeName("n1"), State.EMPTY);
         try (var server = ApiServer.start(TestNode.config("127.0.0.1", 0, Optional.empty()), Optional.empty(), journal,
-                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, List.of())) {
+                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE,
+                List.of())) {
             var channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
             try {
                 assertThat(HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance())

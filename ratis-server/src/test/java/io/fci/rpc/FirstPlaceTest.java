@@ -41,7 +41,8 @@ class FirstPlaceTest {
         node.lacks = (_, _, spec) -> {
             var need = Need.of(spec).first();
             var found = new TreeMap<NodeName, List<Lack>>();
-            Stream.of(nodes).forEach(each -> found.put(new NodeName(each), List.of(new Lack(need, "has no " + need.name()))));
+            Stream.of(nodes)
+                    .forEach(each -> found.put(new NodeName(each), List.of(new Lack(need, "has no " + need.name()))));
             return found;
         };
     }

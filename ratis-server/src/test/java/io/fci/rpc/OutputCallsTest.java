@@ -66,7 +66,8 @@ class OutputCallsTest {
                 .addService(new OutputService(CLUSTER, new Printed(second, new SystemClock()))).build().start();
         outputs = new Outputs(new NodeName("n1"), CLUSTER, new Printed(first, new SystemClock()), Optional::empty);
         server = ApiServer.start(TestNode.config("127.0.0.1", 0, Optional.empty()), Optional.empty(), journal,
-                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, outputs, TestNode.AGENTS, LackProbe.NONE, List.of());
+                AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE, outputs, TestNode.AGENTS, LackProbe.NONE,
+                List.of());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
         decide(new Command.ClusterInit(CLUSTER, Stream.of("n1", "n2", "n3").map(name -> new Command.ClusterInit.Member(
                 new NodeName(name),

@@ -90,7 +90,8 @@ public final class TcpSockets implements AutoCloseable {
                     byte[] bound = new byte[message.get(at + 16) == INET ? 4 : 16];
                     message.get(at + 24, bound);
                     boolean anyInterface = message.getInt(at + 56) == 0;
-                    boolean both = Netlink.find(message, at, HEADERS, IPV6_ONLY).filter(only -> only[0] == 0).isPresent();
+                    boolean both = Netlink.find(message, at, HEADERS, IPV6_ONLY).filter(only -> only[0] == 0)
+                            .isPresent();
                     if (anyInterface && covers(ipv6(bound), both, address.getAddress())) {
                         found.set(true);
                     }

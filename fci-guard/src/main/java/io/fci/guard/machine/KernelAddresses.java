@@ -50,7 +50,8 @@ final class KernelAddresses implements Addresses {
     public void requirePort(InetAddress address, int port) throws IOException, RefusedException {
         try (var sockets = TcpSockets.open()) {
             if (sockets.listens(address, port)) {
-                throw RefusedException.lacking("has port " + port + " taken by another program", "port", Integer.toString(port));
+                throw RefusedException.lacking("has port " + port + " taken by another program", "port",
+                        Integer.toString(port));
             }
         }
     }

@@ -88,7 +88,8 @@ class TcpSocketsTest {
             boolean taken) throws IOException {
         try (var listening = ServerSocketChannel.open(family).bind(new InetSocketAddress(bound, 0));
                 var sockets = TcpSockets.open()) {
-            assertThat(sockets.listens(InetAddress.ofLiteral(wanted), listening.socket().getLocalPort())).isEqualTo(taken);
+            assertThat(sockets.listens(InetAddress.ofLiteral(wanted), listening.socket().getLocalPort()))
+                    .isEqualTo(taken);
         }
     }
 

@@ -20,7 +20,7 @@ final class GroupCommandCodec {
                 .setSpec(SpecCodec.encode(c.spec()))
                 .addAllLabels(SpecCodec.encode(c.labels()))
                 .setDesired(SpecCodec.encode(c.desired()))
-.addAllLacks(LackCodec.encode(c.lacks()))
+                .addAllLacks(LackCodec.encode(c.lacks()))
                 .build();
     }
 
@@ -39,7 +39,7 @@ final class GroupCommandCodec {
                 .addAllLabels(SpecCodec.encode(update.labels()))
                 .setAllowDisruption(update.allowDisruption())
                 .setDefer(update.defer())
-.addAllLacks(LackCodec.encode(update.lacks()));
+                .addAllLacks(LackCodec.encode(update.lacks()));
         update.generation().ifPresent(out::setGeneration);
         return out.build();
     }

@@ -47,7 +47,7 @@ final class ServiceCodec {
     static SpecProto.Ocf encode(OcfAgent ocf) {
         return SpecProto.Ocf.newBuilder().setAgent(ocf.agent()).addAllParameters(SpecCodec.encode(ocf.parameters()))
                 .addAllEnvironmentFiles(ocf.environmentFiles()).setMonitorMillis(ocf.monitorMillis())
-.setSkipValidation(!ocf.validates())
+                .setSkipValidation(!ocf.validates())
                 .addAllDeepMonitors(ocf.deepMonitors().stream().map(deep -> SpecProto.Ocf.DeepMonitor.newBuilder()
                         .setDepth(deep.depth()).setIntervalMillis(deep.intervalMillis()).build()).toList())
                 .build();

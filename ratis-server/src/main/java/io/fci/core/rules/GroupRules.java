@@ -63,7 +63,7 @@ public final class GroupRules {
         var group = Assignment.fresh(turn, bare);
         turn.put(group);
         turn.event(Severity.INFO, "GROUP_CREATED", group, Optional.empty(), "group " + c.group() + " is created");
-group = LackRules.foreseen(turn, group, c.lacks());
+        group = LackRules.foreseen(turn, group, c.lacks());
         if (c.desired() == Desired.ONLINE) {
             requireSomethingToRun(c.group(), c.spec());
             var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
@@ -102,7 +102,7 @@ group = LackRules.foreseen(turn, group, c.lacks());
         turn.put(next);
         turn.event(Severity.INFO, "GROUP_UPDATED", next, Optional.empty(), "group " + c.group() + " is at generation "
                 + versions.generation() + change.words(group));
-LackRules.foreseen(turn, next, c.lacks());
+        LackRules.foreseen(turn, next, c.lacks());
         if (next.ownership() instanceof Unowned(var reason) && reason.isPresent()) {
             WaitingGroups.place(turn);
         }

@@ -59,7 +59,8 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
     @Override
     public Optional<Trial> trial() {
         return validates
-                ? Optional.of(new Trial(command(VALIDATE), Sorted.with(Sorted.<String, String>empty(), "OCF_CHECK_LEVEL", "10")))
+                ? Optional.of(new Trial(command(VALIDATE),
+                        Sorted.with(Sorted.<String, String>empty(), "OCF_CHECK_LEVEL", "10")))
                 : Optional.empty();
     }
 
@@ -146,7 +147,7 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
             default -> "";
         };
         return new Exit(status == 0 || status == DEGRADED && command.getLast().equals(MONITOR)
-|| status == UNIMPLEMENTED && command.getLast().equals(VALIDATE),
+                || status == UNIMPLEMENTED && command.getLast().equals(VALIDATE),
                 called(command) + " exits with " + status + meaning);
     }
 

@@ -136,7 +136,7 @@ class SpecRoundTripPropertyTest {
                 .as((values, agent, monitor) -> (ResourceKind) new OcfAgent(agent, environment(values),
                         values.isEmpty() ? List.of() : List.of("-/etc/secrets"), monitor,
                         values.isEmpty() ? List.of() : List.of(new OcfAgent.DeepMonitor(10, monitor + 1_000)),
-monitor % 2 == 0));
+                        monitor % 2 == 0));
         var systems = Combinators
                 .combine(Arbitraries.of("/dev/sdb1", "UUID=a-b", "nas:/x"), Arbitraries.of("", "ro,noatime"),
                         Arbitraries.of(true, false))
