@@ -19,10 +19,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /// The lease thread: brings the [LeaseKeeper] the time, datagrams and orders, and does what it says, in order. It compares the
-/// deadline with the clock first in every round, sleeps in short steps to absolute times (a relative wait would be stretched by a
-/// pause of the whole guard), and never waits for a hand, a disk or a reader.
+/// deadline with the clock first in every round, sleeps until the next thing is due (a [DeadlineWatch] wakes it when a pause of the
+/// machine has stretched that), and never waits for a hand, a disk or a reader.
 final class LeaseLoop {
-    private static final long TICK_NANOS = 10_000_000;
+    /// A pause within a sleep goes unnoticed, so none is as long as one in which an acceptor could miss a holder.
+    private static final long LONGEST_SLEEP_NANOS = Profile.LEAST_WAIT_NANOS / 3;
     private static final int DATAGRAMS_A_ROUND = 64;
     private static final int ORDERS_A_ROUND = 64;
     private static final long HEALTH_NANOS = 1_000_000_000;
@@ -36,6 +37,8 @@ final class LeaseLoop {
     private final Vitals vitals;
     private final LeaseKeeper keeper;
     private final LeaseOrders orders;
+    private final DeadlineWatch deadline;
+    private final LeasePlane.Receiver receiver = this::receive;
     private Consumer<TeardownWorker.Loss> teardown = _ -> {};
     private Runnable daemonSilent = () -> {};
     private Runnable launcherGone = () -> {};
@@ -63,6 +66,7 @@ final class LeaseLoop {
         this.health = vitals.told(now, 0, plane.arrived());
         this.keeper = new LeaseKeeper(settings.node(), guard, profile, acceptors, vitals, found, now);
         this.orders = new LeaseOrders(keeper, notes);
+        this.deadline = new DeadlineWatch(plane::wake);
     }
 
     /// None of them may block: `begin`, `silent`, which ends a daemon that hangs, and `unwatched`, which ends this guard.
@@ -70,6 +74,7 @@ final class LeaseLoop {
         teardown = begin;
         daemonSilent = silent;
         launcherGone = unwatched;
+        deadline.start();
         Thread.ofPlatform().daemon().name("lease").start(this::run);
     }
 
@@ -92,23 +97,35 @@ final class LeaseLoop {
 
     private void run() {
         plane.greet();
+        long planned = 0;
         while (true) {
-            if (keeper.isInDoubt(BootClock.now())) {
-                // A late thread may find the acknowledgement that saves the lease already received: that is read before the verdict.
-                plane.drain(DATAGRAMS_A_ROUND, this::receive);
-                perform(keeper.judge(BootClock.now()));
-            }
-            plane.drain(DATAGRAMS_A_ROUND, this::receive);
-            obey();
-            long now = BootClock.now();
-            perform(keeper.round(now));
-            launcher.alive(now);
-            if (launcher.gone()) {
-                perform(keeper.unwatched(now));
-            }
-            tellHealth(now);
-            sleep(Math.min(keeper.next(), now + TICK_NANOS));
+            // A method of its own, because the body of an endless loop is compiled only after many minutes.
+            planned = round(planned);
         }
+    }
+
+    /// @param planned until when the last round meant to sleep
+    /// @return the same of this one
+    private long round(long planned) {
+        long woken = BootClock.now();
+        keeper.slept(Math.min(planned, woken));
+        if (keeper.isInDoubt(woken)) {
+            // A late thread may find the acknowledgement that saves the lease already received: that is read before the verdict.
+            plane.drain(DATAGRAMS_A_ROUND, receiver);
+            perform(keeper.judge(BootClock.now()));
+        }
+        plane.drain(DATAGRAMS_A_ROUND, receiver);
+        boolean more = obey();
+        long now = BootClock.now();
+        perform(keeper.round(now));
+        launcher.alive(now);
+        if (launcher.gone()) {
+            perform(keeper.unwatched(now));
+        }
+        tellHealth(now);
+        long until = more ? now : Math.min(keeper.next(), now + LONGEST_SLEEP_NANOS);
+        sleep(until);
+        return until;
     }
 
     private void sleep(long until) {
@@ -133,14 +150,16 @@ final class LeaseLoop {
         perform(keeper.receive(BootClock.now(), from, message));
     }
 
-    private void obey() {
+    /// @return whether orders may be left
+    private boolean obey() {
         for (int count = 0; count < ORDERS_A_ROUND; count++) {
             var order = orders.next();
             if (order.isEmpty()) {
-                return;
+                return false;
             }
             perform(orders.obey(order.get(), BootClock.now()));
         }
+        return true;
     }
 
     private void perform(List<Effect> effects) {
@@ -153,7 +172,10 @@ final class LeaseLoop {
     private void perform(Effect effect) {
         switch (effect) {
             case Effect.Send m -> plane.send(m.to(), m.message());
-            case Effect.EndAt m -> launcher.heldUntil(m.nanos());
+            case Effect.EndAt m -> {
+                launcher.heldUntil(m.nanos());
+                deadline.until(m.nanos());
+            }
             case Effect.Permit m -> permission.until(m.incarnation(), m.untilNanos());
             case Effect.OpenUntil m -> machine.gate().openUntil(m.nanos());
             case Effect.PetUntil m -> watchdog.freshUntil(m.nanos());

@@ -33,6 +33,7 @@ final class Strangers {
     private final String own;
     private final String anybody;
     private long read;
+    private long dropped;
 
     Strangers(InetSocketAddress address) throws IOException {
         channel = open(address);
@@ -61,11 +62,20 @@ final class Strangers {
     /// How many datagrams of strangers have come since the start. Reads the kernel's table of sockets: not for the lease
     /// thread, and for one thread at a time.
     long count() throws IOException {
+        long before = read;
         for (int i = 0; i < AT_ONCE && channel.receive(nothing.clear()) != null; i++) {
             read++;
         }
+        // The kernel drops only what finds the queue full.
+        if (read > before) {
+            dropped = dropped();
+        }
+        return read + dropped;
+    }
+
+    private long dropped() throws IOException {
         try (var lines = Files.lines(table)) {
-            return read + lines.filter(line -> line.contains(own)).map(line -> line.strip().split(" +"))
+            return lines.filter(line -> line.contains(own)).map(line -> line.strip().split(" +"))
                     .filter(fields -> fields.length > DROPS && fields[LOCAL].equals(own)
                             && fields[REMOTE].equals(anybody))
                     .mapToLong(fields -> Long.parseLong(fields[DROPS])).sum();

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class GuardTwin {
     private static final String LEASE = "lease";
     private static final int DATAGRAMS = 400;
-    /// The thread looks up every 10 ms while it waits. So rarely is enough for no acceptor to find that it stood still.
+    /// The thread looks up now and then while it waits. So rarely is enough for no acceptor to find that it stood still.
     private static final long LOOK = 100 * Timeline.MILLI;
 
     private static final long SHORT_SIGHTED = 10 * Timeline.MILLI;

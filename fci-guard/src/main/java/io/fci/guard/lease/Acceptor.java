@@ -49,12 +49,14 @@ public record Acceptor(long acceptorIncarnation, SortedMap<String, Watch> watche
         }
 
         long waitNanos() {
-            return heard.map(steered ? Steering::acceptorWaitNanos : Profile::acceptorWaitNanos)
-                    .orElse(UNHEARD_WAIT_NANOS);
+            if (heard.isEmpty()) {
+                return UNHEARD_WAIT_NANOS;
+            }
+            return steered ? Steering.acceptorWaitNanos(heard.get()) : heard.get().acceptorWaitNanos();
         }
 
         long graceNanos() {
-            return heard.map(profile -> 2 * profile.renewNanos()).orElse(UNHEARD_GRACE_NANOS);
+            return heard.isPresent() ? 2 * heard.get().renewNanos() : UNHEARD_GRACE_NANOS;
         }
 
         boolean ranOut(long now) {
@@ -90,6 +92,9 @@ public record Acceptor(long acceptorIncarnation, SortedMap<String, Watch> watche
     /// This guard read its clock at `from` and did nothing until `to`. Half of the shortest wait is too little to miss a
     /// holder that renews several times within it.
     public Acceptor stoodStill(long from, long to) {
+        if (to - from < Profile.LEAST_WAIT_NANOS / 2) {
+            return this;
+        }
         for (var watch : watches.values()) {
             if (to - from >= watch.waitNanos() / 2) {
                 return new Acceptor(acceptorIncarnation, watches, to);
@@ -193,6 +198,22 @@ public record Acceptor(long acceptorIncarnation, SortedMap<String, Watch> watche
             });
         }
         return verdicts;
+    }
+
+    /// The first moment after `nanos` at which another holder is missed, unless it is heard before.
+    public long nextMissed(long nanos) {
+        long next = Long.MAX_VALUE;
+        for (var watch : watches.values()) {
+            long at = missedFrom(watch);
+            if (!watch.over() && at > nanos) {
+                next = Math.min(next, at);
+            }
+        }
+        return next;
+    }
+
+    private long missedFrom(Watch watch) {
+        return Math.max(watch.processedNanos() + watch.waitNanos(), resumedNanos + watch.graceNanos());
     }
 
     /// Its wait is out, and this guard has listened.

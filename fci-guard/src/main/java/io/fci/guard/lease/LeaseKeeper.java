@@ -74,6 +74,11 @@ public final class LeaseKeeper {
         looked = Math.max(looked, now);
     }
 
+    /// The thread slept until then because nothing was due, and a datagram would have woken it: that is no standstill.
+    public void slept(long until) {
+        looked = Math.max(looked, until);
+    }
+
     private void begin(long now) {
         look(now);
         effects.clear();
@@ -414,6 +419,9 @@ public final class LeaseKeeper {
     private void hold(long now, HandsRequest.Adopt request) {
         lease.begin(now, request.incarnation());
         testimony.adopted(now, request);
+        // All that recurs is done in one round, so that the thread wakes once for it.
+        testimony.keepStep(now);
+        signsOfLife.dueFrom(now);
         heed(now, request.view());
     }
 

@@ -20,6 +20,8 @@ final class Testimony {
     /// This node's last incarnation, once everything of it is gone: said until the next one is adopted.
     private OptionalLong dead = OptionalLong.empty();
     private int deadSaid;
+    /// When the next wait is out, as of the last round.
+    private long missedNanos = Long.MAX_VALUE;
 
     Testimony(Profile profile) {
         this.rounds = new Recurring(profile);
@@ -74,12 +76,22 @@ final class Testimony {
         rounds.dueFrom(0);
     }
 
+    /// A holder is called silent in the moment in which its wait is out, and not at the next round: its clients wait for that word.
     boolean isDue(long now) {
-        return rounds.isDue(now);
+        boolean due = rounds.isDue(now) || now >= missedNanos;
+        if (due) {
+            missedNanos = acceptor.nextMissed(now);
+        }
+        return due;
     }
 
     long next() {
-        return rounds.next();
+        return Math.min(rounds.next(), missedNanos);
+    }
+
+    /// The rounds fall together with the renewals that begin now.
+    void keepStep(long now) {
+        rounds.dueFrom(now);
     }
 
     /// What everybody is to hear now.

@@ -18,6 +18,7 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
     /// The coarsest step of a clock that is read here, added once to what an acceptor waits.
     public static final long GRANULE_NANOS = 1_000_000;
 
+    private static final int LONGEST_NAME = 16;
     private static final int LEAST_RENEW = 10;
     private static final int MOST_RENEW = 1_000;
     private static final int RENEWALS = 4;
@@ -26,6 +27,9 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
     private static final int MOST_TOGETHER = 10_000;
     private static final int LEAST_ORDINARY_LEASE = 1_000;
     private static final long NANOS = 1_000_000;
+
+    /// No acceptor waits for less, whatever the numbers of the holder are.
+    public static final long LEAST_WAIT_NANOS = (LEAST_LEASE + LEAST_REACTION) * NANOS;
 
     public static final Profile FAST = new Profile("fast", 25, 150, 60);
     public static final Profile LAN = new Profile("lan", 50, 300, 100);
@@ -36,12 +40,22 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
     private static final List<Profile> VALUES = List.of(FAST, LAN, RELAXED, SAFE, WAN);
 
     public Profile {
-        if (!name.matches("[a-z]{1,16}")) {
+        if (!isName(name)) {
             throw new IllegalArgumentException("profile '" + name + "' is not a name");
         }
         broken(renewMillis, leaseMillis, reactionMillis).ifPresent(sentence -> {
             throw new IllegalArgumentException(sentence);
         });
+    }
+
+    /// By hand, because it is asked of every renewal.
+    private static boolean isName(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (name.charAt(i) < 'a' || name.charAt(i) > 'z') {
+                return false;
+            }
+        }
+        return !name.isEmpty() && name.length() <= LONGEST_NAME;
     }
 
     /// Those with a name, the fastest first.
@@ -56,7 +70,8 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
     /// Which bound such numbers break and by how much, if they do.
     public static Optional<String> broken(int renewMillis, int leaseMillis, int reactionMillis) {
         if (renewMillis < LEAST_RENEW) {
-            return Optional.of(tooLittle("renew", renewMillis, LEAST_RENEW, "the guard looks up every 10 ms"));
+            return Optional
+                    .of(tooLittle("renew", renewMillis, LEAST_RENEW, "launcher and kernel count in steps of 10 ms"));
         }
         if (renewMillis > MOST_RENEW) {
             return Optional.of(tooMuch("renew", renewMillis, MOST_RENEW,
