@@ -29,6 +29,8 @@ final class GuardNews implements GuardEvents {
     /// Started to run in the background, a program ends as soon as it has started another one.
     private static final String FOREGROUND = "a program that goes to the background has to be told to stay in the foreground, or needs forking";
 
+    /// While its guard speaks, a leader acts only on what it has seen of its followers for seconds.
+    private static final long PEERS_NANOS = 250_000_000;
     private static final Logger LOG = LoggerFactory.getLogger(GuardNews.class);
 
     private record Concerned(Monitor monitor, NodeLife life, Losses losses, LeadershipTransfer transfer,
@@ -37,6 +39,8 @@ final class GuardNews implements GuardEvents {
 
     private volatile @Nullable Concerned concerned;
     private volatile Optional<LeaseHealth> health = Optional.empty();
+    /// Belongs to the thread that tells how long the guard is quiet.
+    private long peersSeenNanos = System.nanoTime();
 
     /// Before the link is started: they need the link themselves.
     void tell(Monitor monitor, NodeLife life, Losses losses, LeadershipTransfer transfer, Followers followers,
@@ -131,8 +135,12 @@ final class GuardNews implements GuardEvents {
 
     @Override
     public void quiet(Duration quiet) {
-        concerned().transfer().look(quiet);
-        concerned().followers().look();
+        long now = System.nanoTime();
+        if (quiet.isPositive() || now - peersSeenNanos >= PEERS_NANOS) {
+            peersSeenNanos = now;
+            concerned().transfer().look(quiet);
+            concerned().followers().look();
+        }
         concerned().timekeeper().look();
         concerned().voice().look(quiet);
     }

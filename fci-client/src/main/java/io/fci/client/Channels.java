@@ -75,6 +75,8 @@ final class Channels implements AutoCloseable {
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .directExecutor()
+                // Fixed, because gRPC would follow answers with pings to find the best one.
+                .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MOST_INBOUND)
                 // Notices a node that is gone while a long poll or a watch waits for it.
                 .keepAliveTime(10, TimeUnit.SECONDS)

@@ -26,6 +26,11 @@ public interface Journal extends AutoCloseable {
 
     Leadership leadership();
 
+    /// The same as [Leadership#mine], for those who ask many times a second.
+    default boolean leads() {
+        return leadership().mine();
+    }
+
     /// Why no majority comes back by itself, and the way out, in one sentence; empty: one may.
     default Optional<String> obstacle() {
         return Optional.empty();

@@ -47,7 +47,7 @@ public final class Followers {
 
     /// Tells of one at a time; what is not decided is told again at a later look.
     public void look() {
-        if (!told.isDone() || !journal.leadership().mine()) {
+        if (!told.isDone() || !journal.leads()) {
             return;
         }
         var state = journal.state();

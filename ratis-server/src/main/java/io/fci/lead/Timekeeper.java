@@ -41,7 +41,7 @@ public final class Timekeeper {
     }
 
     public void look() {
-        if (!journal.leadership().mine() || !proposed.isDone()) {
+        if (!journal.leads() || !proposed.isDone()) {
             return;
         }
         if (asked && !proposed.isCompletedExceptionally()) {

@@ -126,7 +126,7 @@ public final class Losses implements AutoCloseable {
         synchronized (doubts) {
             any = doubts.any(state);
         }
-        if (any && journal.leadership().mine()) {
+        if (any && journal.leads()) {
             var unanswered = unanswered();
             List<Deed> due;
             synchronized (doubts) {

@@ -117,7 +117,7 @@ public final class Publishing implements AutoCloseable {
         attempts.retain(Stream.of(unpublished, unremoved, unseen, untested).flatMap(Set::stream)
                 .collect(Collectors.toSet()));
         // All nodes remove, and one complains.
-        var said = journal.leadership().mine()
+        var said = journal.leads()
                 ? Stream.of(untested, unpublished, unremoved)
                 : Stream.of(untested, unpublished);
         concerns = said.flatMap(Set::stream).flatMap(otherwise -> attempts.complaint(otherwise).stream()).toList();

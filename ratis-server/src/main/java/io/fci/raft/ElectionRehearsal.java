@@ -119,7 +119,7 @@ final class ElectionRehearsal {
     private RaftJournal leader() throws TimeoutException {
         while (left() > 0) {
             for (var journal : journals) {
-                if (journal.leadership().mine() && journal.state().clusterId().isPresent()) {
+                if (journal.leads() && journal.state().clusterId().isPresent()) {
                     return journal;
                 }
             }

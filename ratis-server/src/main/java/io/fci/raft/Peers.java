@@ -9,23 +9,27 @@ import io.fci.raft.forward.PeerClient.Log;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The other nodes of the cluster, and the questions that nodes ask each other. Safe for use by any thread; questions block for seconds at
 /// most.
-final class Peers {
+final class Peers implements AutoCloseable {
     private final NodeConfig config;
     private final Supplier<Optional<SslContext>> tls;
     private final Executor threads;
-    private final Clock clock;
+    private final Forwarder forwarder;
+    /// For what is asked every few seconds. Each is kept for as long as it is answered over.
+    private final Map<NodeName, PeerClient> kept = new ConcurrentHashMap<>();
 
     /// Connections to all of them, kept for several questions.
     record Connected(SortedMap<NodeName, PeerClient> clients) implements AutoCloseable {
@@ -45,7 +49,7 @@ final class Peers {
         this.config = config;
         this.tls = tls;
         this.threads = threads;
-        this.clock = clock;
+        this.forwarder = new Forwarder(config.clusterId().toString(), this::address, tls, clock);
     }
 
     List<NodeName> names() {
@@ -62,9 +66,9 @@ final class Peers {
         return new PeerClient(address(node), tls.get(), config.clusterId().toString());
     }
 
-    /// A way for proposals to whoever leads.
+    /// The way for proposals to whoever leads.
     Forwarder forwarder() {
-        return new Forwarder(config.clusterId().toString(), this::address, tls, clock);
+        return forwarder;
     }
 
     private InetSocketAddress address(NodeName node) {
@@ -85,7 +89,7 @@ final class Peers {
     /// Who says that it cannot connect to this node.
     SortedSet<NodeName> cutOff() {
         var cutOff = new TreeSet<NodeName>();
-        askAll(other -> other.isCutOffFrom(config.node().value())).forEach((node, answer) -> {
+        atOnce(this::isCutOff).forEach((node, answer) -> {
             if (answer) {
                 cutOff.add(node);
             }
@@ -93,9 +97,22 @@ final class Peers {
         return cutOff;
     }
 
+    private boolean isCutOff(NodeName node) {
+        var other = kept.computeIfAbsent(node, this::client);
+        var answer = other.isCutOffFrom(config.node().value());
+        if (answer.isEmpty()) {
+            kept.remove(node);
+            other.close();
+        }
+        return answer.orElse(false);
+    }
+
     /// Whether this node can connect to the other one.
     CompletableFuture<Boolean> reaches(String node) {
         return CompletableFuture.supplyAsync(() -> {
+            if (forwarder.reaches(new NodeName(node))) {
+                return true;
+            }
             try (var other = client(new NodeName(node))) {
                 return other.level().isPresent();
             }
@@ -105,12 +122,21 @@ final class Peers {
     /// Each on a connection of its own, all at once.
     private <T> SortedMap<NodeName, T> askAll(Function<PeerClient, T> question) {
         try (var connected = connect()) {
-            var answers = new TreeMap<NodeName, CompletableFuture<T>>();
-            connected.clients().forEach((node, its) -> answers.put(node,
-                    CompletableFuture.supplyAsync(() -> question.apply(its), threads)));
-            var all = new TreeMap<NodeName, T>();
-            answers.forEach((node, answer) -> all.put(node, answer.join()));
-            return all;
+            return atOnce(node -> question.apply(connected.to(node)));
         }
+    }
+
+    private <T> SortedMap<NodeName, T> atOnce(Function<NodeName, T> question) {
+        var answers = new TreeMap<NodeName, CompletableFuture<T>>();
+        names().forEach(node -> answers.put(node, CompletableFuture.supplyAsync(() -> question.apply(node), threads)));
+        var all = new TreeMap<NodeName, T>();
+        answers.forEach((node, answer) -> all.put(node, answer.join()));
+        return all;
+    }
+
+    @Override
+    public void close() {
+        forwarder.close();
+        kept.values().forEach(PeerClient::close);
     }
 }

@@ -158,7 +158,8 @@ public final class RaftJournal implements Journal, Elections {
         member = started;
         every(LifeWatch.EVERY_MILLIS, watch, new LifeWatch(started::life, fatal));
         every(Reconnecting.EVERY_MILLIS, peerWatch, started.reconnecting(timing));
-        every(Reconnecting.EVERY_MILLIS, peerWatch, this::doubtLeader);
+        every(Reconnecting.EVERY_MILLIS, peerWatch, this::followLeader);
+        every(CommitRecord.EVERY_MILLIS, peerWatch, started.commitRecord());
         every(OneWay.EVERY_MILLIS, peerWatch, oneWay);
         every(LostLogs.EVERY_MILLIS, peerWatch, lostLogs);
         if (started.voter()) {
@@ -174,9 +175,12 @@ public final class RaftJournal implements Journal, Elections {
         thread.scheduleWithFixedDelay(new Vital(work, fatal), millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    private void doubtLeader() {
-        if (leader().isEmpty()) {
+    private void followLeader() {
+        var leader = leader();
+        if (leader.isEmpty()) {
             forwarder.leaderLost();
+        } else if (!leader.get().equals(config.node())) {
+            forwarder.prepare(leader.get());
         }
     }
 
@@ -299,7 +303,7 @@ public final class RaftJournal implements Journal, Elections {
         peerWatch.shutdownNow();
         duties.close();
         groupCommit.close();
-        forwarder.close();
+        peers.close();
         var present = member;
         if (present != null) {
             try {
@@ -325,7 +329,8 @@ public final class RaftJournal implements Journal, Elections {
         return member().flatMap(RatisServer::leader);
     }
 
-    private boolean leads() {
+    @Override
+    public boolean leads() {
         return member().filter(RatisServer::leads).isPresent();
     }
 }

@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -48,6 +47,7 @@ final class RatisServer {
     private final boolean voter;
     private final AtomicLong calls = new AtomicLong();
     private final Campaigns campaigns;
+    private final LastContact contact = new LastContact();
     private final Map<RaftPeerId, InetSocketAddress> others;
 
     private RatisServer(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others,
@@ -67,6 +67,10 @@ final class RatisServer {
 
     Campaigns campaigns() {
         return campaigns;
+    }
+
+    CommitRecord commitRecord() {
+        return new CommitRecord(server, group, replica.applied()::value);
     }
 
     Reconnecting reconnecting(Timing timing) {
@@ -274,27 +278,8 @@ final class RatisServer {
     Leadership leadership() {
         return division()
                 .map(d -> new Leadership(Optional.ofNullable(d.getLeaderId()).map(id -> new NodeName(id.toString())),
-                        d.isLeader() && d.isLeaderReady(), d.getCurrentTerm(), heardMillisAgo(d)))
+                        d.isLeader() && d.isLeaderReady(), d.getCurrentTerm(), contact.millisAgo(d)))
                 .orElse(new Leadership(Optional.empty(), false, 0, -1));
-    }
-
-    private static long heardMillisAgo(DivisionInfo division) {
-        var role = division.getRoleInfoProto();
-        return switch (role.getPeerInfoCase()) {
-            case LEADERINFO -> {
-                var ages = role.getLeaderInfo()
-                        .getFollowerInfoList()
-                        .stream()
-                        .map(f -> f.getLastRpcElapsedTimeMs())
-                        .sorted()
-                        .toList();
-                // With itself, the leader needs half of the others, rounded up.
-                int needed = (ages.size() + 1) / 2;
-                yield needed == 0 ? 0 : ages.get(needed - 1);
-            }
-            case FOLLOWERINFO -> Reconnecting.leaderOf(role).map(ServerRpcProto::getLastRpcElapsedTimeMs).orElse(-1L);
-            case CANDIDATEINFO, PEERINFO_NOT_SET -> -1;
-        };
     }
 
     /// Of every kind of entry, also of those that Ratis writes for itself and that change no state.

@@ -1,6 +1,7 @@
 package io.fci.raft;
 
 import io.fci.config.NodeConfig;
+import io.fci.raft.plugin.PromptGrpc;
 import io.fci.tls.Credentials;
 import io.fci.tls.NodeCertificates;
 import java.io.File;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -106,8 +108,11 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(MAX_ENTRY_BYTES));
         // By default a peer that is down is tried every five seconds, and after 40 minutes without any pause.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10, 250ms," + Integer.MAX_VALUE);
-        // The commit index survives a full restart.
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(p, true);
+        // By default each commit is followed by an entry that records it, for which the next one waits. CommitRecord does it later.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
+        RaftConfigKeys.Rpc.setType(p, new PromptGrpc());
+        // By default requests are a millisecond apart, to gather entries. GroupCommit has gathered them already.
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
         // A damaged log must not start: anything milder drops acknowledged entries.
         RaftServerConfigKeys.Log.setCorruptionPolicy(p, CorruptionPolicy.EXCEPTION);
         // Acknowledging before fsync is losing.
@@ -128,10 +133,10 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
     }
 
-    /// The daemon has one entry in flight, so a few threads are plenty; by default there is one per request, unbounded.
+    /// The daemon has one entry in flight, so one thread is enough; by default there is one per request, unbounded.
     private static void bounds(RaftProperties p) {
         RaftServerConfigKeys.ThreadPool.setClientCached(p, false);
-        RaftServerConfigKeys.ThreadPool.setClientSize(p, 4);
+        RaftServerConfigKeys.ThreadPool.setClientSize(p, 1);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, false);
     }
 

@@ -56,7 +56,7 @@ final class Upgrade implements Runnable {
 
     /// @return whether the members were asked
     boolean look() throws InterruptedException {
-        if (!journal.leadership().mine() || journal.state().clusterId().isEmpty()) {
+        if (!journal.leads() || journal.state().clusterId().isEmpty()) {
             return false;
         }
         var levels = members.levels();

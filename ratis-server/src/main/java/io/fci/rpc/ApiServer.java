@@ -69,6 +69,8 @@ public final class ApiServer implements AutoCloseable {
         var builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(config.address(), config.ports().api()))
                 .executor(calls)
+                // Fixed, because gRPC would follow requests with pings to find the best one.
+                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(RequestSize.CUT_OFF)
                 .maxInboundMetadataSize(MOST_HEADER_BYTES)
                 .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)

@@ -30,6 +30,7 @@ final class ForwardStream implements StreamObserver<Answered> {
     /// More bytes than this are not left waiting for one node.
     private static final long MAX_WAITING_BYTES = 16 << 20;
     private static final long WELCOME_MILLIS = 1_000;
+    private static final long TRIFLE_MILLIS = 300;
 
     private final NodeName to;
     private final String clusterId;
@@ -48,7 +49,10 @@ final class ForwardStream implements StreamObserver<Answered> {
         this.clusterId = clusterId;
         var builder = NettyChannelBuilder.forAddress(address);
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        this.channel = builder.build();
+        // An answer only wakes whoever waits for it, so it needs no thread of its own. The window is fixed: gRPC would ping after each message
+        // to find the best one.
+        this.channel = builder.directExecutor().disableRetry()
+                .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW).build();
         this.asks = ForwardGrpc.newStub(channel).propose(this);
         welcome.completeOnTimeout(false, WELCOME_MILLIS, TimeUnit.MILLISECONDS)
                 .thenAccept(welcomed -> {
@@ -68,6 +72,11 @@ final class ForwardStream implements StreamObserver<Answered> {
 
     synchronized boolean idle() {
         return waiting.isEmpty();
+    }
+
+    /// Whether the other side answers a trifle over this connection.
+    boolean answers() {
+        return !ended() && PeerClient.level(channel, clusterId, TRIFLE_MILLIS).isPresent();
     }
 
     /// Completed by whoever is first: the answer, the end of this link, or the caller that stops waiting.

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarder implements AutoCloseable {
     /// A new connection is tried no more often than this.
     private static final Duration PAUSE = Duration.ofMillis(50);
+    /// The same while nothing is to be proposed.
+    private static final Duration UNASKED_PAUSE = Duration.ofSeconds(2);
 
     private final String clusterId;
     private final Function<NodeName, InetSocketAddress> addresses;
@@ -42,23 +44,44 @@ public final class Forwarder implements AutoCloseable {
             if (closed) {
                 return notAppended("this node is stopping");
             }
-            var present = link;
-            if (present == null || present.ended() || !present.to().equals(leader)) {
-                long now = clock.monotonicNanos();
-                boolean same = present != null && present.to().equals(leader);
-                if (same && now - openedNanos < PAUSE.toNanos()) {
-                    return notAppended("the leader " + leader + " cannot be reached");
-                }
-                if (present != null) {
-                    present.end("the leader changed");
-                }
-                openedNanos = now;
-                present = new ForwardStream(leader, addresses.apply(leader), tls.get(), clusterId);
-                link = present;
+            if (link != null && link.ended() && link.to().equals(leader)
+                    && clock.monotonicNanos() - openedNanos < PAUSE.toNanos()) {
+                return notAppended("the leader " + leader + " cannot be reached");
             }
-            to = present;
+            to = linkTo(leader);
         }
         return to.ask(proposal);
+    }
+
+    /// Connects before there is something to propose, which may be a release that clients wait for. An answer of the last leader that is
+    /// still awaited goes first.
+    public synchronized void prepare(NodeName leader) {
+        if (!closed
+                && (link == null || link.idle() && clock.monotonicNanos() - openedNanos >= UNASKED_PAUSE.toNanos())) {
+            linkTo(leader);
+        }
+    }
+
+    /// Whether the node answers over the connection that proposals take. Blocks for at most a third of a second.
+    public boolean reaches(NodeName node) {
+        ForwardStream present;
+        synchronized (this) {
+            present = link;
+        }
+        return present != null && present.to().equals(node) && present.answers();
+    }
+
+    private ForwardStream linkTo(NodeName leader) {
+        var present = link;
+        if (present == null || present.ended() || !present.to().equals(leader)) {
+            if (present != null) {
+                present.end("the leader changed");
+            }
+            openedNanos = clock.monotonicNanos();
+            present = new ForwardStream(leader, addresses.apply(leader), tls.get(), clusterId);
+            link = present;
+        }
+        return present;
     }
 
     /// The leader did not answer in time: the next proposal takes a new connection.

@@ -63,9 +63,13 @@ public final class PeerClient implements AutoCloseable {
 
     /// The highest feature level that it knows; empty: it cannot be reached. Blocks for at most a second.
     public OptionalInt level() {
+        return level(channel, clusterId, ANSWER_MILLIS);
+    }
+
+    static OptionalInt level(ManagedChannel channel, String clusterId, long millis) {
         try {
             return OptionalInt.of(ForwardGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                    .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                     .level(LevelRequest.newBuilder().setClusterId(clusterId).build())
                     .getNewest());
         } catch (StatusRuntimeException e) {
@@ -75,15 +79,15 @@ public final class PeerClient implements AutoCloseable {
         }
     }
 
-    /// Whether it says that it cannot connect to `self`. Blocks for at most two seconds.
-    public boolean isCutOffFrom(String self) {
+    /// Whether it says that it cannot connect to `self`; empty: it says nothing. Blocks for at most two seconds.
+    public Optional<Boolean> isCutOffFrom(String self) {
         try {
-            return !ForwardGrpc.newBlockingStub(channel)
+            return Optional.of(!ForwardGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(REACHED_MILLIS, TimeUnit.MILLISECONDS)
                     .reach(ReachRequest.newBuilder().setClusterId(clusterId).setNode(self).build())
-                    .getReached();
+                    .getReached());
         } catch (StatusRuntimeException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -1,0 +1,40 @@
+package io.fci.raft.plugin;
+
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/// Feeds one follower as Ratis does, and tells it at once what is committed. Ratis itself says that only with the next entry or the next
+/// regular heartbeat, and a node acts on an order only when it has heard it.
+final class PromptAppender extends GrpcLogAppender {
+    private final AwaitForSignal signal = new KeptSignal();
+    /// The commit index of the last request from which the follower could learn one. Belongs to the appender's thread.
+    private long told = -1;
+
+    PromptAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    /// Ratis asks for a request after each commit and each reply, for as long as the follower's commit index is behind.
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        // A heartbeat that may overtake entries names no previous one, and a follower takes no commit index from it.
+        boolean owed = getRaftLog().getLastCommittedIndex() > told && !hasAppendEntries() && !hasPendingDataRequests();
+        var request = super.newAppendEntriesRequest(callId, heartbeat || owed);
+        if (request != null && (owed || request.getEntriesCount() > 0)) {
+            told = request.getLeaderCommit();
+        }
+        return request;
+    }
+}
