@@ -15,24 +15,60 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The established TCP connections of this machine, from the files in which the kernel shows them to everybody: one line for
-/// each, addresses in hexadecimal as words of the machine's byte order.
+/// each, addresses in hexadecimal as words of the machine's byte order. For one thread.
+///
+/// The kernel walks through all its buckets for each of the files, which takes milliseconds also when they are empty. So they are read only
+/// when its counters say that a connection has begun or ended.
 final class TcpTable {
     private static final String ESTABLISHED = "01";
+    private static final List<String> COUNTERS = List.of("ActiveOpens", "PassiveOpens", "CurrEstab");
     private static final String MAPPED = "0000000000000000" + word(0x0000ffff);
 
     private final Path v4;
     private final Path v6;
+    private final Path counters;
+    private Optional<Reading> last = Optional.empty();
 
-    /// @param net the directory of "tcp" and "tcp6"
+    private record Question(List<InetAddress> addresses, int most, List<String> counts) {}
+
+    private record Reading(Question question, List<ClientConnection> found) {}
+
+    /// @param net the directory of "tcp", "tcp6" and "snmp"
     TcpTable(Path net) {
         this.v4 = net.resolve("tcp");
         this.v6 = net.resolve("tcp6");
+        this.counters = net.resolve("snmp");
     }
 
     /// Those to one of the addresses, as many as `most`; of more it is not said which.
     List<ClientConnection> to(Collection<InetAddress> addresses, int most) throws IOException {
+        var question = new Question(List.copyOf(addresses), most, counts());
+        if (last.isPresent() && last.get().question().equals(question)) {
+            return last.get().found();
+        }
+        var found = List.copyOf(read(addresses, most));
+        // What changed while it was read may be missing from it.
+        boolean steady = !question.counts().isEmpty() && question.counts().equals(counts());
+        last = steady ? Optional.of(new Reading(question, found)) : Optional.empty();
+        return found;
+    }
+
+    /// Of both families: a line of names is followed by one of numbers. Empty: the kernel does not show them.
+    private List<String> counts() throws IOException {
+        if (!Files.exists(counters)) {
+            return List.of();
+        }
+        var lines = Files.readAllLines(counters).stream().filter(line -> line.startsWith("Tcp:"))
+                .map(line -> List.of(line.split(" "))).toList();
+        return lines.size() == 2 && lines.getFirst().containsAll(COUNTERS)
+                ? COUNTERS.stream().map(name -> lines.getLast().get(lines.getFirst().indexOf(name))).toList()
+                : List.of();
+    }
+
+    private List<ClientConnection> read(Collection<InetAddress> addresses, int most) throws IOException {
         var wanted = new HashMap<String, InetAddress>();
         for (var address : addresses) {
             var shown = shown(address.getAddress());
