@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,8 +135,8 @@ public final class Telling implements AutoCloseable {
 
     /// Addresses of such resources that are online here.
     private static List<InetAddress> online(State state, NodeName self, Predicate<ResourceKind> such) {
-        return state.groups().values().stream()
-                .filter(group -> group.owner().filter(o -> o.node().equals(self) && o.intent() instanceof Intent.Run)
+        return state.groups().ownedBy(self)
+                .filter(group -> group.owner().filter(o -> o.intent() instanceof Intent.Run)
                         .isPresent())
                 .flatMap(group -> group.inEffect().resources().stream()
                         .filter(resource -> online(group, resource.name()))

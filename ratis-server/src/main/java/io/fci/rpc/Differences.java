@@ -49,12 +49,10 @@ final class Differences {
                 touched.add(node.name());
             }
         }
-        var names = new TreeSet<>(before.groups().keySet());
-        names.addAll(after.groups().keySet());
-        for (var name : names) {
+        for (var name : after.groups().changedSince(before.groups())) {
             var was = before.group(name);
             var is = after.group(name);
-            if (!same(was, is) && !owner(was).equals(owner(is))) {
+            if (!owner(was).equals(owner(is))) {
                 owner(was).ifPresent(touched::add);
                 owner(is).ifPresent(touched::add);
             }
@@ -99,10 +97,6 @@ final class Differences {
                 changes.add(deleted(w -> w.getOperationBuilder().setName(name)));
             }
         }
-    }
-
-    private static boolean same(Optional<Group> a, Optional<Group> b) {
-        return a.orElse(null) == b.orElse(null);
     }
 
     private interface Filling {

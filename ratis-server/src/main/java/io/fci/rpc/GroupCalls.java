@@ -180,7 +180,7 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
 
     private Done update(UpdateGroupRequest request, GroupName name, State state) {
         var stored = find(state, name);
-        var command = update.command(request, state, stored);
+        var command = update.command(request, stored);
         site.require(command.spec(), Optional.of(stored.spec()));
         if (stored.owner().isEmpty() && !(stored.spec().resources().equals(command.spec().resources())
                 && stored.spec().possibleNodes().equals(command.spec().possibleNodes()))) {

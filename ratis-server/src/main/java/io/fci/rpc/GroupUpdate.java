@@ -7,7 +7,6 @@ import io.fci.codec.api.GroupWriter;
 import io.fci.core.log.Command;
 import io.fci.core.state.Group;
 import io.fci.core.state.Names;
-import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.UpdateGroupRequest;
 import io.grpc.StatusRuntimeException;
@@ -30,9 +29,9 @@ final class GroupUpdate {
         return seen.isEmpty() || seen.getAsLong() == stored.versions().generation();
     }
 
-    Command.UpdateGroup command(UpdateGroupRequest request, State state, Group stored) {
+    Command.UpdateGroup command(UpdateGroupRequest request, Group stored) {
         var given = request.getGroup();
-        var merged = merged(request, GroupWriter.write(state, stored));
+        var merged = merged(request, GroupWriter.wanted(stored).build());
         var desired = reader.desired("group.spec.desired_state", merged.getSpec()).orElse(stored.desired());
         if (desired != stored.desired()) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "the desired state of group '" + stored.name()

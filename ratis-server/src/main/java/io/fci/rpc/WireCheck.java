@@ -53,8 +53,7 @@ final class WireCheck {
     /// Some group has it already, this one or another: then the rules of groups have the better answer.
     private static boolean isOurs(State state, ResourceKind.Address address) {
         return state.groups()
-                .values()
-                .stream()
+                .withAddress(address.ip())
                 .flatMap(group -> Stream.of(group.spec(), group.inEffect()))
                 .flatMap(WireCheck::addresses)
                 .anyMatch(taken -> taken.ip().equals(address.ip()));

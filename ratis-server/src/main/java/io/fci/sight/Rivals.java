@@ -90,7 +90,8 @@ public final class Rivals implements AutoCloseable {
 
     void look(State state) {
         retryWhatIsFree(state);
-        var online = Sought.on(self, state).stream().filter(each -> each.address().conflictCheck()).toList();
+        var online = Sought.on(self, state);
+        online.removeIf(each -> !each.address().conflictCheck());
         due.keySet().retainAll(online);
         doubted.keySet().retainAll(online);
         long now = clock.monotonicNanos();
@@ -160,8 +161,8 @@ public final class Rivals implements AutoCloseable {
     /// Those of groups that are here and would be tried again some time.
     private List<Lost> lost(State state) {
         var all = new ArrayList<Lost>();
-        for (var group : state.groups().values()) {
-            if (group.owner().filter(o -> o.node().equals(self) && o.intent() instanceof Intent.Run).isPresent()) {
+        for (var group : state.groups().ownedBy(self).toList()) {
+            if (group.owner().filter(o -> o.intent() instanceof Intent.Run).isPresent()) {
                 for (var resource : group.inEffect().resources()) {
                     if (resource.kind() instanceof ResourceKind.Address address
                             && group.resource(resource.name()).abandoned()

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -119,7 +118,8 @@ public final class Sights implements AutoCloseable {
                 open.putIfAbsent(each, new Open(now, 1, now + FIRST_PAUSE_MILLIS * 1_000_000));
             }
         }
-        boolean busy = state.groups().values().stream().anyMatch(g -> GroupStates.of(g) == GroupState.STARTING);
+        boolean busy = !open.isEmpty()
+                && state.groups().values().stream().anyMatch(g -> GroupStates.of(g) == GroupState.STARTING);
         var due = open.entrySet().stream().filter(e -> e.getValue().isDue(now, busy)).map(Map.Entry::getKey)
                 .limit(SightService.MOST).toList();
         if (!due.isEmpty()) {

@@ -1,23 +1,23 @@
 package io.fci.sight;
 
 import io.fci.core.state.GroupName;
-import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /// An address that came online on a node, once: another start is another one.
 record Sought(long incarnation, GroupName group, long epoch, ResourceName resource, int attempt,
         ResourceKind.Address address) {
     /// All that are online on a node.
-    static List<Sought> on(NodeName self, State state) {
-        var all = new ArrayList<Sought>();
-        for (var group : state.groups().values()) {
-            group.owner().filter(o -> o.node().equals(self) && o.intent() instanceof Intent.Run).ifPresent(owned -> {
+    static Set<Sought> on(NodeName self, State state) {
+        var all = new LinkedHashSet<Sought>();
+        for (var group : state.groups().ownedBy(self).toList()) {
+            group.owner().filter(o -> o.intent() instanceof Intent.Run).ifPresent(owned -> {
                 for (var resource : group.inEffect().resources()) {
                     var its = group.resource(resource.name());
                     if (resource.kind() instanceof ResourceKind.Address address && its.phase() == Phase.ONLINE) {

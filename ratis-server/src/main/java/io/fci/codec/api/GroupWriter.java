@@ -2,8 +2,8 @@ package io.fci.codec.api;
 
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
-import io.fci.core.state.GroupSpec;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
@@ -18,8 +18,8 @@ import io.fci.core.view.GroupStates.ShownResource;
 import io.fci.core.view.NameAddresses;
 import io.fci.core.view.Overlooked;
 import io.fci.core.view.Placement;
-import io.fci.core.view.Verdicts;
 import io.fci.core.view.Stopping;
+import io.fci.core.view.Verdicts;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Instance;
 import io.fci.v1.ObjectMeta;
@@ -33,13 +33,15 @@ public final class GroupWriter {
     private GroupWriter() {}
 
     public static io.fci.v1.Group write(State state, Group group) {
+        return wanted(group).setMeta(meta(group)).setStatus(status(state, group)).build();
+    }
+
+    /// What callers may change of it.
+    public static io.fci.v1.Group.Builder wanted(Group group) {
         return io.fci.v1.Group.newBuilder()
                 .setName(ApiNames.of(group.name()))
-                .setMeta(meta(group))
                 .setSpec(SpecWriter.write(group.spec(), group.desired()))
-                .setStatus(status(state, group))
-                .putAllLabels(group.labels())
-                .build();
+                .putAllLabels(group.labels());
     }
 
     /// Of a deleted group.

@@ -19,10 +19,10 @@ import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Operation.Progress;
 import io.fci.core.state.Ownership.Intent;
-import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.PauseState.Paused;
+import io.fci.core.state.Sorted;
 import io.fci.core.view.Placement;
 import io.fci.core.view.Shutdown;
 import io.fci.core.view.Verdicts;
@@ -60,7 +60,7 @@ public final class DrainRules {
             return;
         }
         boolean done = before.flatMap(Paused::drain).filter(d -> d.status() == Status.DONE).isPresent();
-        if (done && node.pauseState().equals(paused) && owned(turn, node.name()).isEmpty()) {
+        if (done && node.pauseState().equals(paused) && isEmpty(turn, node)) {
             return;
         }
         var running = node.pauseState().draining();
@@ -90,7 +90,7 @@ public final class DrainRules {
         }
         boolean insists = force || Shutdown.isMarked(turn.state().nodes().get(node));
         for (var group : Placement.inOrder(turn.state())) {
-            boolean comes = Placement.destination(group).filter(node::equals).isPresent()
+            boolean comes = group.destination().filter(node::equals).isPresent()
                     && group.owner().filter(owner -> owner.node().equals(node)).isEmpty();
             if (comes && !TakeoverRules.sendElsewhere(turn, group) && !insists && group.owner().isPresent()) {
                 throw Refused.because(OPERATION_IN_PROGRESS, "group '" + group.name() + "' is on its way to " + node
@@ -173,14 +173,16 @@ public final class DrainRules {
     /// It had failed, and what was left has gone since.
     private static boolean isDoneAtLast(Turn turn, Node node, Paused paused) {
         return turn.moved() && paused.drain().filter(drain -> drain.status() == Status.FAILED).isPresent()
-                && Feature.COUNTED_ON_THEIR_WAY.isIn(turn.state()) && owned(turn, node.name()).isEmpty();
+                && Feature.COUNTED_ON_THEIR_WAY.isIn(turn.state()) && isEmpty(turn, node);
     }
 
     private static void advance(Turn turn, Node node, Drain drain) {
         int moving = 0;
         var stays = new ArrayList<String>();
-        var moved = new TreeSet<>(drain.moved());
-        for (var group : owned(turn, node.name())) {
+        var moved = drain.moved();
+        var groups = turn.state().groups().ownedBy(node.name()).iterator();
+        while (groups.hasNext() && moving < drain.maxParallel()) {
+            var group = groups.next();
             var owned = group.owner().orElseThrow();
             if (owned.intent() instanceof Intent.Stop) {
                 moving++;
@@ -193,16 +195,16 @@ public final class DrainRules {
                 } else if (target.isEmpty() && !drain.force()) {
                     stays.add(group.name() + " has nowhere to go: "
                             + Verdicts.obstacles(turn.state(), group.name(), group.spec(), List.of(node.name())));
-                } else if (moving < drain.maxParallel()) {
+                } else {
                     moving++;
-                    moved.add(group.name());
+                    moved = Sorted.with(moved, group.name());
                     Moves.leave(turn, group, owned, target, Kind.MOVE, Cause.NODE_DRAINED,
                             node.name() + " is drained" + node.pauseState().paused().orElseThrow().words());
                 }
             }
         }
         var paused = node.pauseState().paused().orElseThrow().withDrain(drain.withMoved(moved));
-        if (owned(turn, node.name()).isEmpty()) {
+        if (isEmpty(turn, node)) {
             end(turn, node, paused, Status.DONE, Optional.empty());
         } else if (moving == 0) {
             end(turn, node, paused, Status.FAILED, Optional.of(String.join("; ", stays)));
@@ -217,10 +219,8 @@ public final class DrainRules {
                 .or(() -> Placement.best(turn.state(), group.name(), group.spec(), List.of(node)));
     }
 
-    private static List<Group> owned(Turn turn, NodeName node) {
-        return Placement.inOrder(turn.state()).stream()
-                .filter(g -> g.owner().map(o -> o.node().equals(node)).orElse(false))
-                .toList();
+    private static boolean isEmpty(Turn turn, Node node) {
+        return turn.state().groups().countOwnedBy(node.name()) == 0;
     }
 
     private static void end(Turn turn, Node node, Paused paused, Status how, Optional<String> why) {

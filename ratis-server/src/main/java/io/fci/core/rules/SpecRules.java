@@ -6,7 +6,6 @@ import static io.fci.core.log.Refusal.Reason.NODE_NOT_FOUND;
 
 import io.fci.core.log.Refusal;
 import io.fci.core.state.Foreign;
-import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Names;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// What a group's specification must satisfy before it is stored. Syntax of single values is checked where requests are
 /// read; here is what needs the whole group or the whole cluster.
@@ -131,8 +129,8 @@ public final class SpecRules {
             wrong.add(invalid("group '" + self + "' has the address " + ip + " twice", "spec.resources"));
         }
         var address = Networks.bytes(ip);
-        for (var other : state.groups().values()) {
-            if (!other.name().equals(self) && specs(other).anyMatch(s -> has(s, address))) {
+        for (var other : state.groups().withAddress(ip).toList()) {
+            if (!other.name().equals(self)) {
                 wrong.add(Refused.because(ADDRESS_IN_USE, "address " + ip + " belongs to group '" + other.name()
                         + "'; choose another one", "address", ip, "group", other.name().value()));
             }
@@ -143,21 +141,6 @@ public final class SpecRules {
                         + "' itself; an instance needs an address of its own", "address", ip));
             }
         }
-    }
-
-    /// What is asked for, and what still runs. Both are looked through for every group of a cluster: no more than needed.
-    private static Stream<GroupSpec> specs(Group group) {
-        return group.former().isEmpty() ? Stream.of(group.spec()) : Stream.of(group.spec(), group.inEffect());
-    }
-
-    private static boolean has(GroupSpec spec, byte[] address) {
-        for (var resource : spec.resources()) {
-            var ip = spec.ip(resource);
-            if (ip.isPresent() && same(ip.get(), address)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /// Two texts of one address are the same address; a host name is none.
@@ -203,9 +186,8 @@ public final class SpecRules {
                     "spec.resources.network_name.fqdn"));
             return;
         }
-        for (var other : state.groups().values()) {
-            if (!other.name().equals(self)
-                    && specs(other).anyMatch(s -> s.networkName().filter(n -> n.names().contains(fqdn)).isPresent())) {
+        for (var other : state.groups().withNetworkName(fqdn).toList()) {
+            if (!other.name().equals(self)) {
                 wrong.add(Refused.because(ADDRESS_IN_USE, "network name '" + fqdn + "' belongs to group '"
                         + other.name() + "'; choose another one", "name", fqdn, "group", other.name().value()));
             }

@@ -102,14 +102,14 @@ public final class Turn {
         moved |= before == null || !before.ownership().equals(group.ownership()) || !before.spec().apart().equals(
                 group.spec().apart());
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                Sorted.with(state.groups(), group.name(), touched), state.operations(), state.requests(),
+                state.groups().with(touched), state.operations(), state.requests(),
                 state.events()));
     }
 
     void remove(GroupName group) {
         moved = true;
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                Sorted.without(state.groups(), group), state.operations(), state.requests(), state.events()));
+                state.groups().without(group), state.operations(), state.requests(), state.events()));
     }
 
     void remove(NodeName node) {
@@ -119,19 +119,18 @@ public final class Turn {
     }
 
     void put(Operation operation) {
-        var operations = Sorted.with(state.operations(), operation.id(), operation);
+        var operations = state.operations().with(operation);
         // With very many at once, as when a node of a large cluster is lost, nobody looks whose they are.
         if (operations.size() > State.MAX_OPERATIONS && operations.size() <= 2 * State.MAX_OPERATIONS
-                && Feature.SHARES_OF_HISTORY.isIn(state)) {
+                && operations.forgettable().isPresent() && Feature.SHARES_OF_HISTORY.isIn(state)) {
             long youngest = operations.lastKey();
-            operations = Shares.within(operations, State.MAX_OPERATIONS, Turn::story,
-                    each -> !each.isRunning() && each.id() != youngest);
+            for (long id : Shares.beyond(operations, State.MAX_OPERATIONS, Turn::story,
+                    each -> !each.isRunning() && each.id() != youngest)) {
+                operations = operations.without(id);
+            }
         }
         if (operations.size() > State.MAX_OPERATIONS) {
-            // Never the youngest: the next id is taken from it.
-            var ended = operations.headMap(operations.lastKey()).values().stream().filter(o -> !o.isRunning())
-                    .findFirst();
-            operations = ended.isPresent() ? Sorted.without(operations, ended.get().id()) : operations;
+            operations = operations.forgettable().map(operations::without).orElse(operations);
         }
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), operations, state.requests(), state.events()));

@@ -18,15 +18,9 @@ public final class WaitingGroups {
     /// A group that is kept apart from another one may go where that one left: looked at after every command, as it has no
     /// timer and no event of its own.
     public static void settle(Turn turn) {
-        if (turn.moved() && turn.state().groups().values().stream().anyMatch(WaitingGroups::waitsForRoom)) {
+        if (turn.moved() && turn.state().groups().anyWaitsForRoom()) {
             place(turn);
         }
-    }
-
-    private static boolean waitsForRoom(Group group) {
-        return group.desired() == Desired.ONLINE && group.ownership() instanceof Unowned
-                && group.spec().startsByItself()
-                && !group.spec().apart().keys().isEmpty() && !group.spec().resources().isEmpty();
     }
 
     /// Those that have no node yet say why as of now.

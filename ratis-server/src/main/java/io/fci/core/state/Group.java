@@ -1,5 +1,7 @@
 package io.fci.core.state;
 
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Next;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -193,6 +195,20 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
                 : spec().withResources(spec().resources().stream().map(r -> former.containsKey(r.name())
                         ? r.as(former.get(r.name()))
                         : r).toList());
+    }
+
+    /// Where it will be when what is under way is over; empty: nowhere, or wherever it goes best then.
+    public Optional<NodeName> destination() {
+        return switch (ownership) {
+            case Ownership.Unowned _ -> Optional.empty();
+            case Ownership.Waiting waiting -> target(waiting.next());
+            case Ownership.Owned owned ->
+                owned.intent() instanceof Intent.Stop(var next) ? target(next) : Optional.of(owned.node());
+        };
+    }
+
+    private static Optional<NodeName> target(Next next) {
+        return next instanceof Next.Assign(var target, var _) ? target : Optional.empty();
     }
 
     public Group withOwnership(Ownership next) {

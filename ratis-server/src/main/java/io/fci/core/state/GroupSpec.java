@@ -55,9 +55,6 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
             keys = List.copyOf(keys);
         }
 
-        public boolean from(Apart other) {
-            return keys.stream().anyMatch(other.keys::contains);
-        }
     }
 
     public GroupSpec withResources(List<ResourceSpec> next) {

@@ -12,7 +12,6 @@ public final class Names {
     /// Longest published name without the final dot (RFC 1035).
     public static final int MAX_FQDN = 253;
 
-    private static final Pattern LABEL = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     /// Both become names of a directory and a file; what begins with a dot is hidden there.
@@ -27,9 +26,15 @@ public final class Names {
         return agent.matches() ? Optional.of(agent.group(1)) : Optional.empty();
     }
 
-    /// Whether the text may name a group, node or resource.
+    /// Whether the text may name a group, node or resource. By hand, because it is asked of every name in every entry.
     public static boolean isLabel(String text) {
-        return LABEL.matcher(text).matches();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (!(c >= 'a' && c <= 'z' || i > 0 && (c >= '0' && c <= '9' || c == '-' && i < text.length() - 1))) {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= MAX_LABEL;
     }
 
     /// Throws with the value and the rule when the text may not name a group, node or resource.

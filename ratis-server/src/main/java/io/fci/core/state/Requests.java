@@ -34,8 +34,10 @@ public record Requests(SortedMap<Integer, SortedMap<String, Answer>> buckets) {
         var bucket = Sorted.with(buckets.getOrDefault(key, Sorted.empty()), id, answer);
         if (bucket.size() > PER_BUCKET) {
             var oldest = bucket.firstKey();
+            long least = Long.MAX_VALUE;
             for (var e : bucket.entrySet()) {
-                if (e.getValue().revision() < bucket.get(oldest).revision()) {
+                if (e.getValue().revision() < least) {
+                    least = e.getValue().revision();
                     oldest = e.getKey();
                 }
             }

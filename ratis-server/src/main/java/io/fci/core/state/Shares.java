@@ -1,13 +1,22 @@
 package io.fci.core.state;
 
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Forgets the oldest of those of whom most is remembered, so that nobody's noise pushes out the past of another.
 public final class Shares {
+    /// How much is remembered of somebody.
+    private static final class Count {
+        int left;
+    }
+
+    private record Candidate<K>(K key, Count count) {}
+
     private Shares() {}
 
     /// @param all by age
@@ -16,33 +25,50 @@ public final class Shares {
     /// @param over whether it may be forgotten
     public static <K extends Comparable<K>, V> SortedMap<K, V> within(SortedMap<K, V> all, int most,
             Function<V, String> whose, Predicate<V> over) {
-        var counts = new TreeMap<String, Integer>();
-        all.values().forEach(each -> counts.merge(whose.apply(each), 1, Integer::sum));
-        int share = share(counts, most);
         var left = all;
-        // First all have as much left as can be said of all but for a few, and then the oldest of those go.
-        for (int limit = share + 1; limit >= share; limit--) {
-            for (var each : left.entrySet()) {
-                if (left.size() <= most) {
-                    return left;
-                }
-                var owner = whose.apply(each.getValue());
-                if (over.test(each.getValue()) && counts.get(owner) > limit) {
-                    counts.merge(owner, -1, Integer::sum);
-                    left = Sorted.without(left, each.getKey());
-                }
-            }
+        for (var key : beyond(all, most, whose, over)) {
+            left = Sorted.without(left, key);
         }
         return left;
     }
 
+    /// What [#within] leaves out.
+    public static <K extends Comparable<K>, V> List<K> beyond(SortedMap<K, V> all, int most, Function<V, String> whose,
+            Predicate<V> over) {
+        var counts = new LinkedHashMap<String, Count>();
+        var candidates = new ArrayList<Candidate<K>>(all.size());
+        for (var each : all.entrySet()) {
+            var count = counts.computeIfAbsent(whose.apply(each.getValue()), _ -> new Count());
+            count.left++;
+            if (over.test(each.getValue())) {
+                candidates.add(new Candidate<>(each.getKey(), count));
+            }
+        }
+        int share = share(counts.values().toArray(Count[]::new), most);
+        var forgotten = new LinkedHashSet<K>();
+        // First all have as much left as can be said of all but for a few, and then the oldest of those go.
+        for (int limit = share + 1; limit >= share; limit--) {
+            for (int i = 0; i < candidates.size() && all.size() - forgotten.size() > most; i++) {
+                var each = candidates.get(i);
+                if (each.count().left > limit && forgotten.add(each.key())) {
+                    each.count().left--;
+                }
+            }
+        }
+        return List.copyOf(forgotten);
+    }
+
     /// The most that everybody can keep at once.
-    private static int share(Map<String, Integer> counts, int most) {
+    private static int share(Count[] counts, int most) {
         int low = 0;
         int high = most;
         while (low < high) {
             int middle = (low + high + 1) / 2;
-            if (counts.values().stream().mapToLong(count -> Math.min(count, middle)).sum() <= most) {
+            long kept = 0;
+            for (var count : counts) {
+                kept += Math.min(count.left, middle);
+            }
+            if (kept <= most) {
                 low = middle;
             } else {
                 high = middle - 1;

@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// Immutable sorted collections. The core iterates nothing else: `Map.of` and `Set.of` order differently in every JVM.
 ///
@@ -24,7 +25,23 @@ public final class Sorted {
     }
 
     public static <E extends Comparable<E>> SortedSet<E> copyOf(SortedSet<E> set) {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(set));
+        return set instanceof TreePSet<E> ? set : Collections.unmodifiableSortedSet(new TreeSet<>(set));
+    }
+
+    public static <E extends Comparable<E>> SortedSet<E> emptySet() {
+        return TreePSet.empty();
+    }
+
+    public static <E extends Comparable<E>> SortedSet<E> with(SortedSet<E> set, E element) {
+        return tree(set).plus(element);
+    }
+
+    public static <E extends Comparable<E>> SortedSet<E> without(SortedSet<E> set, E element) {
+        return tree(set).minus(element);
+    }
+
+    private static <E extends Comparable<E>> TreePSet<E> tree(SortedSet<E> set) {
+        return set instanceof TreePSet<E> tree ? tree : TreePSet.from(set);
     }
 
     public static <K extends Comparable<K>, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
@@ -50,6 +67,7 @@ public final class Sorted {
     }
 
     private static <K extends Comparable<K>, V> TreePMap<K, V> tree(SortedMap<K, V> map) {
-        return map instanceof TreePMap<K, V> tree ? tree : TreePMap.from(map);
+        var plain = map instanceof IndexedMap<K, V> indexed ? indexed.entries : map;
+        return plain instanceof TreePMap<K, V> tree ? tree : TreePMap.from(plain);
     }
 }

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /// @param featureLevel which rules apply, see [Feature]
 /// @param events the last ones, by a number that counts up
 public record State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
-        SortedMap<NodeName, Node> nodes, SortedMap<GroupName, Group> groups, SortedMap<Long, Operation> operations,
+        SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations,
         Requests requests, SortedMap<Long, Event> events) {
     /// Ended operations beyond this are forgotten, the oldest of those of whom there are most.
     public static final int MAX_OPERATIONS = 500;
@@ -29,9 +29,15 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
 
     public State {
         nodes = Sorted.copyOf(nodes);
-        groups = Sorted.copyOf(groups);
-        operations = Sorted.copyOf(operations);
         events = Sorted.copyOf(events);
+    }
+
+    /// Of plain maps, as a snapshot has them.
+    public State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
+            SortedMap<NodeName, Node> nodes, SortedMap<GroupName, Group> groups, SortedMap<Long, Operation> operations,
+            Requests requests, SortedMap<Long, Event> events) {
+        this(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(groups),
+                OperationTable.of(operations), requests, events);
     }
 
     public Optional<Group> group(GroupName name) {

@@ -2,7 +2,6 @@ package io.fci.core.view;
 
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Operation;
 import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.List;
@@ -111,7 +110,7 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
                 .keySet()
                 .stream()
                 .filter(node -> fit(view, node))
-                .min(Comparator.<NodeName>comparingLong(node -> Placement.groupsOf(view.state(), node))
+                .min(Comparator.<NodeName>comparingLong(node -> view.state().groups().countOwnedBy(node))
                         .thenComparing(Comparator.naturalOrder()));
         return best.flatMap(to -> reason(view, to).map(reason -> new Wish(to, reason, why(view, to, reason))));
     }
@@ -126,9 +125,9 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
         if (!unheard(view).isEmpty()) {
             return Optional.of(Reason.DEAF);
         }
-        boolean idle = view.state().operations().values().stream().noneMatch(Operation::isRunning);
-        long own = Placement.groupsOf(view.state(), view.self());
-        return idle && own > 0 && 2 * Placement.groupsOf(view.state(), to) <= own
+        boolean idle = !view.state().operations().anyRuns();
+        long own = view.state().groups().countOwnedBy(view.self());
+        return idle && own > 0 && 2 * view.state().groups().countOwnedBy(to) <= own
                 ? Optional.of(Reason.FEWER_GROUPS)
                 : Optional.empty();
     }
@@ -138,8 +137,8 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
             case GUARD_QUIET -> "its guard does not speak";
             case NOT_UP -> isUp(view.state(), view.self()) ? "its node is shutting down" : "its node is not up";
             case DEAF -> "it does not hear " + Verdicts.join(List.copyOf(unheard(view))) + ", which the others hear";
-            case FEWER_GROUPS -> "it owns more groups (" + Placement.groupsOf(view.state(), view.self()) + ") than "
-                    + to + " (" + Placement.groupsOf(view.state(), to) + ")";
+            case FEWER_GROUPS -> "it owns more groups (" + view.state().groups().countOwnedBy(view.self()) + ") than "
+                    + to + " (" + view.state().groups().countOwnedBy(to) + ")";
         };
     }
 

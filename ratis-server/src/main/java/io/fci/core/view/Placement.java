@@ -5,11 +5,6 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Ownership.Intent;
-import io.fci.core.state.Ownership.Next;
-import io.fci.core.state.Ownership.Owned;
-import io.fci.core.state.Ownership.Unowned;
-import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -131,37 +126,16 @@ public final class Placement {
             return candidates;
         }
         boolean onTheirWay = Feature.COUNTED_ON_THEIR_WAY.isIn(state);
+        var own = state.group(self).flatMap(Group::destination);
         var counts = new TreeMap<NodeName, Integer>();
-        for (var group : state.groups().values()) {
-            if (!onTheirWay) {
-                group.owner().ifPresent(o -> counts.merge(o.node(), 1, Integer::sum));
-            } else if (!group.name().equals(self)) {
-                destination(group).ifPresent(node -> counts.merge(node, 1, Integer::sum));
-            }
+        for (var node : candidates) {
+            counts.put(node, onTheirWay
+                    ? state.groups().countBoundFor(node) - (own.filter(node::equals).isPresent() ? 1 : 0)
+                    : state.groups().countOwnedBy(node));
         }
-        return candidates.stream()
-                .sorted(Comparator.<NodeName>comparingInt(node -> counts.getOrDefault(node, 0))
-                        .thenComparing(Comparator.naturalOrder()))
-                .toList();
-    }
-
-    /// Where a group will be when what is under way is over; empty: nowhere, or wherever it goes best then.
-    public static Optional<NodeName> destination(Group group) {
-        return switch (group.ownership()) {
-            case Unowned unowned -> Optional.empty();
-            case Waiting waiting -> target(waiting.next());
-            case Owned owned -> owned.intent() instanceof Intent.Stop(var next)
-                    ? target(next)
-                    : Optional.of(owned.node());
-        };
-    }
-
-    private static Optional<NodeName> target(Next next) {
-        return next instanceof Next.Assign(var target, var _) ? target : Optional.empty();
-    }
-
-    static long groupsOf(State state, NodeName node) {
-        return state.groups().values().stream().filter(g -> g.owner().map(o -> o.node().equals(node)).orElse(false))
-                .count();
+        var order = new ArrayList<>(counts.keySet());
+        // The sort is stable, so those with as many stay by name.
+        order.sort(Comparator.comparingInt(counts::get));
+        return order;
     }
 }

@@ -13,6 +13,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.view.Finding.Rule;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -71,11 +72,11 @@ public final class Verdicts {
         if (spec.apart().keys().isEmpty()) {
             return Optional.empty();
         }
-        return state.groups().values().stream()
-                .filter(other -> !other.name().equals(self) && other.spec().apart().from(spec.apart()))
+        return spec.apart().keys().stream().flatMap(key -> state.groups().keptApartBy(key)
+                .filter(other -> !other.name().equals(self))
                 .filter(other -> isOn(node, other) || Feature.COUNTED_ON_THEIR_WAY.isIn(state)
-                        && Placement.destination(other).filter(node.name()::equals).isPresent())
-                .findFirst();
+                        && other.destination().filter(node.name()::equals).isPresent())
+                .findFirst().stream()).min(Comparator.comparing(Group::name));
     }
 
     private static boolean isOn(Node node, Group group) {

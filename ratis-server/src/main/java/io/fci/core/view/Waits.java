@@ -16,7 +16,7 @@ public final class Waits {
     }
 
     public static boolean isAwaited(State state, NodeName node, long incarnation) {
-        return state.groups().values().stream().flatMap(g -> g.waiting().stream())
+        return state.groups().awaiting(node).flatMap(g -> g.waiting().stream())
                 .anyMatch(w -> w.isOf(node, incarnation));
     }
 

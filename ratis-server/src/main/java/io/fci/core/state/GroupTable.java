@@ -1,0 +1,199 @@
+package io.fci.core.state;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+
+/// The groups of a cluster by name, and by what rules ask of all of them. Each group that is placed, created or shown has such
+/// questions: without an index the loss of a node would cost the square of the number of groups.
+public final class GroupTable extends IndexedMap<GroupName, Group> {
+    private final SortedMap<Key, SortedSet<Rank>> index;
+
+    private enum By {
+        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME
+    }
+
+    private record Key(By by, String value) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return by != other.by ? by.compareTo(other.by) : value.compareTo(other.value);
+        }
+    }
+
+    private record Rank(int priority, GroupName name) implements Comparable<Rank> {
+        static Rank of(Key key, Group group) {
+            return new Rank(key.by() == By.OWNER ? group.spec().priority() : 0, group.name());
+        }
+
+        @Override
+        public int compareTo(Rank other) {
+            return priority != other.priority ? Integer.compare(other.priority, priority) : name.compareTo(other.name);
+        }
+    }
+
+    private GroupTable(SortedMap<GroupName, Group> entries, SortedMap<Key, SortedSet<Rank>> index) {
+        super(entries);
+        this.index = index;
+    }
+
+    public static GroupTable of(SortedMap<GroupName, Group> groups) {
+        if (groups instanceof GroupTable table) {
+            return table;
+        }
+        var index = Sorted.<Key, SortedSet<Rank>>empty();
+        for (var group : groups.values()) {
+            index = add(index, group, keys(group, true));
+        }
+        return new GroupTable(groups, index);
+    }
+
+    public GroupTable with(Group group) {
+        var before = get(group.name());
+        var next = Sorted.with(entries, group.name(), group);
+        if (before == null) {
+            return new GroupTable(next, add(index, group, keys(group, true)));
+        }
+        boolean respecified = before.spec() != group.spec() && !before.spec().equals(group.spec())
+                || !before.former().equals(group.former());
+        if (!respecified && before.ownership() == group.ownership() && before.desired() == group.desired()) {
+            return new GroupTable(next, index);
+        }
+        return new GroupTable(next,
+                add(drop(index, before, keys(before, respecified)), group, keys(group, respecified)));
+    }
+
+    public GroupTable without(GroupName name) {
+        var before = get(name);
+        return before == null
+                ? this
+                : new GroupTable(Sorted.without(entries, name), drop(index, before, keys(before, true)));
+    }
+
+    /// By priority, highest first, then by name. All other answers are by name.
+    public Stream<Group> ownedBy(NodeName node) {
+        return find(By.OWNER, node.value());
+    }
+
+    public int countOwnedBy(NodeName node) {
+        return ranks(By.OWNER, node.value()).size();
+    }
+
+    /// How many will be there when what is under way is over.
+    public int countBoundFor(NodeName node) {
+        return ranks(By.DESTINATION, node.value()).size();
+    }
+
+    /// Those that wait for proof about a life of the node.
+    public Stream<Group> awaiting(NodeName node) {
+        return find(By.LOST_OWNER, node.value());
+    }
+
+    /// Whether one that is kept apart from others would start if a node had room for it.
+    public boolean anyWaitsForRoom() {
+        return !ranks(By.WITHOUT_ROOM, "").isEmpty();
+    }
+
+    public Stream<Group> keptApartBy(String key) {
+        return find(By.APART, key);
+    }
+
+    /// In what is specified or in what still runs, and however the address is written.
+    public Stream<Group> withAddress(String literal) {
+        return find(By.ADDRESS, address(literal));
+    }
+
+    /// In what is specified or in what still runs; also as an alias.
+    public Stream<Group> withNetworkName(String fqdn) {
+        return find(By.NETWORK_NAME, fqdn);
+    }
+
+    /// Those that came, went or were touched, by name. A group that nobody touched is the same object in both.
+    public List<GroupName> changedSince(GroupTable earlier) {
+        if (earlier == this) {
+            return List.of();
+        }
+        var changed = new ArrayList<GroupName>();
+        var olds = earlier.entrySet().iterator();
+        var old = olds.hasNext() ? olds.next().getValue() : null;
+        for (var entry : entrySet()) {
+            var group = entry.getValue();
+            boolean same = false;
+            while (old != null && !same && (old == group || old.name().compareTo(group.name()) <= 0)) {
+                same = old == group;
+                if (!same && !old.name().equals(group.name())) {
+                    changed.add(old.name());
+                }
+                old = olds.hasNext() ? olds.next().getValue() : null;
+            }
+            if (!same) {
+                changed.add(group.name());
+            }
+        }
+        if (old != null) {
+            changed.addAll(earlier.tailMap(old.name()).keySet());
+        }
+        return changed;
+    }
+
+    private Stream<Group> find(By by, String value) {
+        return ranks(by, value).stream().map(rank -> entries.get(rank.name()));
+    }
+
+    private SortedSet<Rank> ranks(By by, String value) {
+        return index.getOrDefault(new Key(by, value), Sorted.emptySet());
+    }
+
+    /// @param specified also those that follow from its specification alone
+    private static List<Key> keys(Group group, boolean specified) {
+        var keys = new ArrayList<Key>();
+        group.owner().ifPresent(owner -> keys.add(new Key(By.OWNER, owner.node().value())));
+        group.destination().ifPresent(node -> keys.add(new Key(By.DESTINATION, node.value())));
+        group.waiting().ifPresent(waiting -> keys.add(new Key(By.LOST_OWNER, waiting.node().value())));
+        if (waitsForRoom(group)) {
+            keys.add(new Key(By.WITHOUT_ROOM, ""));
+        }
+        if (specified) {
+            group.spec().apart().keys().forEach(key -> keys.add(new Key(By.APART, key)));
+            for (var spec : group.former().isEmpty()
+                    ? List.of(group.spec())
+                    : List.of(group.spec(), group.inEffect())) {
+                spec.ips().forEach(ip -> keys.add(new Key(By.ADDRESS, address(ip))));
+                spec.networkName()
+                        .ifPresent(name -> name.names().forEach(fqdn -> keys.add(new Key(By.NETWORK_NAME, fqdn))));
+            }
+        }
+        return keys;
+    }
+
+    private static boolean waitsForRoom(Group group) {
+        return group.desired() == Group.Desired.ONLINE && group.ownership() instanceof Ownership.Unowned
+                && group.spec().startsByItself() && !group.spec().apart().keys().isEmpty()
+                && !group.spec().resources().isEmpty();
+    }
+
+    private static String address(String text) {
+        return Networks.isLiteral(text) ? HexFormat.of().formatHex(Networks.bytes(text)) : text;
+    }
+
+    private static SortedMap<Key, SortedSet<Rank>> add(SortedMap<Key, SortedSet<Rank>> index, Group group,
+            List<Key> keys) {
+        var next = index;
+        for (var key : keys) {
+            next = Sorted.with(next, key, Sorted.with(next.getOrDefault(key, Sorted.emptySet()), Rank.of(key, group)));
+        }
+        return next;
+    }
+
+    private static SortedMap<Key, SortedSet<Rank>> drop(SortedMap<Key, SortedSet<Rank>> index, Group group,
+            List<Key> keys) {
+        var next = index;
+        for (var key : keys) {
+            var left = Sorted.without(next.getOrDefault(key, Sorted.emptySet()), Rank.of(key, group));
+            next = left.isEmpty() ? Sorted.without(next, key) : Sorted.with(next, key, left);
+        }
+        return next;
+    }
+}
