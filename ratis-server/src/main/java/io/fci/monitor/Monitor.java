@@ -29,9 +29,11 @@ import io.fci.journal.Journal;
 import io.fci.output.Printed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +52,7 @@ public final class Monitor implements AutoCloseable {
     /// How long that stands in the notes of this node: it is an event for ever.
     private static final long NOTABLE_MILLIS = 60_000;
     private static final long AGAIN_NANOS = 100_000_000;
-    /// Each look around goes through everything that runs here, and checks are due, and passed, one after the other: they are gathered for a
+    /// Checks are due, and passed, one after the other, and each would wake the loop: they are gathered for a
     /// millisecond for each so many resources.
     private static final int GATHERED = 20;
     private static final long MOST_GATHER_MILLIS = 100;
@@ -70,6 +72,9 @@ public final class Monitor implements AutoCloseable {
     private final List<Notable> notable = new CopyOnWriteArrayList<>();
     /// Only by the loop: ends of processes that are not known to be here yet.
     private final List<Input.Exited> early = new ArrayList<>();
+    /// Only by the loop: the steps under way that close a place, and whether one has ended. Nothing else makes a resident leave.
+    private final Set<Long> closing = new HashSet<>();
+    private boolean closed;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
     private volatile List<String> overlooked = List.of();
@@ -220,7 +225,7 @@ public final class Monitor implements AutoCloseable {
         try {
             while (open) {
                 long gather = Math.min(MOST_GATHER_MILLIS, residents.count() / GATHERED);
-                var input = inputs.poll(Math.max(gather, upkeep.nextLook(journal.state(), now()) - now()),
+                var input = inputs.poll(Math.max(gather, upkeep.nextLook(now()) - now()),
                         TimeUnit.MILLISECONDS);
                 long until = now() + gather;
                 boolean calm = true;
@@ -230,10 +235,11 @@ public final class Monitor implements AutoCloseable {
                     input = calm ? inputs.poll(Math.max(0, until - now()), TimeUnit.MILLISECONDS) : inputs.poll();
                 }
                 upkeep.round(journal.state(), now()).forEach(this::perform);
-                residents.retain(upkeep::has);
-                overlooked = residents.allRun()
-                        ? List.of()
-                        : residents.overlooked(Orders.of(journal.state(), self));
+                if (closed) {
+                    closed = false;
+                    residents.retain(upkeep::has);
+                }
+                overlooked = residents.overlooked(key -> Orders.of(journal.state(), self, key.group()));
                 bare = upkeep.isBare();
             }
         } catch (InterruptedException e) {
@@ -272,6 +278,7 @@ public final class Monitor implements AutoCloseable {
             }
             case Input.Ended(var ended) -> {
                 work.over(ended);
+                closed |= closing.remove(ended.number());
                 upkeep.ended(ended.number(), ended.result(), ended.elapsedMillis(), journal.state(), now());
             }
             case Input.Exited exited when taking != 0 -> early.add(exited);
@@ -340,10 +347,13 @@ public final class Monitor implements AutoCloseable {
                 var agent = residents.agent(step);
                 begin(number, step, () -> check(agent, asks));
             }
-            case Deed.Close(var number, var step) -> begin(number, step, () -> {
-                hands.close(Residents.claim(step));
-                return Result.done();
-            });
+            case Deed.Close(var number, var step) -> {
+                closing.add(number);
+                begin(number, step, () -> {
+                    hands.close(Residents.claim(step));
+                    return Result.done();
+                });
+            }
             case Deed.GiveUp(var number) -> work.giveUp(number);
             case Deed.Tell(var subject, var command) -> tell(subject, command);
             case Deed.Remember(var subject, var incarnation, var memo) -> hands.keep(

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// The resources on this machine, each with the agent that looks after it, whether this daemon started them or the last one did.
@@ -114,14 +115,11 @@ final class Residents {
         });
     }
 
-    boolean allRun() {
-        return all.values().stream().allMatch(each -> each.ending().how().isEmpty());
-    }
-
     /// What ended in maintenance, in sentences.
-    List<String> overlooked(Orders orders) {
-        return all.entrySet().stream()
-                .filter(each -> orders.maintains(each.getKey().key(), each.getKey().resource().orElseThrow()))
+    List<String> overlooked(Function<EpochKey, Orders> orders) {
+        return all.entrySet().stream().filter(each -> each.getValue().ending().how().isPresent())
+                .filter(each -> orders.apply(each.getKey().key()).maintains(each.getKey().key(),
+                        each.getKey().resource().orElseThrow()))
                 .flatMap(each -> each.getValue().ending().how().stream().map(how -> Overlooked.note(
                         each.getKey().key().group(), each.getKey().resource().orElseThrow(), how)))
                 .sorted().toList();

@@ -70,7 +70,7 @@ final class MonitorTwin {
     }
 
     private void plan() {
-        long next = upkeep.nextLook(daemon.replica.state(), now());
+        long next = upkeep.nextLook(now());
         if (next < planned) {
             planned = next;
             daemon.alive.after(THREAD, Math.max(1, next - now()) * Timeline.MILLI, () -> {

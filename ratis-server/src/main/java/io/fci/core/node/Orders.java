@@ -1,17 +1,19 @@
 package io.fci.core.node;
 
 import io.fci.core.state.Foreign;
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -85,21 +87,25 @@ public record Orders(List<GroupOrder> groups) {
     }
 
     public static Orders of(State state, NodeName self) {
-        var orders = new ArrayList<GroupOrder>();
-        for (var group : state.groups().values()) {
-            group.owner().filter(o -> o.node().equals(self)).ifPresent(o -> {
-                boolean here = state.node(self).flatMap(Node::maintenance).isPresent();
-                var foreign = Foreign.where(state, group);
-                var resources = new TreeMap<ResourceName, ResourceOrder>();
-                group.resources()
-                        .forEach((name, r) -> resources.put(name,
-                                new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
-                                        group.kept().contains(name) || foreign.contains(name),
-                                        here || group.holds().maintains(name), r.restarts().size())));
-                orders.add(new GroupOrder(group.name(), o.incarnation(), o.epoch(), o.intent() instanceof Intent.Run,
-                        group.inEffect(), resources));
-            });
-        }
-        return new Orders(orders);
+        return new Orders(state.groups().ownedBy(self).sorted(Comparator.comparing(Group::name))
+                .map(group -> order(state, group, group.owner().orElseThrow())).toList());
+    }
+
+    /// Those about one group.
+    public static Orders of(State state, NodeName self, GroupName name) {
+        return state.group(name).flatMap(group -> group.owner().filter(o -> o.node().equals(self))
+                .map(owner -> new Orders(List.of(order(state, group, owner))))).orElse(NONE);
+    }
+
+    private static GroupOrder order(State state, Group group, Ownership.Owned owner) {
+        boolean here = state.node(owner.node()).flatMap(Node::maintenance).isPresent();
+        var foreign = Foreign.where(state, group);
+        var resources = new TreeMap<ResourceName, ResourceOrder>();
+        group.resources()
+                .forEach((name, r) -> resources.put(name, new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
+                        group.kept().contains(name) || foreign.contains(name), here || group.holds().maintains(name),
+                        r.restarts().size())));
+        return new GroupOrder(group.name(), owner.incarnation(), owner.epoch(), owner.intent() instanceof Intent.Run,
+                group.inEffect(), resources);
     }
 }

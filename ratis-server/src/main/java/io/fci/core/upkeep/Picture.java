@@ -3,14 +3,15 @@ package io.fci.core.upkeep;
 import io.fci.core.node.Observed;
 import io.fci.core.node.Observed.Phase;
 import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
-import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -87,8 +88,16 @@ final class Picture {
         return held.computeIfAbsent(key, k -> new Held(incarnation));
     }
 
-    SortedMap<EpochKey, Held> all() {
-        return Collections.unmodifiableSortedMap(held);
+    SortedMap<EpochKey, Held> of(GroupName group) {
+        return held.subMap(first(group), last(group));
+    }
+
+    private static EpochKey first(GroupName group) {
+        return new EpochKey(group, Long.MIN_VALUE);
+    }
+
+    private static EpochKey last(GroupName group) {
+        return new EpochKey(group, Long.MAX_VALUE);
     }
 
     Optional<Held> held(EpochKey key) {
@@ -112,8 +121,8 @@ final class Picture {
     }
 
     /// The log does not mention them any more.
-    void forgetClosed(Set<EpochKey> ordered) {
-        closed.retainAll(ordered);
+    void forgetClosed(GroupName group, List<EpochKey> ordered) {
+        closed.subSet(first(group), last(group)).retainAll(ordered);
     }
 
     /// The guard has ended everything.
@@ -127,6 +136,14 @@ final class Picture {
     }
 
     Observed observed() {
+        return observed(held, closed);
+    }
+
+    Observed observed(GroupName group) {
+        return observed(of(group), closed.subSet(first(group), last(group)));
+    }
+
+    private static Observed observed(SortedMap<EpochKey, Held> held, SortedSet<EpochKey> closed) {
         var copy = new TreeMap<EpochKey, Observed.Held>();
         for (Map.Entry<EpochKey, Held> e : held.entrySet()) {
             var resources = new TreeMap<ResourceName, Observed.Resource>();

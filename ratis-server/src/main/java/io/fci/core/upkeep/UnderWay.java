@@ -9,11 +9,10 @@ import java.util.Optional;
 /// The steps under way and the pauses before they are tried again: per subject at most one step, because agents are promised one
 /// call at a time.
 final class UnderWay {
-    private final Map<Subject, Running> running = new LinkedHashMap<>();
+    private final Map<Subject, Long> running = new LinkedHashMap<>();
+    private final Map<Long, Step> steps = new LinkedHashMap<>();
     private final Map<Subject, Long> notBefore = new LinkedHashMap<>();
     private long begun;
-
-    private record Running(long number, Step step) {}
 
     /// Whether a step about it may begin: none is under way, and it does not rest.
     boolean free(Subject subject, long now) {
@@ -22,17 +21,18 @@ final class UnderWay {
 
     /// Only when [#free]. Its number, which no other step has.
     long begin(Step step) {
-        running.put(Subject.of(step), new Running(++begun, step));
+        running.put(Subject.of(step), ++begun);
+        steps.put(begun, step);
         return begun;
     }
 
     Optional<Long> number(Subject subject) {
-        return Optional.ofNullable(running.get(subject)).map(Running::number);
+        return Optional.ofNullable(running.get(subject));
     }
 
     /// The step that has ended; empty: its end means nothing any more.
     Optional<Step> end(long number) {
-        var found = running.values().stream().filter(its -> its.number() == number).findFirst().map(Running::step);
+        var found = Optional.ofNullable(steps.remove(number));
         found.ifPresent(step -> running.remove(Subject.of(step)));
         return found;
     }
@@ -41,9 +41,11 @@ final class UnderWay {
         notBefore.put(subject, until);
     }
 
-    /// Forgets pauses that are over.
-    void wake(long now) {
-        notBefore.values().removeIf(until -> until <= now);
+    /// Forgets pauses that are over, and says whose they were.
+    List<Subject> wake(long now) {
+        var over = notBefore.entrySet().stream().filter(each -> each.getValue() <= now).map(Map.Entry::getKey).toList();
+        over.forEach(notBefore::remove);
+        return over;
     }
 
     /// When the next pause is over; never later than `latest`.
@@ -57,7 +59,8 @@ final class UnderWay {
 
     /// All of it is about an incarnation that is over. The numbers of what is still under way.
     List<Long> clear() {
-        var left = running.values().stream().map(Running::number).toList();
+        var left = List.copyOf(running.values());
+        steps.clear();
         running.clear();
         notBefore.clear();
         return left;

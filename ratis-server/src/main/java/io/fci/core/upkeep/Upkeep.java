@@ -7,6 +7,7 @@ import io.fci.core.node.Orders;
 import io.fci.core.node.Orders.EpochKey;
 import io.fci.core.node.Reconcile;
 import io.fci.core.node.Step;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceName;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 
 /// Makes a machine look like its orders: owns the picture of it, asks [Reconcile] what to do, and takes what comes of that as news.
 /// What happened is told first; then [#round] says all that is to be done, and [#nextLook] when to ask again without news. Times are
@@ -34,17 +34,16 @@ public final class Upkeep {
     private final UnderWay underWay = new UnderWay();
     private final Reports reports = new Reports(deeds);
     private final Aftermath aftermath;
+    private final Agenda agenda;
     private OptionalLong lease = OptionalLong.empty();
     /// Nothing is to run here any more.
     private boolean ending;
     /// When the last process is ended by force; empty: each has the time of its policy.
     private OptionalLong latest = OptionalLong.empty();
-    /// The last orders, and what they were read from: with many resources most of what happens changes none.
-    private Optional<State> read = Optional.empty();
-    private Orders ordered = Orders.NONE;
 
     public Upkeep(NodeName self) {
         this.self = self;
+        this.agenda = new Agenda(self);
         this.aftermath = new Aftermath(self, picture, underWay, reports, deeds);
     }
 
@@ -55,6 +54,7 @@ public final class Upkeep {
     public void lease(OptionalLong incarnation) {
         if (!incarnation.equals(lease)) {
             picture.clear();
+            agenda.clear();
             reports.clear();
             underWay.clear().forEach(number -> deeds.add(new Deed.GiveUp(number)));
             lease = incarnation;
@@ -67,11 +67,13 @@ public final class Upkeep {
 
     /// An earlier daemon opened a place for it, and the guard went on holding the incarnation. Told before the first round under it.
     public void inherited(EpochKey key) {
+        agenda.news(key.group());
         picture.hold(key, lease.orElseThrow()).opened = true;
     }
 
     /// The same of a resource that the daemon had started. Whether it is well is looked at at once.
     public void inherited(EpochKey key, Memo memo, long now) {
+        agenda.news(key.group());
         var r = new Picture.Resource(memo.spec(), memo.attempt(), now);
         r.enter(memo.ready() ? Phase.RUNNING : Phase.UNREADY, now);
         r.checkup.resume(memo.ready() ? memo.spec().asked() : memo.spec().checks(), memo.ready(), now);
@@ -83,18 +85,23 @@ public final class Upkeep {
 
     /// What began under that number is over.
     public void ended(long number, Result result, long elapsedMillis, State state, long now) {
-        underWay.end(number).ifPresent(
-                step -> aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state), now)));
+        underWay.end(number).ifPresent(step -> {
+            var group = step.owned().group();
+            agenda.news(group);
+            aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group), now));
+        });
     }
 
     /// The process that the resource's start of that attempt began has ended.
     public void exited(EpochKey key, ResourceName resource, int attempt, String how, State state, long now) {
+        agenda.news(key.group());
         picture.resource(key, resource).filter(r -> r.attempt == attempt)
-                .ifPresent(r -> aftermath.exited(key, r, how, orders(state), now));
+                .ifPresent(r -> aftermath.exited(key, r, how, orders(state, key.group()), now));
     }
 
     /// Somebody says that it is not well. It may be old news, or its start may not be answered yet: the next check tells.
     public void suspect(EpochKey key, ResourceName resource, long now) {
+        agenda.news(key.group());
         picture.resource(key, resource).ifPresent(r -> {
             r.suspected = true;
             r.nextCheck = now;
@@ -103,6 +110,7 @@ public final class Upkeep {
 
     /// Another of its processes is the main one from now on: what it says of itself is asked at once.
     public void handedOver(EpochKey key, ResourceName resource, long now) {
+        agenda.news(key.group());
         picture.resource(key, resource).ifPresent(r -> {
             r.checkup.handedOver(now);
             r.checkAfter(now, r.spec.policy().checkIntervalMillis());
@@ -115,6 +123,7 @@ public final class Upkeep {
     /// @param refused the log, which has decided, will have none of it
     public void answered(Subject subject, boolean decided, boolean refused, long now) {
         reports.answered(subject, decided, now);
+        agenda.news(subject.key().group());
         if (refused && subject.resource().isEmpty()) {
             underWay.rest(subject, now + Aftermath.AGAIN_MILLIS);
         }
@@ -128,6 +137,7 @@ public final class Upkeep {
     /// Whatever runs here is stopped in order, and nothing is started any more.
     public void stopAll() {
         ending = true;
+        agenda.newsOfAll();
     }
 
     /// Whether everything is stopped since [#stopAll].
@@ -150,18 +160,22 @@ public final class Upkeep {
     /// Everything since the last round, in order.
     public List<Deed> round(State state, long now) {
         reports.again(now);
+        var all = new ArrayList<Deed>();
+        underWay.wake(now).forEach(subject -> agenda.news(subject.key().group()));
         if (lease.isPresent()) {
-            act(state, lease.getAsLong(), now);
+            for (var group : agenda.take(state, now)) {
+                act(state, group, lease.getAsLong(), now);
+                all.addAll(remember(group));
+            }
         }
-        var all = remember();
         all.addAll(deeds);
         deeds.clear();
         return all;
     }
 
-    private List<Deed> remember() {
+    private List<Deed> remember(GroupName group) {
         var news = new ArrayList<Deed>();
-        picture.all().forEach((key, held) -> held.resources.forEach((name, r) -> {
+        picture.of(group).forEach((key, held) -> held.resources.forEach((name, r) -> {
             var memo = r.memo();
             if (!memo.equals(r.remembered)) {
                 r.remembered = memo;
@@ -171,34 +185,32 @@ public final class Upkeep {
         return news;
     }
 
-    public long nextLook(State state, long now) {
-        return reports.nextLook(underWay
-                .nextLook(Reconcile.nextLook(orders(state), picture.observed(), now, now + IDLE_MILLIS)));
+    /// As of the last round.
+    public long nextLook(long now) {
+        return reports.nextLook(underWay.nextLook(Math.max(now, agenda.nextLook(now + IDLE_MILLIS))));
     }
 
-    private Orders orders(State state) {
-        if (read.isEmpty() || read.get() != state) {
-            read = Optional.of(state);
-            ordered = Orders.of(state, self);
-        }
-        return ending ? ordered.withoutRuns() : ordered;
+    private Orders orders(State state, GroupName group) {
+        var orders = Orders.of(state, self, group);
+        return ending ? orders.withoutRuns() : orders;
     }
 
-    private void act(State state, long incarnation, long now) {
-        var orders = orders(state);
-        var ordered = new TreeSet<EpochKey>();
-        orders.groups().forEach(order -> ordered.add(order.key()));
-        picture.forgetClosed(ordered);
-        underWay.wake(now);
+    private void act(State state, GroupName group, long incarnation, long now) {
+        var orders = orders(state, group);
+        picture.forgetClosed(group, orders.groups().stream().map(Orders.GroupOrder::key).toList());
         askWhatIsSpecified(orders, now);
-        for (var step : Reconcile.steps(orders, picture.observed(), incarnation, now)) {
+        for (var step : Reconcile.steps(orders, picture.observed(group), incarnation, now)) {
             if (underWay.free(Subject.of(step), now)) {
                 begin(orders, step, now);
             } else {
                 hurry(step);
             }
         }
-        correct(state, picture.observed(), now);
+        var observed = picture.observed(group);
+        correct(state, observed, now);
+        if (!orders.groups().isEmpty() || !observed.held().isEmpty()) {
+            agenda.plan(group, Reconcile.nextLook(orders, observed, now, now + IDLE_MILLIS));
+        }
     }
 
     /// Checks may change while a process runs, and while it is awaited.
