@@ -35,6 +35,12 @@ public final class Places {
         return processes(root().resolve("fci").resolve(CLUSTER).resolve(node + ".daemon"));
     }
 
+    /// The cgroups of everything on the node but its groups.
+    public static List<Path> ofSoftware(String node) {
+        return Stream.of(root().resolve("fci-" + CLUSTER).resolve(node), ofNodes().resolve(node + ".daemon"))
+                .filter(Files::exists).toList();
+    }
+
     /// Where the directories of the nodes are.
     public static Path ofNodes() {
         return root().resolve("fci").resolve(CLUSTER);
@@ -64,7 +70,7 @@ public final class Places {
                 .toList();
     }
 
-    private static List<String> commandLine(long pid) {
+    public static List<String> commandLine(long pid) {
         try {
             return List.of(Files.readString(Path.of("/proc/" + pid + "/cmdline")).split("\0"));
         } catch (IOException gone) {
@@ -73,7 +79,7 @@ public final class Places {
         }
     }
 
-    private static List<Long> processes(Path cgroup) {
+    public static List<Long> processes(Path cgroup) {
         var all = new ArrayList<Long>();
         try {
             Files.readAllLines(cgroup.resolve("cgroup.procs")).forEach(line -> all.add(Long.parseLong(line)));

@@ -1,0 +1,73 @@
+package io.fci.acceptance.bench;
+
+import io.fci.acceptance.Shell;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The machine that the benchmark runs on: its files and its programs.
+final class Machine {
+    private static final Duration COMMAND = Duration.ofSeconds(150);
+
+    private Machine() {}
+
+    static String describe() {
+        return "Machine: %d processors (%s), %d GB, Linux %s, Java %s; load %s before the run; commit %s.".formatted(
+                Runtime.getRuntime().availableProcessors(),
+                field(read(Path.of("/proc/cpuinfo")), "model name").orElse(System.getProperty("os.arch")),
+                Math.round(number(read(Path.of("/proc/meminfo")), "MemTotal") / 1048576.0),
+                System.getProperty("os.version"), System.getProperty("java.version"),
+                read(Path.of("/proc/loadavg")).split(" ")[0], commit());
+    }
+
+    private static String commit() {
+        var described = attempt(List.of("git", "describe", "--always", "--dirty"));
+        return described.code() == 0 ? described.out().strip() : "unknown";
+    }
+
+    static String version(String program) {
+        var ran = run(program, "--version");
+        return (ran.out() + ran.err()).lines().findFirst().orElseThrow();
+    }
+
+    static Shell.Ran run(String... command) {
+        return attempt(List.of(command)).orFail();
+    }
+
+    static Shell.Ran attempt(List<String> command) {
+        return Shell.run(Map.of(), COMMAND, command);
+    }
+
+    static String read(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static void write(Path file, String text) {
+        try {
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// What follows the key in one of the kernel's tables.
+    static Optional<String> field(String table, String key) {
+        return table.lines().map(String::strip).filter(line -> line.matches(key + "[:\\s].*")).findFirst()
+                .map(line -> line.substring(key.length()).replaceFirst("[:\\s]+", ""));
+    }
+
+    static long number(String table, String key) {
+        return Long.parseLong(
+                field(table, key).orElseThrow(() -> new AssertionError("no " + key + " in " + table)).split(" ")[0]);
+    }
+}

@@ -1,0 +1,74 @@
+package io.fci.acceptance.bench;
+
+import io.fci.acceptance.Plan;
+import io.fci.acceptance.Shell;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The lab of `three-nodes` with FCI or a peer on its nodes. This process is one more machine on its switch.
+///
+/// @param startup how long the script took that brought it up
+record Testbed(Plan plan, Duration startup) {
+    static final Path DIRECTORY = Path.of(System.getenv("FCI_LAB_DIR"));
+    /// This process's interface.
+    static final String LINK = "bench";
+    /// A /16 of the range that RFC 2544 sets aside for benchmarks. The machines are in its first /24.
+    static final String NET = "198.18";
+
+    private static final String CIDR = NET + ".0.0/16";
+    private static final String ZONE = "bench.test";
+    private static final String THREE_NODES = "scripts/three-nodes";
+    private static final String SCRIPT = "scripts/bench/testbed";
+
+    static void withFci(int nodes, String profile, Consumer<Testbed> work) {
+        with(nodes, work, THREE_NODES, "up", "--nodes", "" + nodes, "--net", CIDR, "--zone", ZONE, "--profile",
+                profile);
+    }
+
+    static void withPeer(String peer, Consumer<Testbed> work) {
+        with(3, work, SCRIPT, "up", peer, CIDR);
+    }
+
+    /// A failure ends the benchmark, and `scripts/bench/isolated` then removes the lab.
+    private static void with(int nodes, Consumer<Testbed> work, String... up) {
+        var plan = Plan.of(IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList(), NET + ".0", ZONE, false);
+        var testbed = new Testbed(plan, Machine.run(up).took());
+        Machine.run(SCRIPT, "attach", plan.host(101) + "/16");
+        try {
+            work.accept(testbed);
+        } finally {
+            testbed.keepLogs();
+        }
+        // The kernel removes the links of a namespace some time after its end, and the next lab needs this name.
+        Machine.run("ip", "link", "del", LINK);
+        Machine.run(THREE_NODES, "down");
+    }
+
+    private void keepLogs() {
+        nodes().forEach(node -> Machine.run("install", "-Dm644", home(node) + "/log", "target/bench/" + node + ".log"));
+    }
+
+    List<String> nodes() {
+        return plan.nodes();
+    }
+
+    static Path home(String node) {
+        return DIRECTORY.resolve("nodes").resolve(node);
+    }
+
+    void crash(String node) {
+        Machine.run(THREE_NODES, "kill", node);
+    }
+
+    void boot(String node) {
+        Machine.run(SCRIPT, "boot", node);
+    }
+
+    Shell.Ran on(String node, String... command) {
+        return Machine.attempt(Stream.concat(Stream.of(THREE_NODES, "exec", node), Stream.of(command)).toList());
+    }
+}

@@ -1,0 +1,23 @@
+package io.fci.acceptance.bench;
+
+import io.fci.acceptance.Plan;
+import io.fci.client.FailoverInstance;
+
+/// The groups that benchmarks create, each with a name and an address that follow from its number.
+final class Workload {
+    private Workload() {}
+
+    /// An address, a name and a process.
+    static FailoverInstance instance(Plan plan, int number, String... command) {
+        return FailoverInstance.named(name(number)).address(address(number) + "/16")
+                .networkName(name(number) + "." + plan.zone()).process(command);
+    }
+
+    static String name(int number) {
+        return "g" + number;
+    }
+
+    static String address(int number) {
+        return Testbed.NET + "." + (1 + number / 250) + "." + (1 + number % 250);
+    }
+}
