@@ -1,8 +1,14 @@
 package io.fci.acceptance.bench;
 
+import static io.fci.acceptance.Eventually.eventually;
+
+import io.fci.acceptance.Shell;
 import io.fci.client.FciClient;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.NodeStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// FCI on a testbed, through the Java client.
 final class FciCluster implements AutoCloseable {
@@ -22,8 +28,40 @@ final class FciCluster implements AutoCloseable {
 
     String leader() {
         return client.nodes().list().stream().filter(node -> node.getStatus().getLeader())
-                .map(node -> node.getName().substring("nodes/".length()))
+                .map(node -> bare(node.getName()))
                 .findFirst().orElseThrow(() -> new AssertionError("no node leads"));
+    }
+
+    void awaitNodes() {
+        eventually("all nodes are up", PATIENCE,
+                () -> client.nodes().list().stream().map(node -> node.getStatus().getState()).toList(),
+                states -> states.stream().allMatch(NodeStatus.State.STATE_UP::equals));
+    }
+
+    GroupStatus awaitOnline(String group) {
+        return eventually(group + " is online", PATIENCE, () -> client.groups().get(group).getStatus(),
+                status -> status.getState() == GroupStatus.State.STATE_ONLINE && status.getOperation().isEmpty());
+    }
+
+    String owner(String group) {
+        return bare(awaitOnline(group).getOwner());
+    }
+
+    /// A node is called up before it has the whole log; it answers a linearizable read only after.
+    void awaitCaughtUp(String node) {
+        try (var direct = connect(List.of(node))) {
+            direct.nodes().get(node);
+        }
+    }
+
+    /// The program alone, from its start to its end, without the lab's script around it.
+    double statusMillis() {
+        return Shell.run(Map.of("FCI_ENDPOINTS", String.join(",", endpoints(testbed.nodes()))), PATIENCE,
+                List.of(Testbed.DIRECTORY + "/dist/bin/fci", "status")).orFail().took().toNanos() / 1e6;
+    }
+
+    private static String bare(String node) {
+        return node.substring("nodes/".length());
     }
 
     private String[] endpoints(List<String> nodes) {

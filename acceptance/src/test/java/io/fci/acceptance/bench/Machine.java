@@ -44,6 +44,16 @@ final class Machine {
         return Shell.run(Map.of(), COMMAND, command);
     }
 
+    /// For a window of measurement or a rest before one, not to wait for an event.
+    static void pass(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted during a measurement", e);
+        }
+    }
+
     static String read(Path file) {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);

@@ -13,6 +13,12 @@ final class Workload {
                 .networkName(name(number) + "." + plan.zone()).process(command);
     }
 
+    /// An address, a name and three processes. The first group carries the [Service].
+    static FailoverInstance ofFiveResources(Plan plan, int number) {
+        String[] sleep = {"/bin/sleep", "infinity"};
+        return instance(plan, number, number == 0 ? Service.command() : sleep).process(sleep).process(sleep);
+    }
+
     static String name(int number) {
         return "g" + number;
     }

@@ -1,0 +1,43 @@
+package io.fci.acceptance.bench;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+
+/// The cost of nodes that nobody asks anything. It is their mean, since the median would leave out the leader or master.
+record Idle(Duration settle, Duration window) {
+    private record Reading(Usage usage, long nanos, double processorMillis, long packets) {
+        Reading(Usage usage) {
+            this(usage, System.nanoTime(), usage.processorMillis(), usage.packetsSent());
+        }
+    }
+
+    void measure(Testbed testbed, Results results, String subject) {
+        Machine.pass(settle);
+        var serving = Service.await();
+        var before = testbed.nodes().stream().map(Usage::new).map(Reading::new).toList();
+        Machine.pass(window);
+        var after = before.stream().map(Reading::usage).map(Reading::new).toList();
+        if (!Service.await().equals(serving)) {
+            throw new AssertionError(subject + " was not idle: its service moved or started anew");
+        }
+        double nodeSeconds = IntStream.range(0, before.size()).mapToLong(i -> after.get(i).nanos - before.get(i).nanos)
+                .sum() / 1e9;
+        double processor = sum(after, Reading::processorMillis) - sum(before, Reading::processorMillis);
+        double packets = sum(after, Reading::packets) - sum(before, Reading::packets);
+        results.add("idle node: % of a processor", subject, processor / 10 / nodeSeconds);
+        results.add("idle node: PSS, MB", subject, sum(after, node -> node.usage.megabytes("Pss")) / after.size());
+        results.add("idle node: RSS, MB", subject, sum(after, node -> node.usage.megabytes("Rss")) / after.size());
+        results.add("idle node: packets sent a second", subject, packets / nodeSeconds);
+    }
+
+    private static double sum(List<Reading> nodes, ToDoubleFunction<Reading> value) {
+        return nodes.stream().mapToDouble(value).sum();
+    }
+
+    String method() {
+        return "Idle: %d s after %d s of rest, mean of the nodes. PSS divides shared files among the nodes of this one machine; RSS counts them for each process."
+                .formatted(window.toSeconds(), settle.toSeconds());
+    }
+}

@@ -1,0 +1,51 @@
+package io.fci.acceptance.bench;
+
+import com.google.gson.JsonParser;
+import io.fci.acceptance.Tool;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// The safety suite's prober on the client's machine, and what it has recorded so far. It has real-time priority, because a real client
+/// would not wait for the processors of the nodes.
+final class Probe implements AutoCloseable {
+    private static final Path RECORDING = Testbed.DIRECTORY.resolve("answers");
+
+    private final Tool tool = Tool.start(List.of("nsenter", "--net=/run/netns/fci-client", "chrt", "--fifo", "90",
+            Tool.python(), Service.PROGRAMS + "prober.py", Service.ADDRESS, "" + Service.PORT, RECORDING.toString()));
+
+    private record Answer(long nanos, Service.Server server) {}
+
+    void awaitFirstAnswer() {
+        tool.line();
+    }
+
+    /// In the order of their first answers.
+    List<Service.Server> servers() {
+        return answers().stream().map(Answer::server).distinct().toList();
+    }
+
+    /// The longest time without an answer around a change of the server. A pause of one server is none of the cluster's doing.
+    double gapMillis() {
+        var answers = answers();
+        return IntStream.range(1, answers.size()).filter(i -> !answers.get(i).server.equals(answers.get(i - 1).server))
+                .mapToLong(i -> answers.get(i).nanos - answers.get(i - 1).nanos).max().orElseThrow() / 1e6;
+    }
+
+    /// Ends it, and returns the longest time in milliseconds for which it did not get to ask.
+    double end() {
+        return JsonParser.parseString(tool.end().getLast()).getAsJsonObject().get("late_ms").getAsDouble();
+    }
+
+    private static List<Answer> answers() {
+        var text = Machine.read(RECORDING);
+        return text.substring(0, text.lastIndexOf('\n') + 1).lines().filter(line -> !line.endsWith(" failed"))
+                .map(line -> line.split(" ", 3))
+                .map(words -> new Answer(Long.parseLong(words[1]), new Service.Server(words[2]))).toList();
+    }
+
+    @Override
+    public void close() {
+        tool.close();
+    }
+}

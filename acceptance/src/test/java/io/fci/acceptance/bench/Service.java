@@ -1,0 +1,71 @@
+package io.fci.acceptance.bench;
+
+import static io.fci.acceptance.Eventually.eventually;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/// The address and the small server that every contestant keeps available.
+final class Service {
+    static final String GROUP = Workload.name(0);
+    static final String ADDRESS = Workload.address(0);
+    static final int PORT = 8080;
+    static final String PROGRAMS = "acceptance/src/test/resources/lab/";
+
+    /// Beside the lab, where `peer-node` looks, so that it outlasts each of them.
+    private static final Path SHARED = Testbed.DIRECTORY.getParent();
+    private static final int CALL_MILLIS = 300;
+
+    /// One start of the server, as it calls itself in its answers.
+    record Server(String answer) {
+        String node() {
+            return answer.split(" ")[0];
+        }
+    }
+
+    private Service() {}
+
+    static void install() {
+        Machine.run("install", PROGRAMS + "bench-service.pl", PROGRAMS + "bench-agent", SHARED.toString());
+        Machine.write(SHARED.resolve("service-address"), ADDRESS);
+    }
+
+    static String[] command() {
+        return new String[]{"/usr/bin/perl", SHARED + "/bench-service.pl"};
+    }
+
+    static Server await() {
+        return eventually("the service answers", Duration.ofSeconds(60), Service::call, Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /// Calls the address at one machine, as a client does that has missed the announcements.
+    static Optional<Server> callAt(String hardwareAddress) {
+        Machine.run("ip", "neigh", "replace", ADDRESS, "lladdr", hardwareAddress, "dev", Testbed.LINK);
+        var server = call();
+        Machine.run("ip", "neigh", "del", ADDRESS, "dev", Testbed.LINK);
+        return server;
+    }
+
+    /// Empty when the call is refused, reset or not answered.
+    private static Optional<Server> call() {
+        try (var socket = new Socket()) {
+            socket.setSoTimeout(CALL_MILLIS);
+            socket.connect(new InetSocketAddress(ADDRESS, PORT), CALL_MILLIS);
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().findFirst()
+                    .map(Server::new);
+        } catch (SocketException | SocketTimeoutException unanswered) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

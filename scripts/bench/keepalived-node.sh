@@ -1,0 +1,28 @@
+# shellcheck shell=bash disable=SC2154
+# Sourced by peer-node. keepalived moves only the address, so the service runs on every node. A 1 in the file "resign" gives the address up.
+echo 0 > "$home/run/resign"
+cat > "$home/keepalived.conf" <<CONF
+global_defs {
+  vrrp_version 3
+}
+track_file resign {
+  file $home/run/resign
+  weight 0
+}
+vrrp_instance bench {
+  state BACKUP
+  nopreempt
+  interface eth0
+  virtual_router_id 1
+  priority $((175 - 25 * number[$node]))
+  advert_int 0.1
+  track_file {
+    resign
+  }
+  virtual_ipaddress {
+    $(cat "$shared/service-address")/32
+  }
+}
+CONF
+perl "$shared/bench-service.pl" &
+keepalived --dont-fork --vrrp --log-console --no-syslog --use-file "$home/keepalived.conf" &
