@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by peer-node. keepalived moves only the address, so the service runs on every node. A 1 in the file "resign" gives the address up.
 echo 0 > "$home/run/resign"
+rank=${number[$node]}
 cat > "$home/keepalived.conf" <<CONF
 global_defs {
   vrrp_version 3
@@ -14,7 +15,7 @@ vrrp_instance bench {
   nopreempt
   interface eth0
   virtual_router_id 1
-  priority $((175 - 25 * number[$node]))
+  priority $((175 - 25 * rank))
   advert_int 0.1
   track_file {
     resign
