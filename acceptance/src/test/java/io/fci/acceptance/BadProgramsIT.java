@@ -231,7 +231,7 @@ class BadProgramsIT {
         eventually("its last words are told", LIMIT, this::history,
                 said -> said.contains("it printed last: no *** and ***"));
         for (var command : List.of("status " + NAME, "status", "explain " + NAME, "history " + NAME,
-                "get groups", "get operations")) {
+                "get groups --hide-secrets", "get operations")) {
             for (var format : List.of("", " -o json")) {
                 var said = lab.fci((command + format).split(" ")).orFail().out();
                 assertThat(said).as(command).doesNotContain("swordfish");
@@ -245,9 +245,9 @@ class BadProgramsIT {
         }
         assertThat(lab.fci("logs", NAME).orFail().out()).contains("and ***").doesNotContain("swordfish-two");
         var edited = Files.writeString(lab.file("edited.json"),
-                lab.fci("get", "group", NAME, "-o", "json").orFail().out().replace("exit 1", "sleep 999"));
+                lab.fci("get", "group", NAME, "-o", "json", "--hide-secrets").orFail().out().replace("exit 1", "sleep 999"));
         lab.fci("update", "-f", edited.toString(), "--allow-disruption", "--no-wait").orFail();
-        assertThat(lab.fci("get", "group", NAME, "-o", "json", "--show-secrets").orFail().out())
+        assertThat(lab.fci("get", "group", NAME, "-o", "json").orFail().out())
                 .contains("sleep 999", "swordfish-two");
     }
 }

@@ -33,8 +33,8 @@ final class GetCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "NAME", description = "Only these; without, all.")
     private List<String> names = List.of();
 
-    @Option(names = "--show-secrets", description = "With -o json: also the values that are called like secrets, as a backup needs them.")
-    private boolean showSecrets;
+    @Option(names = "--hide-secrets", description = "With -o json: without the values that are called like secrets, which a backup needs.")
+    private boolean hideSecrets;
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -49,10 +49,7 @@ final class GetCommand implements Callable<Integer> {
             case "group", "groups" -> {
                 var groups = read(c -> c.groups().list(), (c, name) -> c.groups().get(name));
                 print("groups", groups, Group::getName, () -> groups(groups));
-                if (output.format() == Output.Format.JSON && !showSecrets
-                        && groups.stream().anyMatch(group -> !GroupSecrets.hidden(group).equals(group))) {
-                    terminal.note("secrets are left out: an update keeps them, a backup needs --show-secrets");
-                }
+                
             }
             case "node", "nodes" -> {
                 var nodes = read(c -> c.nodes().list(), (c, name) -> c.nodes().get(name));
@@ -109,7 +106,7 @@ final class GetCommand implements Callable<Integer> {
     }
 
     private <M extends Message> void print(String key, List<M> items, Function<M, String> name, Rows table) {
-        Function<Message, String> json = showSecrets ? Json::withSecrets : Json::text;
+        Function<Message, String> json = hideSecrets ? Json::text : Json::withSecrets;
         switch (output.format()) {
             case JSON -> terminal.line(names.size() == 1
                     ? json.apply(items.getFirst())

@@ -62,7 +62,7 @@ final class GroupSecrets {
 
     private static String gone(Setting setting) {
         return setting.name() + " of resource '" + setting.resource() + "' is " + setting.value()
-                + ", which this cluster does not have; write its value there, as 'fci get --show-secrets' prints it";
+                + ", which this cluster does not have; write its value there, as 'fci get group -o json' prints it";
     }
 
     /// Takes them out of a line that a process of the group printed, the longest first, as one may contain another.
