@@ -44,8 +44,8 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
         var needs = new TreeSet<Need>();
         for (var resource : spec.resources()) {
             var its = Stream.concat(of(resource.kind()).stream(), ports(spec, resource)).toList();
-            if (!its.isEmpty() && !isDispensable(spec, resource) && !isMade(spec, resource)) {
-                needs.addAll(its);
+            if (!its.isEmpty() && !isDispensable(spec, resource) ) {
+                its.stream().filter(need -> !(need.canBeMade() && followsAProgram(spec, resource))).forEach(needs::add);
             }
         }
         // What lies on a file system of the group is where that is mounted, and cannot be anywhere else.
@@ -82,9 +82,17 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
                 && dependencies.lostWith(new TreeSet<>(List.of(resource.name()))).size() == 1;
     }
 
-    /// A program that starts before a file system may be what makes its device: it activates a volume, or logs in where the storage is.
-    private static boolean isMade(GroupSpec spec, ResourceSpec resource) {
-        return resource.kind() instanceof FileSystem && Dependencies.of(spec.resources()).providers(resource.name())
+    /// Whether a program that starts earlier may be what makes it: that activates a volume, mounts something, or fetches a secret.
+    private boolean canBeMade() {
+        return switch (kind) {
+            case DEVICE, DIRECTORY, ENVIRONMENT_FILE -> true;
+            case PROGRAM -> Stream.of("/usr/", "/bin/", "/sbin/").noneMatch(name::startsWith);
+            case USER, UNIT, IDLE_UNIT, LIMIT, INTERFACE, PORT -> false;
+        };
+    }
+
+    private static boolean followsAProgram(GroupSpec spec, ResourceSpec resource) {
+        return Dependencies.of(spec.resources()).providers(resource.name())
                 .stream().flatMap(name -> spec.resource(name).stream()).map(ResourceSpec::kind)
                 .anyMatch(kind -> kind instanceof ResourceKind.Program && !(kind instanceof FileSystem));
     }

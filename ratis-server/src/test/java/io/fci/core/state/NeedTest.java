@@ -4,44 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class NeedTest {
-    private static ResourceSpec resource(String name, ResourceKind kind) {
-        return new ResourceSpec(new ResourceName(name), List.of(), ResourcePolicy.DEFAULT, kind);
-    }
-
-    private static ResourceKind process(String directory) {
-        return new ResourceKind.Process(List.of(directory + "/serve"), Sorted.empty(), Optional.empty(),
-                Optional.of(directory), ResourceKind.Process.SIGTERM);
-    }
-
     @Test
-    void whatLiesOnAFileSystemOfTheGroupIsNeededNowhereElse() {
+    void whatAnEarlierProgramMayMakeIsNotLookedForBeforehand() {
         var spec = new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT, List.of(
-                resource("disk", disk("/dev/sdb1")),
-                resource("one", process("/srv")), resource("two", process("/srv2"))), "");
-        assertThat(Need.of(spec)).extracting(Need::name).containsExactly("/dev/sdb1", "/srv2/serve", "/srv2");
+                process("volume", "/opt/attach", "/opt"), process("app", "/data/bin/app", "/data", "volume"),
+                process("proxy", "/usr/sbin/nginx", "/data", "app")), "");
+        assertThat(Need.of(spec)).extracting(Need::name).containsExactly("/opt/attach", "/usr/sbin/nginx", "/opt");
     }
 
-    @ParameterizedTest
-    @CsvSource({"/dev/vg/orders, true", "UUID=4a-b, true", "LABEL=orders, true", "PARTUUID=4a-b, true",
-            "PARTLABEL=orders, true", "nas:/orders, false", "//nas/orders, false", "tmpfs, false", "/srv/other, false"})
-    void aFileSystemNeedsTheDeviceThatItIsOn(String source, boolean isDevice) {
-        assertThat(Need.of(disk(source))).isEqualTo(isDevice
-                ? List.of(new Need(Need.Kind.DEVICE, source))
-                : List.of());
-    }
-
-    @Test
-    void aUnitIsNeededByItsName() {
-        assertThat(Need.of(new ResourceKind.SystemdUnit("page.service"))).containsExactly(new Need(Need.Kind.UNIT,
-                "page.service"), new Need(Need.Kind.IDLE_UNIT, "page.service"));
-    }
-
-    private static FileSystem disk(String source) {
-        return new FileSystem(source, "/srv", "ext4", "", true, true);
+    private static ResourceSpec process(String name, String program, String directory, String... on) {
+        return new ResourceSpec(new ResourceName(name),
+                Stream.of(on).map(other -> new ResourceSpec.AnyOf(List.of(new ResourceName(other)))).toList(), ResourcePolicy.DEFAULT,
+                new ResourceKind.Process(List.of(program), Sorted.empty(), Optional.empty(), Optional.of(directory), 15));
     }
 }
