@@ -47,6 +47,23 @@ class TcpTableTest {
     }
 
     @Test
+    void aConnectionThatTookThePlaceOfAnotherIsFound() throws IOException {
+        var address = InetAddress.ofLiteral("127.99.2.2");
+        var table = new TcpTable(Path.of("/proc/net"));
+        try (var listening = new ServerSocket(0, 1, address)) {
+            for (int i = 0; i < 2; i++) {
+                try (var client = new Socket(address, listening.getLocalPort()); var server = listening.accept()) {
+                    var expected = new ClientConnection(address,
+                            new Peer(server.getLocalPort(), client.getLocalAddress(), client.getLocalPort()));
+                    assertThat(table.to(List.of(address), 10)).containsExactly(expected);
+                    assertThat(table.to(List.of(address), 10)).as("asked again").containsExactly(expected);
+                }
+            }
+            assertThat(table.to(List.of(address), 10)).isEmpty();
+        }
+    }
+
+    @Test
     void aConnectionOfThisMachineIsFound() throws IOException {
         var address = InetAddress.ofLiteral("127.99.2.1");
         try (var listening = new ServerSocket(0, 1, address);

@@ -20,6 +20,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /// Three real journals in one JVM, on 127.0.1.1 to 127.0.1.3: the ports of all nodes of a cluster are the same.
@@ -186,6 +192,24 @@ final class Lab implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// Whether the last entry on its disk says that all before it is committed.
+    boolean endsWithACommitRecord(NodeName name) {
+        var entries = new ArrayList<LogEntryProto>();
+        for (var file : files(name, "current")) {
+            if (file.startsWith("log_inprogress")) {
+                var segment = LogSegmentPath.matchLogSegment(directory(name, "current").resolve(file));
+                try {
+                    LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), SizeInBytes.ONE_MB,
+                            CorruptionPolicy.WARN_AND_RETURN, null, entries::add);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+        long last = entries.stream().filter(LogEntryProto::hasStateMachineLogEntry).mapToLong(LogEntryProto::getIndex).max().orElse(0);
+        return !entries.isEmpty() && entries.getLast().hasMetadataEntry() && entries.getLast().getMetadataEntry().getCommitIndex() >= last;
     }
 
     boolean logStartsAtTheBeginning(NodeName name) {

@@ -15,11 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -66,6 +65,17 @@ class RaftJournalTest {
             Asking.untilAnswered(() -> writer, Asking.create(group));
             assertThat(reader.barrier().get(10, TimeUnit.SECONDS).group(new GroupName(group))).isPresent();
         }
+    }
+
+    @Test
+    void aNodeThatStartsWithoutAMajorityKnowsWhatWasCommitted() throws Exception {
+        lab = Lab.start(data, 20_000);
+        var alone = lab.follower();
+        Asking.untilAnswered(() -> lab.node(alone), Asking.create("known"));
+        Lab.await("the commit to be on record", () -> lab.endsWithACommitRecord(alone));
+        lab.killAll();
+        lab.start(alone);
+        Lab.await("the group", () -> lab.node(alone).state().group(new GroupName("known")).isPresent());
     }
 
     @Test

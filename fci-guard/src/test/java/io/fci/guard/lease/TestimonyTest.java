@@ -43,6 +43,19 @@ class TestimonyTest {
         assertThat(testimony.say(later)).as("this guard did not listen").isEmpty();
     }
 
+    @Test
+    void silenceIsToldInTheMomentInWhichTheWaitIsOut() {
+        testimony.adopted(NOW, adoption(8, 9));
+        long heard = NOW + 7_000_000;
+        testimony.renew(heard, "b", new Datagram.Renew(5, 1, 0, LAN));
+        long now = heard;
+        while (!testimony.isDue(now) || testimony.say(now).isEmpty()) {
+            now = testimony.next();
+        }
+        assertThat(now).isEqualTo(heard + LAN.acceptorWaitNanos());
+        assertThat(testimony.next()).as("again with the next round").isEqualTo(heard + 9 * LAN.renewNanos());
+    }
+
     private static HandsRequest.Adopt adoption(long incarnation, long acceptorIncarnation) {
         return new HandsRequest.Adopt(new UUID(0, 1), incarnation, acceptorIncarnation,
                 List.of(new Standing("b", 5, false)));

@@ -1,0 +1,23 @@
+package io.fci.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.linux.BootClock;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class DeadlineWatchTest {
+    @Test
+    void itWakesAtEachDeadlineThatPassesAndNotBefore() throws InterruptedException {
+        var woken = new LinkedBlockingQueue<Long>();
+        var watch = new DeadlineWatch(() -> woken.add(BootClock.now()));
+        watch.start();
+        for (long ahead : new long[]{-1_000_000_000L, 30_000_000, 60_000_000}) {
+            long deadline = BootClock.now() + ahead;
+            watch.until(deadline);
+            assertThat(woken.poll(30, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(deadline);
+        }
+        assertThat(woken).isEmpty();
+    }
+}
