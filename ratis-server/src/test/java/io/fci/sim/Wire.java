@@ -14,6 +14,7 @@ final class Wire {
     private final Dice dice;
     private final Set<Direction> cut = new HashSet<>();
     private final Set<Direction> blocked = new HashSet<>();
+    private long datagrams;
     private double loss;
     private double doubled;
     private long slowest = 2 * Timeline.MILLI;
@@ -64,7 +65,13 @@ final class Wire {
         weather(0, 0, 2 * Timeline.MILLI);
     }
 
+    /// How many were sent, whatever became of them.
+    long datagrams() {
+        return datagrams;
+    }
+
     void datagram(NodeName from, NodeName to, Runnable arrives) {
+        datagrams++;
         if (!carries(from, to) || blocked.contains(new Direction(from, to)) || dice.chance(loss)) {
             return;
         }

@@ -49,7 +49,14 @@ final class World {
     private Consumer<Host> moment = _ -> {};
     private long digest = 1;
 
+    /// What a benchmark chooses itself instead of leaving it to the seed.
+    record Shape(int nodes, Profile profile) {}
+
     World(long seed, Set<Rule> broken) {
+        this(seed, broken, Optional.empty());
+    }
+
+    World(long seed, Set<Rule> broken, Optional<Shape> shape) {
         this.dice = new Dice(seed);
         this.broken = broken;
         this.extras = new Dice(seed * 31 + EXTRAS);
@@ -62,7 +69,7 @@ final class World {
         this.timeService = clocks < 2 ? Optional.of(new TimeService(time, steering)) : Optional.empty();
         boolean longLease = clocks == 0;
         this.wire = new Wire(time, dice);
-        int nodes = dice.oneIn(2) ? 3 : 3 + dice.roll(5);
+        int nodes = shape.map(Shape::nodes).orElse(dice.oneIn(2) ? 3 : 3 + dice.roll(5));
         this.log = new SharedLog(time, dice, wire, nodes, oracle::committed, new Bent(broken));
         if (outfit == Outfit.ECHOING) {
             log.doubleStops(extras);
@@ -74,7 +81,7 @@ final class World {
         }
         for (var name : names) {
             // A node without real-time scheduling runs slower times than its peers.
-            var its = dice.oneIn(8) ? Profile.RELAXED : profile;
+            var its = shape.map(Shape::profile).orElse(dice.oneIn(8) ? Profile.RELAXED : profile);
             long begun = dice.between(Timeline.SECOND, 1_000_000 * Timeline.SECOND);
             double rate = dice.within(Profile.RATE_BOUND);
             var host = new Host(this, name, new MachineClock(time, begun, rate), new MachineClock(time, begun, rate),
