@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 /// How the cluster is reached: options of every command that does, with the environment behind them.
 final class ConnectionOptions {
     @Option(names = {"-e",
-            "--endpoint"}, paramLabel = "HOST:PORT", split = ",", defaultValue = "${env:FCI_ENDPOINTS:-}", description = "Nodes to ask, the preferred one first. Default: $$FCI_ENDPOINTS, else the nodes in /etc/fci/node.yaml, else 127.0.0.1:7400.")
-    private String[] endpoints;
+            "--endpoint"}, paramLabel = "HOST:PORT", split = ",", description = "Nodes to ask, the preferred one first. Default: $$FCI_ENDPOINTS, else the nodes in /etc/fci/node.yaml, else 127.0.0.1:7400.")
+    private String[] endpoints = System.getenv().getOrDefault("FCI_ENDPOINTS", "").split(",");
 
     @Option(names = "--tls-ca", paramLabel = "FILE", description = "Certificates of the authority of the nodes. Default of all three: ca.pem, client.pem and client.key in $$FCI_TLS_DIR, on a node in /etc/fci/client.")
     private Path ca;
@@ -24,8 +24,8 @@ final class ConnectionOptions {
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Its key, PKCS#8.")
     private Path key;
 
-    @Option(names = "--tls-dir", paramLabel = "DIR", hidden = true, defaultValue = "${env:FCI_TLS_DIR}")
-    private Path directory;
+    @Option(names = "--tls-dir", paramLabel = "DIR", hidden = true)
+    private Path directory = Path.of(System.getenv().getOrDefault("FCI_TLS_DIR", ""));
 
     private static final Path CONFIGURATION = Path.of("/etc/fci");
 
@@ -45,7 +45,7 @@ final class ConnectionOptions {
             }
             return builder.tls(ca, certificate, key).build();
         }
-        if (directory != null && !directory.toString().isEmpty()) {
+        if (!directory.toString().isEmpty()) {
             return builder.tls(Tls.fromDirectory(directory)).build();
         }
         if (own.flatMap(OwnCluster::tls).isPresent()) {

@@ -1,5 +1,6 @@
 package io.fci.cli;
 
+import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -40,6 +41,12 @@ public final class Fci implements Runnable {
         System.setProperty("io.netty.allocator.type", "unpooled");
         System.setProperty("io.netty.leakDetection.level", "disabled");
         System.setProperty("io.grpc.netty.useCustomAllocator", "false");
+        // Picocli would load the classes of SQL to convert to them, and look for Groovy.
+        System.setProperty("picocli.converters.excludes", "java.sql.*");
+        System.setProperty("picocli.disable.closures", "true");
+        // To understand the arguments takes as long as to load a client, so one that never connects is made meanwhile.
+        Thread.ofPlatform().daemon().name("preload")
+                .start(() -> FciClient.builder().endpoints("127.0.0.1:1").plaintext().build().close());
         System.exit(List.of(args).equals(List.of("--warm-up"))
                 ? warmUp(Terminal.ofProcess(), new BufferedReader(new InputStreamReader(System.in)).lines())
                 : execute(Terminal.ofProcess(), args));
@@ -71,6 +78,22 @@ public final class Fci implements Runnable {
     }
 
     static int execute(Terminal terminal, String... args) {
+        int code = List.of(args).equals(List.of("status")) ? status(terminal) : parse(terminal, args);
+        terminal.out().flush();
+        return code;
+    }
+
+    /// What is typed most often has nothing to parse, and to load the parser would be a third of its time.
+    private static int status(Terminal terminal) {
+        var status = new StatusCommand(terminal);
+        try {
+            return status.call();
+        } catch (RuntimeException e) {
+            return failed(terminal, e, CommandSpec.forAnnotatedObject(status)).number();
+        }
+    }
+
+    private static int parse(Terminal terminal, String... args) {
         var line = line(terminal, args);
         line.setOut(terminal.out());
         line.setErr(terminal.err());
@@ -80,9 +103,7 @@ public final class Fci implements Runnable {
         line.setParameterExceptionHandler(misused(terminal));
         line.setExecutionExceptionHandler(
                 (e, command, parsed) -> failed(terminal, e, command.getCommandSpec()).number());
-        int code = line.execute(args);
-        terminal.out().flush();
-        return code;
+        return line.execute(args);
     }
 
     /// The command that is named, or all, for whoever asks for help or mistypes: to learn the options of all takes a third of a second.

@@ -49,7 +49,7 @@ final class GetCommand implements Callable<Integer> {
             case "group", "groups" -> {
                 var groups = read(c -> c.groups().list(), (c, name) -> c.groups().get(name));
                 print("groups", groups, Group::getName, () -> groups(groups));
-                
+
             }
             case "node", "nodes" -> {
                 var nodes = read(c -> c.nodes().list(), (c, name) -> c.nodes().get(name));

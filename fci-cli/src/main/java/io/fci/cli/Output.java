@@ -8,8 +8,8 @@ import picocli.CommandLine.TypeConversionException;
 /// The `-o` option.
 final class Output {
     @Option(names = {"-o",
-            "--output"}, paramLabel = "table|json|name", defaultValue = "table", converter = FormatName.class, description = "How data is printed: table for people, json for programs, name for scripts.")
-    private Format format;
+            "--output"}, paramLabel = "table|json|name", converter = FormatName.class, description = "How data is printed: table for people, json for programs, name for scripts.")
+    private Format format = Format.TABLE;
 
     enum Format {
         TABLE, JSON, NAME

@@ -34,10 +34,10 @@ final class StatusCommand implements Callable<Integer> {
     private boolean synced;
 
     @Mixin
-    private ConnectionOptions connection;
+    private ConnectionOptions connection = new ConnectionOptions();
 
     @Mixin
-    private Output output;
+    private Output output = new Output();
 
     @Parameters(arity = "0..*", paramLabel = "GROUP", description = "Only these, with their resources.")
     private List<String> names = List.of();

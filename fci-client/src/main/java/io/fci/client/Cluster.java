@@ -2,6 +2,8 @@ package io.fci.client;
 
 import com.google.protobuf.Message;
 import io.fci.v1.ErrorReason;
+import io.fci.v1.ListGroupsResponse;
+import io.fci.v1.ListNodesResponse;
 import io.fci.v1.ResponseHeader;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -40,9 +42,15 @@ final class Cluster {
                 Map.of("expected", id.get(), "actual", actual), List.of(), true, Optional.empty()));
     }
 
-    /// Every answer of the API has its header in field 1.
+    /// Every answer of the API has its header in field 1. The descriptors that say so take a command some tens of milliseconds to
+    /// load, so the usual answers are known without them.
     static ResponseHeader headerOf(Message answer) {
-        var field = answer.getDescriptorForType().findFieldByNumber(1);
-        return (ResponseHeader) answer.getField(field);
+        if (answer instanceof ListNodesResponse nodes) {
+            return nodes.getHeader();
+        }
+        if (answer instanceof ListGroupsResponse groups) {
+            return groups.getHeader();
+        }
+        return (ResponseHeader) answer.getField(answer.getDescriptorForType().findFieldByNumber(1));
     }
 }
