@@ -170,7 +170,7 @@ public final class Guard {
     /// The first young collection of a JVM takes several times as long as the next ones, and what stays is copied by each of
     /// them until it is old. The daemon that will ask for a lease needs longer than this to start.
     private static void age() {
-        long enough = AGES * Runtime.getRuntime().maxMemory();
+        long enough = AGES * Runtime.getRuntime().totalMemory();
         byte[] garbage = null;
         for (long made = 0; made < enough; made += AT_ONCE) {
             garbage = new byte[AT_ONCE];
