@@ -20,6 +20,8 @@ os.kill(int(sys.argv[3]), signal.SIGKILL)
 killed = time.monotonic()
 now = b""
 while not now or now == before:
+    # Without a pause this would take one of the processors that the cluster needs.
+    time.sleep(0.001)
     now = answer()
     if time.monotonic() - killed > 30:
         sys.exit("nobody answers")

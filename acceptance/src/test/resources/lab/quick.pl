@@ -1,9 +1,10 @@
 # Listens 5 ms after its start, and tells whoever calls which process it is.
-use Socket;
+# The numbers are those of Linux: to load the module that names them takes longer than all the rest.
+my ($INET, $STREAM, $SOL_SOCKET, $REUSEADDR) = (2, 1, 1, 2);
 select(undef, undef, undef, 0.005);
-socket(my $listening, PF_INET, SOCK_STREAM, 0) or die "socket: $!";
-setsockopt($listening, SOL_SOCKET, SO_REUSEADDR, 1) or die "setsockopt: $!";
-bind($listening, sockaddr_in(8080, INADDR_ANY)) or die "bind: $!";
+socket(my $listening, $INET, $STREAM, 0) or die "socket: $!";
+setsockopt($listening, $SOL_SOCKET, $REUSEADDR, 1) or die "setsockopt: $!";
+bind($listening, pack('S n x12', $INET, 8080)) or die "bind: $!";
 listen($listening, 64) or die "listen: $!";
 while (accept(my $caller, $listening)) {
     syswrite($caller, "$$\n");

@@ -245,7 +245,8 @@ class BadProgramsIT {
         }
         assertThat(lab.fci("logs", NAME).orFail().out()).contains("and ***").doesNotContain("swordfish-two");
         var edited = Files.writeString(lab.file("edited.json"),
-                lab.fci("get", "group", NAME, "-o", "json", "--hide-secrets").orFail().out().replace("exit 1", "sleep 999"));
+                lab.fci("get", "group", NAME, "-o", "json", "--hide-secrets").orFail().out().replace("exit 1",
+                        "sleep 999"));
         lab.fci("update", "-f", edited.toString(), "--allow-disruption", "--no-wait").orFail();
         assertThat(lab.fci("get", "group", NAME, "-o", "json").orFail().out())
                 .contains("sleep 999", "swordfish-two");
