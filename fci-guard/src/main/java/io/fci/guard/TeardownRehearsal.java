@@ -111,6 +111,8 @@ final class TeardownRehearsal {
                 var claim = new Claim(1, "REHEARSAL", epoch);
                 ask(hands, new HandsRequest.Open(claim));
                 ask(hands, new HandsRequest.AddAddress(claim, "ip", ADDRESS, 8, Optional.empty(), true, 2, 10));
+                ask(hands, new HandsRequest.Tickle(claim, "ip", ADDRESS,
+                        List.of(new HandsRequest.Tickle.Peer(0, ADDRESS, 0))));
                 ask(hands, new HandsRequest.CheckAddress(claim, "ip", ADDRESS));
                 ask(hands, new HandsRequest.RemoveAddress(claim, "ip", ADDRESS, true));
                 ask(hands, new HandsRequest.Close(claim));

@@ -36,8 +36,11 @@ final class Connections {
         if (!peers.isEmpty()) {
             try {
                 hands.tickle(claim, resource, address, peers);
-                LOG.info("{} clients of {} are told that their connections are over",
-                        peers.stream().filter(peer -> peer.port() > 0).count(), address.getHostAddress());
+                long clients = peers.stream().filter(peer -> peer.port() > 0).count();
+                if (clients > 0) {
+                    LOG.info("{} clients of {} are told that their connections are over", clients,
+                            address.getHostAddress());
+                }
             } catch (HandsRefused e) {
                 LOG.warn("the clients of {} wait for their own timers: {}", address.getHostAddress(), e.getMessage());
             }

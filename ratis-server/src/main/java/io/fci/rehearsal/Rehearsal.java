@@ -16,6 +16,7 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.core.view.GroupStates;
+import io.fci.hands.Peer;
 import io.fci.monitor.Monitor;
 import io.fci.output.Printed;
 import java.time.Duration;
@@ -74,7 +75,8 @@ public final class Rehearsal {
                         new Node.Addresses(name + ":1", name + ":2", name + ":3"), true))
                 .toList()));
         var machine = new NoMachine();
-        try (var monitor = new Monitor(SELF, journal, machine, _ -> List.of(), Printed.nowhere(clock), clock,
+        try (var monitor = new Monitor(SELF, journal, machine, address -> List.of(new Peer(0, address, 0)),
+                Printed.nowhere(clock), clock,
                 why -> LOG.warn("in the rehearsal", why))) {
             machine.tell(monitor);
             ALL.forEach(this::up);

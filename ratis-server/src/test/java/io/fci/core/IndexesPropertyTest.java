@@ -26,8 +26,9 @@ class IndexesPropertyTest {
             agrees(moment.after().groups(), moment.after(), moment.before());
             var before = moment.before().groups();
             var after = moment.after().groups();
-            assertThat(after.changedSince(before)).isEqualTo(Stream.concat(before.keySet().stream(), after.keySet().stream())
-                    .distinct().sorted().filter(name -> before.get(name) != after.get(name)).toList());
+            assertThat(after.changedSince(before))
+                    .isEqualTo(Stream.concat(before.keySet().stream(), after.keySet().stream())
+                            .distinct().sorted().filter(name -> before.get(name) != after.get(name)).toList());
         }
         var end = history.end();
         agrees(GroupTable.of(new TreeMap<>(end.groups())), end, end);
@@ -36,16 +37,21 @@ class IndexesPropertyTest {
     /// @param earlier whose addresses, names and keys are asked for, too: they may be nobody's any more
     private static void agrees(GroupTable table, State state, State earlier) {
         for (var node : state.nodes().keySet()) {
-            var owned = Placement.inOrder(state).stream().filter(g -> g.owner().filter(o -> o.node().equals(node)).isPresent()).toList();
+            var owned = Placement.inOrder(state).stream()
+                    .filter(g -> g.owner().filter(o -> o.node().equals(node)).isPresent()).toList();
             assertThat(table.ownedBy(node).toList()).isEqualTo(owned);
             assertThat(table.countOwnedBy(node)).isEqualTo(owned.size());
-            assertThat(table.countBoundFor(node)).isEqualTo(all(state, g -> g.destination().equals(Optional.of(node))).size());
-            assertThat(table.awaiting(node).toList()).isEqualTo(all(state, g -> g.waiting().filter(w -> w.node().equals(node)).isPresent()));
+            assertThat(table.countBoundFor(node))
+                    .isEqualTo(all(state, g -> g.destination().equals(Optional.of(node))).size());
+            assertThat(table.awaiting(node).toList())
+                    .isEqualTo(all(state, g -> g.waiting().filter(w -> w.node().equals(node)).isPresent()));
         }
         assertThat(table.anyWaitsForRoom()).isEqualTo(GroupTable.of(new TreeMap<>(table)).anyWaitsForRoom());
         Stream.of(state, earlier).flatMap(each -> each.groups().values().stream()).forEach(group -> {
-            ips(group).forEach(ip -> assertThat(table.withAddress(ip).toList()).isEqualTo(all(state, g -> ips(g).contains(ip))));
-            names(group).forEach(name -> assertThat(table.withNetworkName(name).toList()).isEqualTo(all(state, g -> names(g).contains(name))));
+            ips(group).forEach(
+                    ip -> assertThat(table.withAddress(ip).toList()).isEqualTo(all(state, g -> ips(g).contains(ip))));
+            names(group).forEach(name -> assertThat(table.withNetworkName(name).toList())
+                    .isEqualTo(all(state, g -> names(g).contains(name))));
             group.spec().apart().keys().forEach(key -> assertThat(table.keptApartBy(key).toList())
                     .isEqualTo(all(state, g -> g.spec().apart().keys().contains(key))));
         });

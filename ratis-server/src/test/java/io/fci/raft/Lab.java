@@ -208,8 +208,10 @@ final class Lab implements AutoCloseable {
                 }
             }
         }
-        long last = entries.stream().filter(LogEntryProto::hasStateMachineLogEntry).mapToLong(LogEntryProto::getIndex).max().orElse(0);
-        return !entries.isEmpty() && entries.getLast().hasMetadataEntry() && entries.getLast().getMetadataEntry().getCommitIndex() >= last;
+        long last = entries.stream().filter(LogEntryProto::hasStateMachineLogEntry).mapToLong(LogEntryProto::getIndex)
+                .max().orElse(0);
+        return !entries.isEmpty() && entries.getLast().hasMetadataEntry()
+                && entries.getLast().getMetadataEntry().getCommitIndex() >= last;
     }
 
     boolean logStartsAtTheBeginning(NodeName name) {

@@ -18,7 +18,9 @@ class NeedTest {
 
     private static ResourceSpec process(String name, String program, String directory, String... on) {
         return new ResourceSpec(new ResourceName(name),
-                Stream.of(on).map(other -> new ResourceSpec.AnyOf(List.of(new ResourceName(other)))).toList(), ResourcePolicy.DEFAULT,
-                new ResourceKind.Process(List.of(program), Sorted.empty(), Optional.empty(), Optional.of(directory), 15));
+                Stream.of(on).map(other -> new ResourceSpec.AnyOf(List.of(new ResourceName(other)))).toList(),
+                ResourcePolicy.DEFAULT,
+                new ResourceKind.Process(List.of(program), Sorted.empty(), Optional.empty(), Optional.of(directory),
+                        15));
     }
 }
