@@ -18,7 +18,6 @@ import io.fci.guard.wire.LeaseHealth;
 import io.fci.hands.Hands;
 import io.fci.hands.HandsRefused;
 import io.fci.hands.LeaseStanding;
-import io.fci.journal.Change;
 import io.fci.journal.Journal;
 import java.time.Duration;
 import java.util.List;
@@ -118,17 +117,11 @@ public final class NodeLife implements AutoCloseable {
                 .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
                 .unstarted(this::run);
         this.subscription = journal.follow(change -> {
-            if (concerns(change) && looking.compareAndSet(false, true)) {
+            if (looking.compareAndSet(false, true)) {
                 news.add(new News.Look());
             }
         });
         loop.start();
-    }
-
-    /// What happens to groups changes nothing for a node that is up.
-    private boolean concerns(Change change) {
-        return !(change instanceof Change.Advanced(var before, var after, _) && before.nodes() == after.nodes()
-                && after.node(self).filter(Node::isUp).isPresent());
     }
 
     /// Everything that was acknowledged before this daemon started is applied here.

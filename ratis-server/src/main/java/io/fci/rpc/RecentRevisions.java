@@ -19,6 +19,8 @@ import java.util.Optional;
 final class RecentRevisions {
     private static final String GROUPS = "groups/";
     private static final int MOST_REVISIONS = 2_000;
+    /// Under load each of those is an entry of hundreds of commands, and each command leaves some kilobytes in its state.
+    private static final int MOST_COMMANDS = 5_000;
     /// Of specifications that were replaced, which the states do not share: half a kilobyte each.
     private static final int MOST_RESOURCES = 20_000;
 
@@ -58,7 +60,8 @@ final class RecentRevisions {
     void add(Revision revision) {
         revisions.add(revision);
         resources += revision.respecified();
-        while (revisions.size() > MOST_REVISIONS || resources > MOST_RESOURCES) {
+        while (revisions.size() > MOST_REVISIONS || resources > MOST_RESOURCES
+                || revisions.size() > 1 && revision.number() - compacted > MOST_COMMANDS) {
             var oldest = revisions.remove();
             resources -= oldest.respecified();
             compacted = oldest.number();
