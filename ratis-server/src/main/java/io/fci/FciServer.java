@@ -107,7 +107,7 @@ public final class FciServer implements AutoCloseable {
         try {
             RaftJournal.awaitRoom(config, clock);
             var leading = new Leading();
-            var news = new GuardNews();
+            var news = new GuardNews(clock);
             var shared = connect(leading, news);
             var others = new Others(config.node(), config.clusterId().toString(),
                     Credentials.forPeers(shared.credentials()));

@@ -1,5 +1,6 @@
 package io.fci;
 
+import io.fci.base.Clock;
 import io.fci.core.state.Teardown;
 import io.fci.guard.wire.LeaseHealth;
 import io.fci.guard.wire.Profile;
@@ -37,10 +38,16 @@ final class GuardNews implements GuardEvents {
             Followers followers,
             Timekeeper timekeeper, GuardVoice voice, Departure departure) {}
 
+    private final Clock clock;
     private volatile @Nullable Concerned concerned;
     private volatile Optional<LeaseHealth> health = Optional.empty();
     /// Belongs to the thread that tells how long the guard is quiet.
-    private long peersSeenNanos = System.nanoTime();
+    private long peersSeenNanos;
+
+    GuardNews(Clock clock) {
+        this.clock = clock;
+        this.peersSeenNanos = clock.monotonicNanos();
+    }
 
     /// Before the link is started: they need the link themselves.
     void tell(Monitor monitor, NodeLife life, Losses losses, LeadershipTransfer transfer, Followers followers,
@@ -135,7 +142,7 @@ final class GuardNews implements GuardEvents {
 
     @Override
     public void quiet(Duration quiet) {
-        long now = System.nanoTime();
+        long now = clock.monotonicNanos();
         if (quiet.isPositive() || now - peersSeenNanos >= PEERS_NANOS) {
             peersSeenNanos = now;
             concerned().transfer().look(quiet);

@@ -1,5 +1,6 @@
 package io.fci.raft;
 
+import io.fci.base.Clock;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.DivisionInfo;
 
@@ -10,14 +11,19 @@ import org.apache.ratis.server.DivisionInfo;
 final class LastContact {
     private static final long KEPT_MILLIS = 5;
 
+    private final Clock clock;
     private volatile Said said = new Said(0, -1, -1);
 
     private record Said(long atNanos, long term, long millisAgo) {}
 
+    LastContact(Clock clock) {
+        this.clock = clock;
+    }
+
     /// Negative: never.
     long millisAgo(DivisionInfo division) {
         var last = said;
-        long now = System.nanoTime();
+        long now = clock.monotonicNanos();
         long since = (now - last.atNanos()) / 1_000_000;
         long term = division.getCurrentTerm();
         if (last.millisAgo() >= 0 && last.term() == term && since < KEPT_MILLIS && division.getLeaderId() != null) {

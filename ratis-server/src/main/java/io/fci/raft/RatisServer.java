@@ -47,7 +47,7 @@ final class RatisServer {
     private final boolean voter;
     private final AtomicLong calls = new AtomicLong();
     private final Campaigns campaigns;
-    private final LastContact contact = new LastContact();
+    private final LastContact contact;
     private final Map<RaftPeerId, InetSocketAddress> others;
 
     private RatisServer(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others,
@@ -62,6 +62,7 @@ final class RatisServer {
         this.group = group;
         this.client = client;
         this.replica = replica;
+        this.contact = new LastContact(replica.clock());
         this.campaigns = new Campaigns(server, group, client, calls);
     }
 

@@ -29,7 +29,7 @@ final class RatisSettings {
     static final String LEAST_FREE = "100MB";
 
     /// Entries after which a snapshot is taken: replaying so many small entries takes a few seconds.
-    static final int SNAPSHOT_EVERY = 20_000;
+    static final int SNAPSHOT_EVERY = 10_000;
 
     private static final int SNAPSHOTS_KEPT = 2;
 

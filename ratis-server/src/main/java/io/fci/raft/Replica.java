@@ -27,6 +27,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -36,6 +37,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
 
 /// What this node has applied: the state machine that Ratis drives.
 ///
@@ -65,6 +67,8 @@ final class Replica extends BaseStateMachine {
     private final Set<Long> appended = ConcurrentHashMap.newKeySet();
 
     private volatile long configurationTerm;
+    /// Until there is a snapshot, Ratis would search the disk for one with each heartbeat and each entry.
+    private volatile boolean withoutSnapshot;
     /// Where Ratis puts what a leader sends.
     private volatile Path received = Path.of("");
 
@@ -81,6 +85,10 @@ final class Replica extends BaseStateMachine {
 
     AppliedState published() {
         return published;
+    }
+
+    Clock clock() {
+        return clock;
     }
 
     long clusterTime() {
@@ -177,6 +185,7 @@ final class Replica extends BaseStateMachine {
     /// A snapshot of the leader is here as a whole, and about to take the place of the log.
     @Override
     public void pause() {
+        withoutSnapshot = false;
         try {
             SnapshotDirectory.writeThrough(received);
         } catch (IOException e) {
@@ -216,7 +225,13 @@ final class Replica extends BaseStateMachine {
         MD5FileUtil.saveMD5File(file.toFile(), md5);
         Durable.syncDirectory(file.getParent());
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), at));
+        withoutSnapshot = false;
         return at.getIndex();
+    }
+
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return withoutSnapshot ? null : super.getLatestSnapshot();
     }
 
     @Override
@@ -230,6 +245,7 @@ final class Replica extends BaseStateMachine {
             restore(newest);
         } else {
             SnapshotDirectory.requireNoneNeeded(directory);
+            withoutSnapshot = true;
         }
     }
 
