@@ -1,21 +1,20 @@
 package io.fci.dns;
 
+import io.fci.core.state.Group;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
 import io.fci.core.view.NameAddresses;
 import java.net.InetAddress;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.ReverseMap;
 
-/// The names of one state with their addresses. Made once per state, because a state is asked thousands of times a second
-/// and changes a few times a minute. What a name stands for, [NameAddresses] knows.
+/// The names of one state with their addresses. Each is looked up when it is asked for: a failover changes the state hundreds of times,
+/// and nobody may wait for a table of all names then. What a name stands for, [NameAddresses] knows.
 final class NameTable {
     /// @param addresses of both families
     record Entry(int ttlSeconds, List<InetAddress> addresses) {}
@@ -23,69 +22,77 @@ final class NameTable {
     /// The name of an address.
     record Pointer(int ttlSeconds, Name name) {}
 
-    private final Map<Name, Entry> entries;
-    private final Map<Name, Pointer> pointers;
-    private final Set<Name> above;
-    private final long revision;
+    private record Told(ResourceKind.NetworkName name, List<InetAddress> addresses) {}
 
-    private NameTable(Map<Name, Entry> entries, Map<Name, Pointer> pointers, Set<Name> above, long revision) {
-        this.entries = entries;
-        this.pointers = pointers;
-        this.above = above;
-        this.revision = revision;
+    private final Zone zone;
+    private final State state;
+
+    private NameTable(Zone zone, State state) {
+        this.zone = zone;
+        this.state = state;
     }
 
     static NameTable of(Zone zone, State state) {
-        var entries = new HashMap<Name, Entry>();
-        var pointers = new HashMap<Name, Pointer>();
-        // First, so that whatever groups are named, resolvers find the nodes.
-        zone.servers().forEach((name, address) -> entries.put(name,
-                new Entry(Zone.NODE_TTL_SECONDS, List.of(address))));
-        for (var group : state.groups().values()) {
-            for (var resource : group.inEffect().resources()) {
-                if (resource.kind() instanceof ResourceKind.NetworkName name) {
-                    var entry = new Entry(name.ttlSeconds(), NameAddresses.told(state, group, resource, name)
-                            .stream().map(InetAddress::ofLiteral).toList());
-                    name.names().stream().filter(zone::contains).map(Zone::absolute)
-                            .forEach(fqdn -> entries.putIfAbsent(fqdn, entry));
-                    if (name.pointers()) {
-                        entry.addresses().forEach(address -> pointers.put(ReverseMap.fromAddress(address),
-                                new Pointer(name.ttlSeconds(), Zone.absolute(name.fqdn()))));
-                    }
-                }
-            }
-        }
-        return new NameTable(Collections.unmodifiableMap(entries), Collections.unmodifiableMap(pointers),
-                namesAbove(zone, entries.keySet()),
-                state.revision());
+        return new NameTable(zone, state);
     }
 
     Optional<Entry> entry(Name name) {
-        return Optional.ofNullable(entries.get(name));
+        // First, so that whatever groups are named, resolvers find the nodes.
+        var server = zone.servers().get(name);
+        if (server != null) {
+            return Optional.of(new Entry(Zone.NODE_TTL_SECONDS, List.of(server)));
+        }
+        var fqdn = folded(name);
+        return state.groups().withNetworkName(fqdn).flatMap(this::told)
+                .filter(told -> zone.contains(name) && told.name().names().contains(fqdn)).findFirst()
+                .map(told -> new Entry(told.name().ttlSeconds(), told.addresses()));
     }
 
     /// Of a name like 50.0.77.10.in-addr.arpa.
     Optional<Pointer> pointer(Name reverse) {
-        return Optional.ofNullable(pointers.get(reverse));
+        return address(reverse)
+                .flatMap(address -> state.groups().withAddress(address.getHostAddress()).flatMap(this::told)
+                        .filter(told -> told.name().pointers() && told.addresses().contains(address)).findFirst())
+                .map(told -> new Pointer(told.name().ttlSeconds(), Zone.absolute(told.name().fqdn())));
     }
 
     /// Whether there is something at the name or below it: only where there is neither does a name not exist (RFC 8020).
     boolean exists(Name name) {
-        return entries.containsKey(name) || above.contains(name);
+        var domain = folded(name);
+        return name.equals(zone.origin()) || entry(name).isPresent()
+                || zone.contains(name) && state.groups().withNetworkNameBelow(domain)
+                        .flatMap(group -> group.inEffect().networkName().stream())
+                        .flatMap(each -> each.names().stream())
+                        .anyMatch(fqdn -> fqdn.endsWith("." + domain));
     }
 
     long revision() {
-        return revision;
+        return state.revision();
     }
 
-    private static Set<Name> namesAbove(Zone zone, Set<Name> names) {
-        var above = new HashSet<Name>();
-        above.add(zone.origin());
-        for (var name : names) {
-            for (var parent = name; parent.labels() > zone.origin().labels(); parent = new Name(parent, 1)) {
-                above.add(parent);
-            }
+    private Stream<Told> told(Group group) {
+        return group.inEffect().resources().stream()
+                .flatMap(resource -> resource.kind() instanceof ResourceKind.NetworkName name
+                        ? Stream.of(new Told(name,
+                                NameAddresses.told(state, group, resource, name).stream().map(InetAddress::ofLiteral)
+                                        .toList()))
+                        : Stream.empty());
+    }
+
+    private static String folded(Name name) {
+        return name.toString(true).toLowerCase(Locale.ROOT);
+    }
+
+    /// Empty: it is not the one name of a whole address.
+    private static Optional<InetAddress> address(Name reverse) {
+        if (!folded(reverse).endsWith(".arpa")) {
+            return Optional.empty();
         }
-        return Collections.unmodifiableSet(above);
+        try {
+            return Optional.of(ReverseMap.fromName(reverse))
+                    .filter(address -> ReverseMap.fromAddress(address).equals(reverse));
+        } catch (UnknownHostException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class Soundness implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Soundness.class);
 
-    /// A look at 10,000 groups takes some tens of milliseconds of a thread that nobody waits for.
+    /// For each thousand groups, a look at which takes some tens of milliseconds of a thread that nobody waits for.
     private static final Duration EVERY = Duration.ofSeconds(10);
 
     private final Supplier<State> states;
@@ -39,7 +39,7 @@ public final class Soundness implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                Thread.sleep(EVERY);
+                Thread.sleep(EVERY.multipliedBy(1 + seen.groups().size() / 1_000));
                 look();
             }
         } catch (InterruptedException e) {

@@ -7,13 +7,16 @@ import io.fci.codec.api.OperationWriter;
 import io.fci.core.state.Event;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
 import io.fci.core.state.State;
 import io.fci.v1.Change;
 import io.fci.v1.WatchedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// What watchers are told of one step from a state to the next. Records that were not touched are the same objects in both
 /// states, so a step costs as much as it changed.
@@ -32,8 +35,14 @@ final class Differences {
     static List<Change> between(State before, State after, List<Event> events, Optional<NodeName> leader) {
         var changes = new ArrayList<Change>();
         nodes(before, after, leader, changes);
-        groups(before, after, changes);
-        operations(before, after, changes);
+        var operations = operations(before, after);
+        groups(before, after, operations, changes);
+        for (var operation : operations) {
+            var written = OperationWriter.write(operation);
+            changes.add(after.operations().containsKey(operation.id())
+                    ? put(w -> w.setOperation(written))
+                    : deleted(w -> w.getOperationBuilder().setName(written.getName())));
+        }
         for (int i = 0; i < events.size(); i++) {
             var written = EventWriter.write(events.get(i));
             changes.add(put(w -> w.setEvent(written)));
@@ -68,35 +77,37 @@ final class Differences {
     }
 
     /// A group shows its last operation and which nodes could take it, so it changes with them.
-    private static void groups(State before, State after, List<Change> changes) {
+    private static void groups(State before, State after, List<Operation> operations, List<Change> changes) {
         boolean nodesChanged = !before.nodes().equals(after.nodes());
-        for (var group : after.groups().values()) {
-            var changed = before.groups().get(group.name()) != group || nodesChanged
-                    || group.operation().isPresent() && before.operations().get(group.operation().getAsLong()) != after
-                            .operations().get(group.operation().getAsLong());
-            if (changed) {
-                changes.add(put(w -> w.setGroup(GroupWriter.write(after, group))));
+        var touched = after.groups().changedSince(before.groups());
+        var names = new TreeSet<>(nodesChanged ? after.groups().keySet() : touched);
+        for (var operation : operations) {
+            if (operation.about() instanceof Operation.About.OfGroup(var name)) {
+                // A group that was renamed shows an operation about its former name.
+                after.group(name).map(Stream::of).orElseGet(() -> after.groups().values().stream())
+                        .filter(group -> group.operation().equals(OptionalLong.of(operation.id())))
+                        .forEach(group -> names.add(group.name()));
             }
         }
-        for (var group : before.groups().values()) {
-            if (after.group(group.name()).isEmpty()) {
-                changes.add(deleted(w -> w.setGroup(GroupWriter.nameAndMeta(group))));
+        for (var name : names) {
+            after.group(name).ifPresent(group -> changes.add(put(w -> w.setGroup(GroupWriter.write(after, group)))));
+        }
+        for (var name : touched) {
+            if (after.group(name).isEmpty()) {
+                changes.add(deleted(w -> w.setGroup(GroupWriter.nameAndMeta(before.group(name).orElseThrow()))));
             }
         }
     }
 
-    private static void operations(State before, State after, List<Change> changes) {
-        for (var operation : after.operations().values()) {
-            if (before.operations().get(operation.id()) != operation) {
-                changes.add(put(w -> w.setOperation(OperationWriter.write(operation))));
-            }
+    /// Those that are new or have changed, then those that are forgotten.
+    private static List<Operation> operations(State before, State after) {
+        if (before.operations() == after.operations()) {
+            return List.of();
         }
-        for (var operation : before.operations().values()) {
-            if (after.operation(operation.id()).isEmpty()) {
-                var name = OperationWriter.write(operation).getName();
-                changes.add(deleted(w -> w.getOperationBuilder().setName(name)));
-            }
-        }
+        return Stream.concat(
+                after.operations().values().stream().filter(each -> before.operations().get(each.id()) != each),
+                before.operations().values().stream().filter(each -> !after.operations().containsKey(each.id())))
+                .toList();
     }
 
     private interface Filling {

@@ -115,6 +115,7 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .stream()
                     .filter(g -> !last.equals(Optional.of(g.name())))
                     .filter(g -> owner.isEmpty() || g.owner().map(o -> o.node().equals(owner.get())).orElse(false))
+                    .limit(Pages.ENOUGH)
                     .toList();
             var page = Pages.of(request.getPage(), matching, g -> g.name().value());
             var response = ListGroupsResponse.newBuilder()

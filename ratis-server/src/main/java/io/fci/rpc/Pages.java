@@ -9,6 +9,8 @@ import java.util.function.Function;
 final class Pages {
     private static final int USUAL = 100;
     private static final int MOST = 1_000;
+    /// Items behind a token from which any page can be made, and whether another follows.
+    static final int ENOUGH = MOST + 1;
 
     private Pages() {}
 

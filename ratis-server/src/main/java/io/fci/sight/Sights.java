@@ -92,7 +92,9 @@ public final class Sights implements AutoCloseable {
             while (true) {
                 changed.tryAcquire(pauseMillis(), TimeUnit.MILLISECONDS);
                 // A takeover changes the state hundreds of times: one look at all groups is enough for many of them.
-                Thread.sleep(QUIET_MILLIS);
+                // The more there are, the longer it takes, and the rarer it is.
+                Thread.sleep(
+                        Math.max(QUIET_MILLIS, Math.min(LOOK_MILLIS, journal.state().groups().countOwnedBy(self))));
                 changed.drainPermits();
                 look(journal.state());
             }
@@ -118,8 +120,8 @@ public final class Sights implements AutoCloseable {
                 open.putIfAbsent(each, new Open(now, 1, now + FIRST_PAUSE_MILLIS * 1_000_000));
             }
         }
-        boolean busy = !open.isEmpty()
-                && state.groups().values().stream().anyMatch(g -> GroupStates.of(g) == GroupState.STARTING);
+        boolean busy = !open.isEmpty() && state.nodes().keySet().stream().flatMap(state.groups()::ownedBy)
+                .anyMatch(g -> GroupStates.of(g) == GroupState.STARTING);
         var due = open.entrySet().stream().filter(e -> e.getValue().isDue(now, busy)).map(Map.Entry::getKey)
                 .limit(SightService.MOST).toList();
         if (!due.isEmpty()) {

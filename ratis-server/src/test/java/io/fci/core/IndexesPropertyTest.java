@@ -26,7 +26,8 @@ class IndexesPropertyTest {
             agrees(moment.after().groups(), moment.after(), moment.before());
             var before = moment.before().groups();
             var after = moment.after().groups();
-            assertThat(after.changedSince(before))
+            assertThat(after.changedSince(before)).isEqualTo(after.changedSince(GroupTable.of(new TreeMap<>(before))))
+
                     .isEqualTo(Stream.concat(before.keySet().stream(), after.keySet().stream())
                             .distinct().sorted().filter(name -> before.get(name) != after.get(name)).toList());
         }
@@ -52,6 +53,11 @@ class IndexesPropertyTest {
                     ip -> assertThat(table.withAddress(ip).toList()).isEqualTo(all(state, g -> ips(g).contains(ip))));
             names(group).forEach(name -> assertThat(table.withNetworkName(name).toList())
                     .isEqualTo(all(state, g -> names(g).contains(name))));
+            names(group).stream().map(name -> name.substring(name.indexOf('.') + 1))
+                    .forEach(domain -> assertThat(table.withNetworkNameBelow(domain).map(Group::name).distinct()
+                            .sorted().map(table::get).toList())
+                            .isEqualTo(
+                                    all(state, g -> names(g).stream().anyMatch(name -> name.endsWith("." + domain)))));
             group.spec().apart().keys().forEach(key -> assertThat(table.keptApartBy(key).toList())
                     .isEqualTo(all(state, g -> g.spec().apart().keys().contains(key))));
         });

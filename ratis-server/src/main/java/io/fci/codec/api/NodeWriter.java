@@ -42,11 +42,8 @@ public final class NodeWriter {
         node.pauseState().paused().ifPresent(paused -> status.setDrain(write(paused)));
         node.maintenance().map(HoldWriter::write).ifPresent(status::setMaintenance);
         node.lease().teardown().ifPresent(teardown -> status.setLastTeardown(write(teardown)));
-        for (var group : state.groups().values()) {
-            if (group.owner().map(o -> o.node().equals(node.name())).orElse(false)) {
-                status.addOwnedGroups(ApiNames.of(group.name()));
-            }
-        }
+        state.groups().ownedBy(node.name()).map(group -> group.name()).sorted().map(ApiNames::of)
+                .forEach(status::addOwnedGroups);
         return io.fci.v1.Node.newBuilder()
                 .setName(ApiNames.of(node.name()))
                 .setMeta(ObjectMeta.newBuilder()

@@ -5,6 +5,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.GroupTable;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
 import io.fci.core.state.Need;
@@ -29,6 +30,12 @@ public final class Candidacy {
     private final SortedMap<GroupName, Needed> groups = new TreeMap<>();
     /// What the machine answered last: a lack in words; empty: it has that.
     private final SortedMap<Need, Optional<String>> answers = new TreeMap<>();
+    /// The last answers again, also those that are in doubt: only another one is news for the groups that need the same.
+    private final SortedMap<Need, Optional<String>> heard = new TreeMap<>();
+    private final SortedMap<Need, SortedSet<GroupName>> needers = new TreeMap<>();
+    /// Groups of which the cluster may know something else than this node does.
+    private final SortedSet<GroupName> unsettled = new TreeSet<>();
+    private GroupTable seen = State.EMPTY.groups();
     private long allNotBefore = Long.MIN_VALUE;
 
     /// @param here whether this node owns the group
@@ -43,12 +50,8 @@ public final class Candidacy {
         if (incarnation(state).isEmpty()) {
             return List.of();
         }
-        var needs = new TreeSet<Need>();
-        groups.keySet().retainAll(state.groups().keySet());
-        for (var group : state.groups().values()) {
-            needs.addAll(needs(group));
-        }
-        answers.keySet().retainAll(needs);
+        follow(state);
+        var needs = needers.keySet();
         if (now >= allNotBefore) {
             allNotBefore = now + ALL_MILLIS;
             return List.copyOf(needs);
@@ -59,7 +62,13 @@ public final class Candidacy {
 
     /// @param lack in words to follow the node's name; empty: it is there
     public void answered(Need need, Optional<String> lack) {
-        answers.put(need, lack);
+        var who = needers.get(need);
+        if (who != null) {
+            answers.put(need, lack);
+            if (!lack.equals(heard.put(need, lack))) {
+                unsettled.addAll(who);
+            }
+        }
     }
 
     /// What was answered may not hold any more: it is among the next questions.
@@ -72,11 +81,17 @@ public final class Candidacy {
     public List<Command.ReportLacks> news(State state) {
         var news = new ArrayList<Command.ReportLacks>();
         incarnation(state).ifPresent(incarnation -> {
-            for (var group : state.groups().values()) {
-                var lacks = lacks(group);
-                if (news.size() < LOGGED_AT_ONCE && !lacks.equals(group.lacksOf(self))) {
+            follow(state);
+            var names = unsettled.iterator();
+            while (names.hasNext() && news.size() < LOGGED_AT_ONCE) {
+                var group = state.group(names.next()).orElseThrow();
+                var needs = groups.get(group.name()).needs();
+                var lacks = lacks(group, needs);
+                if (!lacks.equals(group.lacksOf(self))) {
                     news.add(new Command.ReportLacks(self, incarnation, group.name(), group.versions().generation(),
                             lacks));
+                } else if (answers.keySet().containsAll(needs)) {
+                    names.remove();
                 }
             }
         });
@@ -88,6 +103,33 @@ public final class Candidacy {
         return Feature.LACKS.isIn(state)
                 ? state.node(self).map(node -> node.life()).filter(Life::isUp).map(Life::last)
                 : Optional.empty();
+    }
+
+    /// Takes in the groups that have changed, and no others.
+    private void follow(State state) {
+        for (var name : state.groups().changedSince(seen)) {
+            var before = Optional.ofNullable(groups.get(name)).map(Needed::needs).orElseGet(TreeSet::new);
+            var after = state.group(name).map(this::needs).orElseGet(TreeSet::new);
+            after.forEach(need -> needers.computeIfAbsent(need, _ -> new TreeSet<>()).add(name));
+            before.stream().filter(need -> !after.contains(need)).forEach(need -> forget(need, name));
+            if (state.group(name).isPresent()) {
+                unsettled.add(name);
+            } else {
+                unsettled.remove(name);
+                groups.remove(name);
+            }
+        }
+        seen = state.groups();
+    }
+
+    private void forget(Need need, GroupName of) {
+        var who = needers.get(need);
+        who.remove(of);
+        if (who.isEmpty()) {
+            needers.remove(need);
+            answers.remove(need);
+            heard.remove(need);
+        }
     }
 
     private SortedSet<Need> needs(Group group) {
@@ -105,10 +147,10 @@ public final class Candidacy {
         return known.needs();
     }
 
-    private List<Lack> lacks(Group group) {
+    private List<Lack> lacks(Group group, SortedSet<Need> needs) {
         var before = group.lacksOf(self);
         var lacks = new ArrayList<Lack>();
-        for (var need : needs(group)) {
+        for (var need : needs) {
             var answer = answers.get(need);
             if (answer == null) {
                 before.stream().filter(lack -> lack.need().equals(need)).forEach(lacks::add);

@@ -5,12 +5,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// The groups of a cluster by name, and by what rules ask of all of them. Each group that is placed, created or shown has such
 /// questions: without an index the loss of a node would cost the square of the number of groups.
 public final class GroupTable extends IndexedMap<GroupName, Group> {
     private final SortedMap<Key, SortedSet<Rank>> index;
+    private final Trail trail;
 
     private enum By {
         OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME
@@ -34,8 +36,9 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         }
     }
 
-    private GroupTable(SortedMap<GroupName, Group> entries, SortedMap<Key, SortedSet<Rank>> index) {
+    private GroupTable(SortedMap<GroupName, Group> entries, SortedMap<Key, SortedSet<Rank>> index, Trail trail) {
         super(entries);
+        this.trail = trail;
         this.index = index;
     }
 
@@ -47,29 +50,32 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         for (var group : groups.values()) {
             index = add(index, group, keys(group, true));
         }
-        return new GroupTable(groups, index);
+        return new GroupTable(groups, index, new Trail());
     }
 
     public GroupTable with(Group group) {
+        return new GroupTable(Sorted.with(entries, group.name(), group), indexWith(group), trail.then(group.name()));
+    }
+
+    private SortedMap<Key, SortedSet<Rank>> indexWith(Group group) {
         var before = get(group.name());
-        var next = Sorted.with(entries, group.name(), group);
         if (before == null) {
-            return new GroupTable(next, add(index, group, keys(group, true)));
+            return add(index, group, keys(group, true));
         }
         boolean respecified = before.spec() != group.spec() && !before.spec().equals(group.spec())
                 || !before.former().equals(group.former());
         if (!respecified && before.ownership() == group.ownership() && before.desired() == group.desired()) {
-            return new GroupTable(next, index);
+            return index;
         }
-        return new GroupTable(next,
-                add(drop(index, before, keys(before, respecified)), group, keys(group, respecified)));
+        return add(drop(index, before, keys(before, respecified)), group, keys(group, respecified));
     }
 
     public GroupTable without(GroupName name) {
         var before = get(name);
         return before == null
                 ? this
-                : new GroupTable(Sorted.without(entries, name), drop(index, before, keys(before, true)));
+                : new GroupTable(Sorted.without(entries, name), drop(index, before, keys(before, true)),
+                        trail.then(name));
     }
 
     /// By priority, highest first, then by name. All other answers are by name.
@@ -107,7 +113,20 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
 
     /// In what is specified or in what still runs; also as an alias.
     public Stream<Group> withNetworkName(String fqdn) {
-        return find(By.NETWORK_NAME, fqdn);
+        return find(By.NETWORK_NAME, backwards(fqdn));
+    }
+
+    /// Those with a name below that one, in any order and perhaps more than once.
+    public Stream<Group> withNetworkNameBelow(String domain) {
+        var key = backwards(domain);
+        // The slash is the character after the dot.
+        return index.subMap(new Key(By.NETWORK_NAME, key + "."), new Key(By.NETWORK_NAME, key + "/")).values().stream()
+                .flatMap(SortedSet::stream).map(rank -> entries.get(rank.name()));
+    }
+
+    /// So that the names of a domain are neighbours.
+    private static String backwards(String fqdn) {
+        return new StringBuilder(fqdn).reverse().toString();
     }
 
     /// Those that came, went or were touched, by name. A group that nobody touched is the same object in both.
@@ -115,27 +134,11 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         if (earlier == this) {
             return List.of();
         }
-        var changed = new ArrayList<GroupName>();
-        var olds = earlier.entrySet().iterator();
-        var old = olds.hasNext() ? olds.next().getValue() : null;
-        for (var entry : entrySet()) {
-            var group = entry.getValue();
-            boolean same = false;
-            while (old != null && !same && (old == group || old.name().compareTo(group.name()) <= 0)) {
-                same = old == group;
-                if (!same && !old.name().equals(group.name())) {
-                    changed.add(old.name());
-                }
-                old = olds.hasNext() ? olds.next().getValue() : null;
-            }
-            if (!same) {
-                changed.add(group.name());
-            }
-        }
-        if (old != null) {
-            changed.addAll(earlier.tailMap(old.name()).keySet());
-        }
-        return changed;
+        return trail.since(earlier.trail).orElseGet(() -> {
+            var all = new TreeSet<>(keySet());
+            all.addAll(earlier.keySet());
+            return all;
+        }).stream().filter(name -> get(name) != earlier.get(name)).toList();
     }
 
     private Stream<Group> find(By by, String value) {
@@ -162,7 +165,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
                     : List.of(group.spec(), group.inEffect())) {
                 spec.ips().forEach(ip -> keys.add(new Key(By.ADDRESS, address(ip))));
                 spec.networkName()
-                        .ifPresent(name -> name.names().forEach(fqdn -> keys.add(new Key(By.NETWORK_NAME, fqdn))));
+                        .ifPresent(name -> name.names()
+                                .forEach(fqdn -> keys.add(new Key(By.NETWORK_NAME, backwards(fqdn)))));
             }
         }
         return keys;

@@ -27,8 +27,10 @@ public final class Deadlines {
         return LongStream.concat(
                 state.nodes().values().stream().flatMap(node -> node.maintenance().stream()).flatMapToLong(
                         Deadlines::end),
-                state.groups().values().stream().flatMapToLong(group -> LongStream.concat(retries(state, group),
-                        LongStream.concat(returns(state, group), holds(group.holds())))));
+                state.groups().values().stream()
+                        .filter(group -> group.owner().isPresent() || !group.holds().equals(Holds.NONE))
+                        .flatMapToLong(group -> LongStream.concat(retries(state, group),
+                                LongStream.concat(returns(state, group), holds(group.holds())))));
     }
 
     private static LongStream holds(Holds holds) {
