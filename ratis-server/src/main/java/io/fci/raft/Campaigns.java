@@ -34,6 +34,7 @@ final class Campaigns {
     private final RaftGroupId group;
     private final ClientId client;
     private final AtomicLong calls;
+    private volatile CompletableFuture<Boolean> handing = CompletableFuture.completedFuture(false);
 
     /// @param calls the counter of this client's calls
     Campaigns(RaftServer server, RaftGroupId group, ClientId client, AtomicLong calls) {
@@ -69,7 +70,7 @@ final class Campaigns {
     CompletableFuture<Boolean> handOver(NodeName to) throws IOException {
         var request = new TransferLeadershipRequest(client, server.getId(), group, calls.incrementAndGet(),
                 RaftPeerId.valueOf(to.value()), HAND_OVER_MILLIS);
-        return server.transferLeadershipAsync(request)
+        var done = server.transferLeadershipAsync(request)
                 .handle((reply, error) -> {
                     if (error == null && reply.isSuccess()) {
                         return true;
@@ -79,6 +80,12 @@ final class Campaigns {
                     return false;
                 })
                 .completeOnTimeout(false, 2 * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
+        handing = done;
+        return done;
+    }
+
+    boolean handsOver() {
+        return !handing.isDone();
     }
 
     /// What a leader would send to whom it hands over, said to this node by itself: it stands at once and without asking

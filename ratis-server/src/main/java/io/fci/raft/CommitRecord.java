@@ -13,10 +13,12 @@ final class CommitRecord implements Runnable {
     private final RaftServer server;
     private final RaftGroupId group;
     private final LongSupplier applied;
+    private final Campaigns campaigns;
     private long recorded = -1;
 
     /// @param applied index of the last applied entry that carried proposals, so that one record never asks for the next
-    CommitRecord(RaftServer server, RaftGroupId group, LongSupplier applied) {
+    CommitRecord(RaftServer server, RaftGroupId group, LongSupplier applied, Campaigns campaigns) {
+        this.campaigns = campaigns;
         this.server = server;
         this.group = group;
         this.applied = applied;
@@ -41,7 +43,8 @@ final class CommitRecord implements Runnable {
         }
         // Ratis appends, and changes its role and its term, under this lock.
         synchronized (division) {
-            if (info.isAlive() && info.isLeaderReady()) {
+            // Whoever is handed the leadership would get no votes from those who have one entry more.
+            if (info.isAlive() && info.isLeaderReady() && !campaigns.handsOver()) {
                 division.getRaftLog().appendMetadata(info.getCurrentTerm(), index);
                 recorded = index;
             }

@@ -71,7 +71,7 @@ final class RatisServer {
     }
 
     CommitRecord commitRecord() {
-        return new CommitRecord(server, group, replica.applied()::value);
+        return new CommitRecord(server, group, replica.applied()::value, campaigns);
     }
 
     Reconnecting reconnecting(Timing timing) {
