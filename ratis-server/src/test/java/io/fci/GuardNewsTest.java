@@ -2,6 +2,7 @@ package io.fci;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.base.SystemClock;
 import io.fci.guard.wire.ToDaemon;
 import io.fci.lead.Timekeeper;
 import io.fci.monitor.GuardVoice;
@@ -25,7 +26,7 @@ class GuardNewsTest {
     private static String told(int status, int signal) {
         try (var station = new Station().up().create()) {
             station.awaitOnline();
-            var news = new GuardNews();
+            var news = new GuardNews(new SystemClock());
             news.tell(station.monitor, station.life, station.losses, station.transfer, station.followers,
                     new Timekeeper(station.journal, station.clock),
                     new GuardVoice(Station.N1, station.journal), station.departure);

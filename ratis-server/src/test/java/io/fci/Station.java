@@ -1,6 +1,7 @@
 package io.fci;
 
 import io.fci.base.ManualClock;
+import io.fci.base.SystemClock;
 import io.fci.core.Beginning;
 import io.fci.core.log.Command;
 import io.fci.core.log.Outcome;
@@ -85,7 +86,7 @@ public final class Station implements AutoCloseable {
         for (var other : List.of(N2, N3)) {
             decide(new Command.GuardUp(other, "guard-" + other, 0, "lan", List.of(), List.of("10.77.0.0/24")));
         }
-        var news = new GuardNews();
+        var news = new GuardNews(new SystemClock());
         monitor = new Monitor(N1, journal, hands, address -> List.of(), new Printed(data, clock), clock, faults::add);
         losses = new Losses(N1, journal, journal, hands, clock, ANSWER);
         // It has listened for a while.

@@ -127,7 +127,7 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
         }
         boolean idle = !view.state().operations().anyRuns();
         long own = view.state().groups().countOwnedBy(view.self());
-        return idle && own > 0 && 2 * view.state().groups().countOwnedBy(to) <= own
+        return idle && own > 0 && 2L * view.state().groups().countOwnedBy(to) <= own
                 ? Optional.of(Reason.FEWER_GROUPS)
                 : Optional.empty();
     }
