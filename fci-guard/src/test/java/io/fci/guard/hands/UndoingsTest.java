@@ -146,7 +146,11 @@ class UndoingsTest {
     @Test
     void whatAProgramBeganBeforeItFailedIsTakenBackToo() throws Exception {
         start("disk", "touch $WORK; exit 3", "rm $WORK");
-        assertThat(said("disk")).isEqualTo(new HandsAnswer.Said(false, "it has ended"));
+        // It may end while it is asked, or before.
+        assertThat(ask(new HandsRequest.Listen(ORDERS, "disk", 10_000))).satisfiesAnyOf(
+                answer -> assertThat(answer).isEqualTo(new HandsAnswer.Said(false, "it has ended")),
+                answer -> assertThat(answer).isInstanceOfSatisfying(HandsAnswer.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(HandsReason.NOT_RUNNING)));
         assertThat(events.poll(10, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.Exited.class,
                 exited -> assertThat(exited.status()).isEqualTo(3));
         assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
