@@ -27,7 +27,7 @@ final class Peers implements AutoCloseable {
     private final NodeConfig config;
     private final Supplier<Optional<SslContext>> tls;
     private final Executor threads;
-    private final Forwarder forwarder;
+    private final Clock clock;
     /// For what is asked every few seconds. Each is kept for as long as it is answered over.
     private final Map<NodeName, PeerClient> kept = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ final class Peers implements AutoCloseable {
         this.config = config;
         this.tls = tls;
         this.threads = threads;
-        this.forwarder = new Forwarder(config.clusterId().toString(), this::address, tls, clock);
+        this.clock = clock;
     }
 
     List<NodeName> names() {
@@ -66,9 +66,9 @@ final class Peers implements AutoCloseable {
         return new PeerClient(address(node), tls.get(), config.clusterId().toString());
     }
 
-    /// The way for proposals to whoever leads.
+    /// A new way for proposals to whoever leads, which the caller closes.
     Forwarder forwarder() {
-        return forwarder;
+        return new Forwarder(config.clusterId().toString(), this::address, tls, clock);
     }
 
     private InetSocketAddress address(NodeName node) {
@@ -108,7 +108,9 @@ final class Peers implements AutoCloseable {
     }
 
     /// Whether this node can connect to the other one.
-    CompletableFuture<Boolean> reaches(String node) {
+    ///
+    /// @param forwarder whose connection saves a new one, if it leads there
+    CompletableFuture<Boolean> reaches(String node, Forwarder forwarder) {
         return CompletableFuture.supplyAsync(() -> {
             if (forwarder.reaches(new NodeName(node))) {
                 return true;
@@ -136,7 +138,6 @@ final class Peers implements AutoCloseable {
 
     @Override
     public void close() {
-        forwarder.close();
         kept.values().forEach(PeerClient::close);
     }
 }

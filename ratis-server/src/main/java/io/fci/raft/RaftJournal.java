@@ -214,7 +214,7 @@ public final class RaftJournal implements Journal, Elections {
                 ? groupCommit.offer(proposal)
                 : CompletableFuture.completedFuture(
                         new Decision.NotAppended("node " + config.node() + " does not lead", true)),
-                this::log, elections::startOver, peers::reaches);
+                this::log, elections::startOver, node -> peers.reaches(node, forwarder));
     }
 
     private PeerClient.Log log() {
@@ -303,6 +303,7 @@ public final class RaftJournal implements Journal, Elections {
         peerWatch.shutdownNow();
         duties.close();
         groupCommit.close();
+        forwarder.close();
         peers.close();
         var present = member;
         if (present != null) {

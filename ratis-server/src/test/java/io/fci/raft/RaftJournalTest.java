@@ -78,6 +78,16 @@ class RaftJournalTest {
         Lab.await("the group", () -> lab.node(alone).state().group(new GroupName("known")).isPresent());
     }
 
+    /// A node that hears no leader for long asks the others for help in the same way, and lives on.
+    @Test
+    void aFollowerThatHadTheOthersRecordAConcernStillProposes() throws Exception {
+        lab = Lab.start(data, 20_000);
+        var follower = lab.node(lab.follower());
+        Asking.untilAnswered(() -> follower, Asking.create("before"));
+        follower.leave("its disk is slow");
+        assertThat(Asking.untilAnswered(() -> follower, Asking.create("after"))).isInstanceOf(Outcome.Accepted.class);
+    }
+
     @Test
     void manyReadersShareFewBarriers() throws Exception {
         var entries = new AtomicInteger();
