@@ -2,23 +2,24 @@ package io.fci.clients;
 
 import com.google.protobuf.ByteString;
 import io.fci.core.state.NodeName;
+import io.fci.peers.PeerChannels;
 import io.fci.proto.journal.ClientsGrpc;
 import io.fci.proto.journal.ClientsProto;
 import io.fci.proto.journal.ClientsProto.TellReply;
 import io.fci.proto.journal.ClientsProto.TellRequest;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Another node, as one that is told. While it has not answered, only the newest of what was said since is kept for it.
 final class Listener {
     private static final long ANSWER_MILLIS = 2_000;
 
-    private final ManagedChannel channel;
+    private final PeerChannels channels;
+    private final String api;
     private final String clusterId;
     private final NodeName self;
     // Guarded by this.
@@ -27,10 +28,9 @@ final class Listener {
     private boolean missed;
 
     /// @param api host:port
-    Listener(String api, Optional<SslContext> tls, String clusterId, NodeName self) {
-        var builder = NettyChannelBuilder.forTarget(api);
-        tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        this.channel = builder.build();
+    Listener(String api, Supplier<Optional<SslContext>> tls, String clusterId, NodeName self) {
+        this.api = api;
+        this.channels = new PeerChannels(tls);
         this.clusterId = clusterId;
         this.self = self;
     }
@@ -67,7 +67,7 @@ final class Listener {
             request = next.get();
             next = Optional.empty();
         }
-        ClientsGrpc.newStub(channel).withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+        ClientsGrpc.newStub(channels.to(api)).withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                 .tell(request, new StreamObserver<>() {
                     @Override
                     public void onNext(TellReply reply) {}
@@ -100,6 +100,6 @@ final class Listener {
     }
 
     void close() {
-        channel.shutdownNow();
+        channels.close();
     }
 }

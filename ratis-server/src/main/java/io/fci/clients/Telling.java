@@ -107,7 +107,7 @@ public final class Telling implements AutoCloseable {
 
     private Listener listener(Node node) {
         return listeners.computeIfAbsent(node.name(),
-                _ -> new Listener(node.addresses().api(), tls.get(), clusterId, self));
+                _ -> new Listener(node.addresses().api(), tls, clusterId, self));
     }
 
     private Set<ClientConnection> present(State state) {

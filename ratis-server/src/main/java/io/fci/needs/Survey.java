@@ -10,12 +10,11 @@ import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.peers.PeerChannels;
 import io.fci.proto.journal.NeedsProto.FindLacksRequest;
 import io.fci.proto.journal.NodeNeedsGrpc;
 import io.grpc.Deadline;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,15 +34,14 @@ public final class Survey implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Survey.class);
 
     private final String clusterId;
-    private final Supplier<Optional<SslContext>> tls;
     private final Duration patience;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final PeerChannels channels;
 
     /// @param tls asked for each connection to a node; empty: plain text
     /// @param patience what a node has not said by then is not known
     public Survey(String clusterId, Supplier<Optional<SslContext>> tls, Duration patience) {
         this.clusterId = clusterId;
-        this.tls = tls;
+        this.channels = new PeerChannels(tls);
         this.patience = patience;
     }
 
@@ -85,28 +82,20 @@ public final class Survey implements AutoCloseable {
 
     /// @return whether the node has said all
     private boolean hear(Node node, FindLacksRequest request, Deadline deadline, Map<Integer, String> said) {
-        var channel = channels.computeIfAbsent(node.addresses().api(), this::channel);
+        var channel = channels.to(node.addresses().api());
         try {
             NodeNeedsGrpc.newBlockingStub(channel).withDeadline(deadline).findLacks(request)
                     .forEachRemaining(reply -> said.put(reply.getIndex(), reply.getWords()));
             return true;
         } catch (StatusRuntimeException e) {
             LOG.info("{} does not say beforehand what it lacks: {}", node.name(), e.getMessage());
-            // A channel that failed rests for up to minutes, however soon the node is back.
-            channels.remove(node.addresses().api(), channel);
-            channel.shutdown();
+            channels.forget(node.addresses().api());
             return false;
         }
     }
 
-    private ManagedChannel channel(String api) {
-        var builder = NettyChannelBuilder.forTarget(api);
-        tls.get().ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        return builder.build();
-    }
-
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.close();
     }
 }

@@ -1,21 +1,18 @@
 package io.fci.ocf;
 
 import io.fci.core.state.Node;
+import io.fci.peers.PeerChannels;
 import io.fci.programs.Metadata;
 import io.fci.programs.ProgramFailed;
 import io.fci.proto.journal.OcfAgentsGrpc;
 import io.fci.proto.journal.OcfAgentsGrpc.OcfAgentsBlockingStub;
 import io.fci.proto.journal.OcfAgentsProto.DescribeAgentRequest;
 import io.fci.proto.journal.OcfAgentsProto.ListAgentsRequest;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -26,8 +23,7 @@ public final class AgentsOfNodes implements AutoCloseable {
     private static final long DESCRIBE_MILLIS = 15_000;
 
     private final String clusterId;
-    private final Supplier<Optional<SslContext>> tls;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final PeerChannels channels;
 
     public sealed interface Answer<T> {
         record Said<T>(T said) implements Answer<T> {}
@@ -43,7 +39,7 @@ public final class AgentsOfNodes implements AutoCloseable {
     /// @param tls asked for each connection to a node; empty: plain text
     public AgentsOfNodes(String clusterId, Supplier<Optional<SslContext>> tls) {
         this.clusterId = clusterId;
-        this.tls = tls;
+        this.channels = new PeerChannels(tls);
     }
 
     /// Which ones it has, by provider and type. There is an answer within three seconds.
@@ -61,8 +57,7 @@ public final class AgentsOfNodes implements AutoCloseable {
     private <T> CompletableFuture<Answer<T>> ask(Node node, long millis, Question<T> question) {
         return CompletableFuture.supplyAsync(() -> {
             try {
-                var stub = OcfAgentsGrpc.newBlockingStub(channels.computeIfAbsent(node.addresses().api(),
-                        this::channel));
+                var stub = OcfAgentsGrpc.newBlockingStub(channels.to(node.addresses().api()));
                 return new Answer.Said<>(question.ask(stub.withDeadlineAfter(millis, TimeUnit.MILLISECONDS)));
             } catch (ProgramFailed e) {
                 return new Answer.None<>("on " + node.name() + " " + e.getMessage());
@@ -76,14 +71,8 @@ public final class AgentsOfNodes implements AutoCloseable {
         }, task -> Thread.ofVirtual().name("ocf agents").start(task));
     }
 
-    private ManagedChannel channel(String api) {
-        var builder = NettyChannelBuilder.forTarget(api);
-        tls.get().ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        return builder.build();
-    }
-
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.close();
     }
 }

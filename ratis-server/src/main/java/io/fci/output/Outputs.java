@@ -2,21 +2,18 @@ package io.fci.output;
 
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.peers.PeerChannels;
 import io.fci.proto.journal.OutputGrpc;
 import io.fci.proto.journal.OutputProto;
 import io.fci.proto.journal.OutputProto.ReadReply;
 import io.fci.proto.journal.OutputProto.ReadRequest;
-import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -29,8 +26,7 @@ public final class Outputs implements AutoCloseable {
     private final NodeName self;
     private final String clusterId;
     private final Printed printed;
-    private final Supplier<Optional<SslContext>> tls;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final PeerChannels channels;
 
     /// What a node answers.
     public sealed interface Answer {
@@ -45,7 +41,7 @@ public final class Outputs implements AutoCloseable {
         this.self = self;
         this.clusterId = clusterId;
         this.printed = printed;
-        this.tls = tls;
+        this.channels = new PeerChannels(tls);
     }
 
     /// Asks a node. There is an answer within two seconds.
@@ -70,7 +66,7 @@ public final class Outputs implements AutoCloseable {
         var request = ReadRequest.newBuilder().setClusterId(clusterId).setGroup(group);
         wanted.forEach(each -> request.addWanted(write(each)));
         var answer = new CompletableFuture<Answer>();
-        OutputGrpc.newStub(channels.computeIfAbsent(node.addresses().api(), this::channel))
+        OutputGrpc.newStub(channels.to(node.addresses().api()))
                 .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS).withMaxInboundMessageSize(MOST_BYTES)
                 .read(request.build(), new StreamObserver<>() {
                     @Override
@@ -111,14 +107,8 @@ public final class Outputs implements AutoCloseable {
         return out.build();
     }
 
-    private ManagedChannel channel(String api) {
-        var builder = NettyChannelBuilder.forTarget(api);
-        tls.get().ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        return builder.build();
-    }
-
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.close();
     }
 }

@@ -8,10 +8,8 @@ import io.fci.proto.journal.SightProto.LookReply;
 import io.fci.proto.journal.SightProto.LookRequest;
 import io.fci.proto.journal.SightProto.SeenAddress;
 import io.fci.proto.journal.SightProto.SoughtAddress;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
-import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -21,17 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Another node, as one that can look.
-final class Eyes implements AutoCloseable {
+final class Eyes {
     static final long ANSWER_MILLIS = 1_000;
 
-    private final ManagedChannel channel;
+    private final Channel channel;
     private final String clusterId;
 
-    /// @param api host:port
-    Eyes(String api, Optional<SslContext> tls, String clusterId) {
-        var builder = NettyChannelBuilder.forTarget(api);
-        tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        this.channel = builder.build();
+    Eyes(Channel channel, String clusterId) {
+        this.channel = channel;
         this.clusterId = clusterId;
     }
 
@@ -86,10 +81,5 @@ final class Eyes implements AutoCloseable {
             }
         }
         return seen;
-    }
-
-    @Override
-    public void close() {
-        channel.shutdownNow();
     }
 }

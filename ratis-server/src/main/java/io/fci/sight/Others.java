@@ -5,6 +5,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
 import io.fci.hands.Seen;
+import io.fci.peers.PeerChannels;
 import io.fci.proto.journal.SightProto.SeenAddress;
 import io.netty.handler.ssl.SslContext;
 import java.util.HashMap;
@@ -19,14 +20,13 @@ import java.util.function.Supplier;
 public final class Others implements Sights.Watchers {
     private final NodeName self;
     private final String clusterId;
-    private final Supplier<Optional<SslContext>> tls;
-    private final Map<NodeName, Eyes> eyes = new HashMap<>();
+    private final PeerChannels channels;
 
     /// @param tls asked for each connection to a node; empty: plain text
     public Others(NodeName self, String clusterId, Supplier<Optional<SslContext>> tls) {
         this.self = self;
         this.clusterId = clusterId;
-        this.tls = tls;
+        this.channels = new PeerChannels(tls);
     }
 
     @Override
@@ -40,14 +40,7 @@ public final class Others implements Sights.Watchers {
         return each(state, eyes -> eyes.about(address));
     }
 
-    private synchronized <T> Map<NodeName, T> each(State state, Function<Eyes, T> question) {
-        eyes.entrySet().removeIf(e -> {
-            boolean gone = state.node(e.getKey()).isEmpty();
-            if (gone) {
-                e.getValue().close();
-            }
-            return gone;
-        });
+    private <T> Map<NodeName, T> each(State state, Function<Eyes, T> question) {
         var answers = new HashMap<NodeName, T>();
         state.nodes().values().stream().filter(node -> !node.name().equals(self) && node.isUp())
                 .forEach(node -> answers.put(node.name(), question.apply(eyes(node))));
@@ -55,11 +48,11 @@ public final class Others implements Sights.Watchers {
     }
 
     private Eyes eyes(Node node) {
-        return eyes.computeIfAbsent(node.name(), _ -> new Eyes(node.addresses().api(), tls.get(), clusterId));
+        return new Eyes(channels.to(node.addresses().api()), clusterId);
     }
 
     @Override
-    public synchronized void close() {
-        eyes.values().forEach(Eyes::close);
+    public void close() {
+        channels.close();
     }
 }
