@@ -7,6 +7,7 @@ import io.fci.guard.hands.Reaper;
 import io.fci.guard.hands.TeardownWorker;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.PipeEnd;
+import io.fci.guard.linux.Scheduling;
 import io.fci.guard.linux.Self;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.linux.Uptime;
@@ -36,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Entry point of `fci-guard --settings FILE [--cgroup DIR] [--units DIR] [--deadlines DESCRIPTOR]`: what must be true before a lease may be kept, then the
+/// Entry point of `fci-guard --settings FILE [--cgroup DIR] [--units DIR] [--deadlines DESCRIPTOR] [--priority N]`: what must be true before a lease may be kept, then the
 /// threads, connected.
 public final class Guard {
     /// Configuration that no restart repairs, as in sysexits.h.
@@ -45,7 +46,7 @@ public final class Guard {
     private static final int UNWATCHED = 69;
 
     private static final String USAGE = "usage: fci-guard --settings FILE [--cgroup DIR] [--units DIR]"
-            + " [--deadlines DESCRIPTOR]";
+            + " [--deadlines DESCRIPTOR] [--priority N]";
     private static final int LOST_RENEWALS = 4;
     /// What survived so many collections is old: MaxTenuringThreshold of `dist/bin/fci`, and one more.
     private static final int AGES = 5;
@@ -76,7 +77,8 @@ public final class Guard {
         var notes = new Notes();
         var concerns = new ArrayList<String>();
         var deadlines = deadlines(option(args, "--deadlines"), concerns);
-        var profile = slower(settings.profile(), concerns);
+        var priority = priority(option(args, "--priority"));
+        var profile = slower(settings.profile(), priority.isPresent() || Self.realTime(), concerns);
         var machine = machine(settings, profile, option(args, "--cgroup"), option(args, "--units"), notes);
         concerns.addAll(machine.concerns());
         lockMemory(settings, concerns);
@@ -96,7 +98,13 @@ public final class Guard {
         var keeper = new DaemonKeeper(settings, machine.daemon(), reaper, daemonSeen::get,
                 status -> Thread.ofPlatform().name("exit").start(() -> System.exit(status)), notes::say);
         keeper.start();
-        new TeardownRehearsal(machine, reaper).run(profile).ifPresent(concerns::add);
+        var rehearsal = new TeardownRehearsal(machine, reaper);
+        rehearsal.warmUp();
+        // Not earlier: a runtime that starts keeps two processors busy, and nothing else on them would run meanwhile.
+        if (priority.isPresent()) {
+            Scheduling.makeRealTime(priority.get());
+        }
+        rehearsal.time(profile).ifPresent(concerns::add);
 
         var guard = UUID.randomUUID();
         var newest = new AtomicReference<DaemonLine>();
@@ -154,6 +162,13 @@ public final class Guard {
             throw new SettingsException("--deadlines " + descriptor.get()
                     + " is not a pipe that the launcher left open: " + e.getMessage());
         }
+    }
+
+    private static Optional<Integer> priority(Optional<String> given) throws SettingsException {
+        if (given.isPresent() && !given.get().matches("[1-9][0-9]?")) {
+            throw new SettingsException("--priority " + given.get() + " is no real-time priority (1 to 99)");
+        }
+        return given.map(Integer::valueOf);
     }
 
     /// A launcher that was told the time of another clock than its own would end nothing for days.
@@ -231,8 +246,8 @@ public final class Guard {
 
     /// A profile whose times need real-time scheduling is not kept without it: a lease that is lost by lateness under
     /// load is an outage, and a slower profile is not.
-    private static Profile slower(Profile profile, List<String> concerns) {
-        if (!profile.needsRealTime() || Self.realTime()) {
+    private static Profile slower(Profile profile, boolean realTime, List<String> concerns) {
+        if (!profile.needsRealTime() || realTime) {
             return profile;
         }
         concerns.add("no real-time scheduling: runs profile relaxed instead of " + profile.word());
@@ -358,7 +373,7 @@ public final class Guard {
     private static Optional<String> option(String[] args, String name) throws SettingsException {
         Optional<String> value = Optional.empty();
         for (int i = 0; i < args.length; i += 2) {
-            if (!List.of("--settings", "--cgroup", "--units", "--deadlines").contains(args[i])
+            if (!List.of("--settings", "--cgroup", "--units", "--deadlines", "--priority").contains(args[i])
                     || i + 1 == args.length) {
                 throw new SettingsException("'" + args[i] + "' is not understood; " + USAGE);
             }

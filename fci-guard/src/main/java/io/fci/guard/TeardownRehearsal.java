@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 /// relies on, before a lease is taken.
 final class TeardownRehearsal {
     private static final GroupEpoch GROUP = new GroupEpoch("rehearsal", 1);
-    private static final int ROUNDS = 3;
+    private static final int COLD_ROUNDS = 2;
     private static final int TERM = 15;
     private static final int TAKEOVERS = 5;
     /// On the loopback interface, which no other machine can see.
@@ -43,12 +43,15 @@ final class TeardownRehearsal {
         this.reaper = reaper;
     }
 
-    /// A sentence if a warm teardown took more than half of what the profile allows.
-    Optional<String> run(Profile profile) throws IOException {
-        long took = 0;
-        for (int round = 0; round < ROUNDS; round++) {
-            took = once();
+    void warmUp() throws IOException {
+        for (int round = 0; round < COLD_ROUNDS; round++) {
+            once();
         }
+    }
+
+    /// A sentence if a warm teardown took more than half of what the profile allows.
+    Optional<String> time(Profile profile) throws IOException {
+        long took = once();
         return took > profile.reactionNanos() / 2
                 ? Optional.of("a rehearsed teardown took " + took / 1_000_000 + " ms of the "
                         + profile.reactionNanos() / 1_000_000 + " ms that profile " + profile.word() + " allows")
