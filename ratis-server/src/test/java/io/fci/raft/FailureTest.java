@@ -24,10 +24,12 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a replica does when it cannot, or must not, go on.
+@Tag("thorough")
 class FailureTest {
     private static final NodeName N1 = new NodeName("n1");
 

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class RivalsTest {
     private final Station station = new Station();
     private final List<Throwable> faults = new CopyOnWriteArrayList<>();

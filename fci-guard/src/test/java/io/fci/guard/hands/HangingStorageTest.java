@@ -19,11 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A file system whose server never answers: whoever looks there stands still in the kernel. It is in a mount namespace of its own, and ends with
 /// the process that has it.
+@Tag("thorough")
 class HangingStorageTest {
     private static final Path DEVICE = Path.of("/dev/fuse");
     private static final Claim ORDERS = new Claim(1, "orders", 7);
