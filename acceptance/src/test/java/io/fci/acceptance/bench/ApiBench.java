@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /// Committed writes of FCI and of etcd. Each has the machine to itself for its turn, so that neither pays for the other's idling.
 final class ApiBench implements Runnable {
     private final Results results = new Results();
+    private final Results profile = new Results();
     private final List<String> systems;
     private final List<Integer> clients;
     private final int connections;
@@ -41,6 +42,7 @@ final class ApiBench implements Runnable {
             }
         }
         System.out.println(results.table(List.of(new Results.Ratio("FCI", "etcd"))));
+        System.out.println(profile.table(List.of()));
         System.out.printf("""
                 A write is UpdateGroup of an offline group with three resources, or Put of the same bytes (%s).
                 Each sample is %d s of a closed loop on a new cluster of three, after %d s of warm-up.
@@ -80,10 +82,12 @@ final class ApiBench implements Runnable {
     }
 
     private void measure(String system, Testbed testbed, List<Store> stores, List<Group> groups) {
+        var threads = ThreadTimes.of(testbed);
         double before = processorMillis(testbed);
         var load = WriteLoad.run(stores, groups, time);
         double used = processorMillis(testbed) - before;
         var who = groups.size() == 1 ? "1 client" : groups.size() + " clients";
+        ThreadTimes.of(testbed).since(threads, load.millis().count(), profile, "a write, all nodes, " + who);
         results.add(who + ": median latency, ms", system, load.millis().median());
         results.add(who + ": p99 latency, ms", system, load.millis().p99());
         results.add(who + ": writes a second", system, load.perSecond());

@@ -2,6 +2,7 @@ package io.fci.acceptance.bench;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -30,6 +31,23 @@ record Idle(Duration settle, Duration window) {
         results.add("idle node: PSS, MB", subject, sum(after, node -> node.usage.megabytes("Pss")) / after.size());
         results.add("idle node: RSS, MB", subject, sum(after, node -> node.usage.megabytes("Rss")) / after.size());
         results.add("idle node: packets sent a second", subject, packets / nodeSeconds);
+    }
+
+    /// Where the processor time and the memory of FCI's nodes go.
+    void profile(Testbed testbed, Results profile, String subject) {
+        var column = "a second of an idle node, " + subject;
+        long begun = System.nanoTime();
+        var before = ThreadTimes.of(testbed);
+        Machine.pass(window);
+        double nodeSeconds = testbed.nodes().size() * (System.nanoTime() - begun) / 1e9;
+        ThreadTimes.of(testbed).since(before, nodeSeconds, profile, column);
+        var megabytes = new TreeMap<String, Double>();
+        for (var node : testbed.nodes()) {
+            new Usage(node).programsOfFci().forEach((program, pid) -> Usage.residentMegabytes(pid)
+                    .forEach((kind, size) -> megabytes.merge("RSS of the " + program + ": " + kind + ", MB", size,
+                            Double::sum)));
+        }
+        megabytes.forEach((what, size) -> profile.add(what, column, size / testbed.nodes().size()));
     }
 
     private static double sum(List<Reading> nodes, ToDoubleFunction<Reading> value) {

@@ -15,6 +15,7 @@ final class PeersBench implements Runnable {
     private static final String PACEMAKER = "Pacemaker";
 
     private final Results results = new Results();
+    private final Results profile = new Results();
     private final List<String> systems;
     private final List<String> cases;
     private final int runs;
@@ -40,6 +41,9 @@ final class PeersBench implements Runnable {
         }
         System.out.println(results.table(Stream.of(KEEPALIVED, PACEMAKER)
                 .flatMap(peer -> Stream.of("FCI lan", "FCI fast").map(fci -> new Results.Ratio(fci, peer))).toList()));
+        if (!profile.subjects().isEmpty()) {
+            System.out.println(profile.table(List.of()));
+        }
         System.out.printf(
                 """
                         %s
@@ -52,9 +56,9 @@ final class PeersBench implements Runnable {
     }
 
     private void round(List<String> wanted) {
-        for (var profile : List.of("lan", "fast")) {
-            if (systems.contains("fci") || systems.contains("fci-" + profile)) {
-                Testbed.withFci(3, profile, testbed -> fci("FCI " + profile, testbed, wanted));
+        for (var times : List.of("lan", "fast")) {
+            if (systems.contains("fci") || systems.contains("fci-" + times)) {
+                Testbed.withFci(3, times, testbed -> fci("FCI " + times, testbed, wanted));
             }
         }
         if (systems.contains("keepalived")) {
@@ -87,6 +91,9 @@ final class PeersBench implements Runnable {
         if (wanted.contains("idle")) {
             contestant.settle();
             idle.measure(testbed, results, subject);
+            if (contestant instanceof FciContestant) {
+                idle.profile(testbed, profile, subject);
+            }
         }
         if (wanted.contains("host-lost")) {
             var outage = fault(contestant, testbed::crash);
