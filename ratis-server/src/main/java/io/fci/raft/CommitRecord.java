@@ -15,6 +15,7 @@ final class CommitRecord implements Runnable {
     private final LongSupplier applied;
     private final Campaigns campaigns;
     private long recorded = -1;
+    private boolean waited;
 
     /// @param applied index of the last applied entry that carried proposals, so that one record never asks for the next
     CommitRecord(RaftServer server, RaftGroupId group, LongSupplier applied, Campaigns campaigns) {
@@ -28,6 +29,12 @@ final class CommitRecord implements Runnable {
     public void run() {
         long index = applied.getAsLong();
         if (index == recorded) {
+            waited = false;
+            return;
+        }
+        // An order is followed by reports for which clients wait, so the record of it comes a turn later.
+        if (!waited) {
+            waited = true;
             return;
         }
         final RaftServer.Division division;
