@@ -29,6 +29,7 @@ public final class Publishing implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Publishing.class);
     private static final long LOOK_MILLIS = 1_000;
+    private static final int GROUPS_A_MILLI = 50;
     /// In one look, so that a thousand names are not looked at in one go and nothing new waits behind them.
     private static final int MOST_AGAIN = 10;
     /// A node that has heard nothing for so long may not know that a group is deleted, and would publish it again.
@@ -87,6 +88,8 @@ public final class Publishing implements AutoCloseable {
                 if (ready) {
                     look(journal.state());
                 }
+                // A look goes through all groups, so a large cluster gathers its changes for longer.
+                Thread.sleep(journal.state().groups().size() / GROUPS_A_MILLI);
             }
         } catch (InterruptedException e) {
             LOG.debug("no names are published any more");
