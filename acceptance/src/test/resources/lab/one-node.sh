@@ -12,9 +12,10 @@ until fci status > /tmp/status 2>&1 && grep -q '1 of 1 nodes up' /tmp/status; do
   kill -0 "$node" 2> /dev/null || { wait "$node"; exit; }
   sleep 1
 done
-fci create web --ip 10.77.0.50/24 --process '/bin/busybox httpd -f -p 8080 -h /usr/share/fci' || exit 1
+fci create web --ip 10.77.0.50/24 --process '/bin/busybox httpd -f -p 8080 -h /usr/share/fci' --memory-max 64M --pids-max 20 || exit 1
 fci status
 fci status -o json
 until busybox wget -q -O - http://10.77.0.50:8080/; do sleep 1; done
+find /sys/fs/cgroup/fci -path '*/web*' \( -name memory.max -o -name pids.max \) -exec grep -H . {} +
 kill "$node"
 wait "$node"

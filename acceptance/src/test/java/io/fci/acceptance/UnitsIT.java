@@ -71,6 +71,17 @@ class UnitsIT {
         machines.on("n1", "fci online web --no-wait").orFail();
         told("systemctl unmask nginx.service");
         machines.on("n1", "fci delete web --force").orFail();
+        theExampleOfTheManualRuns();
+    }
+
+    private void theExampleOfTheManualRuns() {
+        DebianMachines.NODES.forEach(node -> machines.on(node, "systemctl unmask nginx").orFail());
+        var zone = "$(awk '/^zone:/ { print $2 }' /etc/fci/node.yaml)";
+        machines.on("n1",
+                "cat > /tmp/orders.yaml <<END\n" + ResourcesPage.example("systemd_unit").replace("fci.test", zone)
+                        + "END\nfci create -f /tmp/orders.yaml --no-wait")
+                .orFail();
+        assertThat(process(machines.owner("n1", "orders"))).contains("/fci.slice/nginx.service");
     }
 
     /// The node has found the unit idle before, and asks again only after a signal or on a new connection.

@@ -16,8 +16,13 @@ record Database(Lab lab, SharedDisk disk, Path directory, Path programs) {
     static final String GROUP = "ledger";
 
     static Database on(Lab lab, SharedDisk disk) {
+        return new Database(lab, disk, lab.file("mounted"), installed());
+    }
+
+    /// Where its programs are.
+    static Path installed() {
         try (var releases = Files.newDirectoryStream(Path.of("/usr/lib/postgresql"))) {
-            return new Database(lab, disk, lab.file("mounted"), releases.iterator().next().resolve("bin"));
+            return releases.iterator().next().resolve("bin");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,36 @@
+package io.fci.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/// The examples of `docs/resources.md`, as whole group files of a group `orders`.
+public final class ResourcesPage {
+    private static final String OPENING = "```yaml\n";
+
+    private ResourcesPage() {}
+
+    /// One that shows only resources takes the place of the process in the first example of the page.
+    public static String example(String heading) {
+        var example = firstUnder(heading);
+        var first = firstUnder("Making one");
+        return example.startsWith("name:") ? example : first.substring(0, first.indexOf("    - id: web")) + example;
+    }
+
+    private static String firstUnder(String heading) {
+        try {
+            var page = Files.readString(Path.of(System.getProperty("fci.root"), "docs/resources.md"));
+            var section = Stream.of(page.split("\n## `?")).filter(each -> each.startsWith(heading)).findFirst()
+                    .orElseThrow();
+            assertThat(section).contains(OPENING);
+            int from = section.indexOf(OPENING) + OPENING.length();
+            return section.substring(from, section.indexOf("```", from));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
