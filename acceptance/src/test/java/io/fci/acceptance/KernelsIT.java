@@ -35,7 +35,8 @@ class KernelsIT {
     @ValueSource(strings = {"bookworm", "trixie"})
     void anInstanceComesOnlineAndAnswers(String suite) throws IOException {
         var said = booted(suite).out();
-        assertThat(said).contains("web is online", "memory.max:67108864", "pids.max:20").endsWith("exit 0\n")
+        assertThat(said).contains("web is online", "the page of web", "memory.max:67108864", "pids.max:20")
+                .endsWith("exit 0\n")
                 .doesNotContain("kernel gate");
     }
 
