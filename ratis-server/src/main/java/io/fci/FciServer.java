@@ -73,8 +73,8 @@ public final class FciServer implements AutoCloseable {
     private static final Duration REHEARSAL = Duration.ofSeconds(5);
     /// A node that is not up by then has somebody to wait for.
     private static final long UP_SECONDS = 10;
-    /// A node that has just died holds up the creation of a group for so long.
-    private static final Duration SURVEY = Duration.ofSeconds(2);
+    /// A silent node holds up the creation of a group for so long. Clients give up an attempt after two seconds.
+    private static final Duration SURVEY = Duration.ofSeconds(1);
 
     private final NodeConfig config;
     private final boolean rehearses;

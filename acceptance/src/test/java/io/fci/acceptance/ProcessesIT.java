@@ -241,6 +241,21 @@ class ProcessesIT {
     }
 
     @Test
+    void aNodeThatIsUpAndDoesNotSayWhatItLacksHoldsUpNoCreation() {
+        // Whichever node is asked gets no answer from itself.
+        lab.plan.nodes().forEach(node -> lab.onNode(node, "nft",
+                "table inet silent { chain in { type filter hook input priority 0; iif lo tcp dport 7400 drop; }; }")
+                .orFail());
+        try {
+            lab.fci("create", "unasked", "--process", "/bin/sleep 1000").orFail();
+            assertThat(lab.group("unasked").online()).isTrue();
+        } finally {
+            lab.plan.nodes().forEach(node -> lab.onNode(node, "nft", "delete table inet silent").orFail());
+        }
+        lab.fci("delete", "unasked", "--force").orFail();
+    }
+
+    @Test
     void whatNoNodeHasIsNamed() {
         lab.fci("create", "poor", "--process", "/bin/sleep 1000", "--environment-file", "/nowhere", "--no-wait")
                 .orFail();
