@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// FCI, keepalived and Pacemaker in turns: each run gives each of them a new lab, and does the same to it.
 final class PeersBench implements Runnable {
     /// A node that has just started still takes processor time from its neighbours, which on machines of their own it would not.
-    private static final Duration BEFORE_A_FAULT = Duration.ofSeconds(3);
+    private static final Duration AFTER_A_START = Duration.ofSeconds(3);
     private static final String KEEPALIVED = "keepalived";
     private static final String PACEMAKER = "Pacemaker";
 
@@ -75,7 +75,10 @@ final class PeersBench implements Runnable {
             if (wanted.contains("start")) {
                 results.add("`three-nodes up`, ms", subject, testbed.startup().toNanos() / 1e6);
                 contestant.settle();
-                IntStream.range(0, 3).forEach(_ -> results.add("`fci status`, ms", subject, cluster.statusMillis()));
+                IntStream.range(0, 3).forEach(
+                        _ -> results.add("`fci status` right after the start, ms", subject, cluster.statusMillis()));
+                Machine.pass(AFTER_A_START);
+                IntStream.range(0, 5).forEach(_ -> results.add("`fci status`, ms", subject, cluster.statusMillis()));
             }
             turn(subject, contestant, wanted);
         }
@@ -109,7 +112,7 @@ final class PeersBench implements Runnable {
 
     private static Outage fault(Contestant contestant, Consumer<String> fault) {
         contestant.settle();
-        Machine.pass(BEFORE_A_FAULT);
+        Machine.pass(AFTER_A_START);
         return Outage.of(contestant.testbed(), fault);
     }
 
