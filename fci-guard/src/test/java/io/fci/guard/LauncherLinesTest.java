@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class LauncherLinesTest {
     }
 
     @Test
+    @Tag("thorough")
     void whatIsGivenUpBehindADeadlineHasNone() throws Exception {
         var said = heard("D ${soon}Q\\n");
         Deadline.until("it is taken for stuck, and holds nothing", 15_000,

@@ -3,8 +3,8 @@ package io.fci.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fci.guard.linux.SteeredClock;
 import io.fci.guard.linux.Self;
+import io.fci.guard.linux.SteeredClock;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.GuardNode;
 import io.fci.guard.testbed.Shell;
@@ -30,6 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -153,6 +154,7 @@ class LeaseFileTest {
     }
 
     @Test
+    @Tag("thorough")
     void whatAKilledGuardLeftBehindIsOverBeforeTheNextOneSaysAnything() throws Exception {
         var memory = map();
         Deadline.until("an end", 5_000, () -> memory.getLong(8) > SteeredClock.now());

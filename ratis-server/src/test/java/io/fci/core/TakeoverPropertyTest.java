@@ -22,6 +22,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// What a takeover policy asks for is there before anybody else may run the group.
 class TakeoverPropertyTest {
@@ -138,6 +139,7 @@ class TakeoverPropertyTest {
     }
 
     @Example
+    @Tag("thorough")
     void randomLogsReachWhatMatters() {
         var seen = new java.util.TreeSet<String>();
         CommandSequences.histories().generator(1000).stream(new java.util.Random(1)).limit(3_000)

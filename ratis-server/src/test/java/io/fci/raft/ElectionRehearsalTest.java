@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class ElectionRehearsalTest {
     Path data;
 
     @Test
+    @Tag("thorough")
     void entriesAreDecidedAndNothingOfItStays() throws Exception {
         var barriers = new AtomicInteger();
         var scratch = data.resolve("rehearsal");

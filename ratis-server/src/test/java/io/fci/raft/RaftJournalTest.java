@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +109,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRetriedRequestIsAppliedOnceAcrossTheDeathOfTheLeader() throws Exception {
         lab = Lab.start(data, 20_000);
         var leader = lab.leader();
@@ -183,6 +185,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void afterASnapshotTheLogIsShortAndARestartEndsInTheSameState() throws Exception {
         lab = Lab.start(data, 40);
         Asking.fillALogSegment(() -> lab.node(lab.leader()));
@@ -205,6 +208,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFollowerThatIsFarBehindGetsASnapshot() throws Exception {
         lab = Lab.start(data, 40);
         var behind = lab.follower();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
+    @Tag("thorough")
     void snapshotsThatWereMovedAsideForNewOnesAreUsedWhenThoseNeverCame() throws Exception {
         Files.move(snapshots, snapshots.resolveSibling("sm.tmp20261220-004200"));
         lab.start(N1);

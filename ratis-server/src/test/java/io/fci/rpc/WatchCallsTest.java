@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchCallsTest {
@@ -186,6 +187,7 @@ class WatchCallsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStartThatIsNeverReachedEnds() throws Exception {
         var stream = watch(WatchRequest.newBuilder().setStartRevision(1_000));
         var thrown = catchThrowableOfType(StatusRuntimeException.class, stream::hasNext);

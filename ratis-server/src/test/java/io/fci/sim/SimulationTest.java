@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("thorough")
     void aSeedThatWasKept(Kept kept) {
         holds(kept.seed());
     }

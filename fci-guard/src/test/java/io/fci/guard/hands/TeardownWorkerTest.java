@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -221,6 +222,7 @@ class TeardownWorkerTest {
 
     /// A process that not even a kill ends, which cannot be made here for real: a seam of the machine stands for it.
     @Test
+    @Tag("thorough")
     void whatHangsIsNeverReleasedAndFencesTheNodeIfThatIsMoreThanAKill() throws Exception {
         var machine = new Stubborn(LoopbackMachine.in(home).addresses(), 0);
         var permission = new Permission();

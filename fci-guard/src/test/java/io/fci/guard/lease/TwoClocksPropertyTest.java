@@ -20,6 +20,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The real holder and three real acceptors, each on a clock of its own whose rate is off by up to the bound, with lost
@@ -94,6 +95,7 @@ class TwoClocksPropertyTest {
     }
 
     @Test
+    @Tag("thorough")
     void waitingOneMillisecondLessWouldBeFoundOut() {
         long found = 0;
         for (long seed = 0; seed < 2_000; seed++) {

@@ -16,10 +16,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WireTest {
     @Test
+    @Tag("thorough")
     void manyAskAtOnceAndNobodyTakesADeadLinkForSilence() throws Exception {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         Shell.run("unshare", "--net", ProcessHandle.current().info().command().orElseThrow(),
