@@ -45,8 +45,10 @@ public final class Fci implements Runnable {
         System.setProperty("picocli.converters.excludes", "java.sql.*");
         System.setProperty("picocli.disable.closures", "true");
         // To understand the arguments takes as long as to load a client, so one that never connects is made meanwhile.
-        Thread.ofPlatform().daemon().name("preload")
-                .start(() -> FciClient.builder().endpoints("127.0.0.1:1").plaintext().build().close());
+        if (!isBareStatus(args)) {
+            Thread.ofPlatform().daemon().name("preload")
+                    .start(() -> FciClient.builder().endpoints("127.0.0.1:1").plaintext().build().close());
+        }
         System.exit(List.of(args).equals(List.of("--warm-up"))
                 ? warmUp(Terminal.ofProcess(), new BufferedReader(new InputStreamReader(System.in)).lines())
                 : execute(Terminal.ofProcess(), args));
@@ -78,9 +80,13 @@ public final class Fci implements Runnable {
     }
 
     static int execute(Terminal terminal, String... args) {
-        int code = List.of(args).equals(List.of("status")) ? status(terminal) : parse(terminal, args);
+        int code = isBareStatus(args) ? status(terminal) : parse(terminal, args);
         terminal.out().flush();
         return code;
+    }
+
+    private static boolean isBareStatus(String... args) {
+        return List.of(args).equals(List.of("status"));
     }
 
     /// What is typed most often has nothing to parse, and to load the parser would be a third of its time.
