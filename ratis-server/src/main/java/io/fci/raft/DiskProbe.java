@@ -6,6 +6,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -18,6 +20,7 @@ final class DiskProbe {
     private static final String NAME = "disk-probe";
 
     private final Path directory;
+    private volatile Optional<Thread> last = Optional.empty();
 
     DiskProbe(Path directory) {
         this.directory = directory;
@@ -26,14 +29,21 @@ final class DiskProbe {
     /// Completes with the number of bytes that this process may still write there, or with what the disk objected.
     CompletableFuture<Long> attempt() {
         var answer = new CompletableFuture<Long>();
-        Thread.ofPlatform().daemon().name("raft-disk").start(() -> {
+        var thread = Thread.ofPlatform().daemon().name("raft-disk").start(() -> {
             try {
                 answer.complete(write());
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(e);
             }
         });
+        last = Optional.of(thread);
         return answer;
+    }
+
+    /// @return whether no attempt is under way any more
+    boolean awaitEnd(Duration longest) throws InterruptedException {
+        var thread = last;
+        return thread.isEmpty() || thread.get().join(longest);
     }
 
     private long write() throws IOException {

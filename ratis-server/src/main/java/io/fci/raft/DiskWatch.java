@@ -30,10 +30,6 @@ final class DiskWatch implements Runnable {
     private @Nullable CompletableFuture<Long> underWay;
     private int looks;
 
-    DiskWatch(Path directory, Fatal fatal) {
-        this(directory, new DiskProbe(directory)::attempt, fatal);
-    }
-
     /// @param attempt writes to the disk; completes with the number of bytes that this process may still write
     DiskWatch(Path directory, Supplier<CompletableFuture<Long>> attempt, Fatal fatal) {
         this.directory = directory;

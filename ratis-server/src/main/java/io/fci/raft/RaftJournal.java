@@ -66,6 +66,7 @@ public final class RaftJournal implements Journal, Elections {
     private final ElectionRequests elections;
     private final OneWay oneWay;
     private final LostLogs lostLogs;
+    private final DiskProbe diskProbe;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-watch").daemon().factory());
@@ -87,6 +88,7 @@ public final class RaftJournal implements Journal, Elections {
     RaftJournal(NodeConfig config, Applicator rules, Clock clock, LeaderDuties duties, Consumer<Throwable> fatal,
             Optional<Credentials> credentials, int snapshotEvery) {
         this.config = config;
+        this.diskProbe = new DiskProbe(config.data());
         this.rules = rules;
         this.clock = clock;
         this.timing = Timing.of(config.profile());
@@ -153,7 +155,7 @@ public final class RaftJournal implements Journal, Elections {
     private void open(RatisServer.FirstVote firstVote) throws CannotStart {
         DataDirectory.require(config.data());
         // Before there is a replica: one whose disk stops within its start may lead already.
-        every(DiskWatch.EVERY_MILLIS, watch, new DiskWatch(config.data(), fatal));
+        every(DiskWatch.EVERY_MILLIS, watch, new DiskWatch(config.data(), diskProbe::attempt, fatal));
         var started = RatisServer.start(config, credentials, timing, snapshotEvery, client, replica, firstVote);
         member = started;
         every(LifeWatch.EVERY_MILLIS, watch, new LifeWatch(started::life, fatal));
@@ -314,6 +316,19 @@ public final class RaftJournal implements Journal, Elections {
             }
         }
         threads.shutdownNow();
+        awaitWatches();
+    }
+
+    /// They write into the data directory, which is somebody else's once this is closed.
+    private void awaitWatches() {
+        try {
+            if (!(watch.awaitTermination(1, TimeUnit.SECONDS) && peerWatch.awaitTermination(1, TimeUnit.SECONDS)
+                    && diskProbe.awaitEnd(Duration.ofSeconds(1)))) {
+                LOG.warn("the log is closed, and one of its watches has not ended");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// Empty: not started yet.
