@@ -17,7 +17,16 @@ class DecisionsTest {
 
     @TestFactory
     Stream<DynamicTest> theFirstReleaseDecidedAlike() throws IOException {
-        return Decisions.read(GOLDEN.resolve("first-release.decisions")).stream()
+        return replayAll("first-release.decisions");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theSecondReleaseDecidedAlike() throws IOException {
+        return replayAll("second-release.decisions");
+    }
+
+    private static Stream<DynamicTest> replayAll(String file) throws IOException {
+        return Decisions.read(GOLDEN.resolve(file)).stream()
                 .map(log -> DynamicTest.dynamicTest(log.log(), () -> replay(log)));
     }
 

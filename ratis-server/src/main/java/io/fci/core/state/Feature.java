@@ -48,13 +48,23 @@ public enum Feature {
     /// limits.
     SERVICES(2),
     /// Nodes say what they lack of what a group needs, and are no place for it then.
-    LACKS(2);
+    LACKS(2),
+    /// The stored configuration is limited in bytes. Growth beyond the quota is refused; shrinking is always allowed.
+    STATE_QUOTA(3),
+    /// Specifications that risk two writers on one disk, or that hide a mount, are refused.
+    STORAGE_RULES(3),
+    /// Possible owners are probed, and a resource that is active outside its group blocks the start on every node.
+    ACTIVITY_PROBES(3),
+    /// A resource of a new group fails if it starts a process that a lease expiry could not kill.
+    CONTAINMENT(3),
+    /// A group that is down is retried on another node, even if its failover budget is exhausted.
+    RETRY_ON_OTHER_NODE(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;
 
     /// The highest that this program knows. What is added belongs to it until a release has it; then the next one begins.
-    public static final int NEWEST = 2;
+    public static final int NEWEST = 3;
 
     private final int level;
 
