@@ -1,0 +1,48 @@
+package io.fci.guard.mount;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// A directory on a file server, normalized: the kernel does not keep the spelling that `mount` was given.
+record Share(String host, String path) {
+    private static final Set<String> SMB = Set.of("cifs", "smb3", "smbfs");
+    private static final Set<String> HOST_AND_PATH = Set.of("nfs", "nfs4", "ceph", "lustre", "glusterfs",
+            "fuse.glusterfs", "sshfs", "fuse.sshfs");
+
+    static boolean isNetwork(String type) {
+        return SMB.contains(type) || HOST_AND_PATH.contains(type);
+    }
+
+    static Optional<Share> parse(String source, String type) {
+        if (SMB.contains(type)) {
+            String[] parts = (normalize(source.replace('\\', '/').toLowerCase(Locale.ROOT)) + "/").split("/", 3);
+            return Optional.of(new Share(parts[1], normalize(parts[2])));
+        }
+        int colon = source.contains(":/") ? source.indexOf(":/") : source.lastIndexOf(':');
+        return HOST_AND_PATH.contains(type) && colon >= 0
+                ? Optional.of(new Share(source.substring(0, colon).toLowerCase(Locale.ROOT),
+                        normalize(source.substring(colon + 1))))
+                : Optional.empty();
+    }
+
+    private static String normalize(String path) {
+        return List.of(path.split("/", -1)).stream().filter(name -> !name.isEmpty() && !name.equals("."))
+                .collect(Collectors.joining("/", "/", ""));
+    }
+
+    /// Whether `mount` shows this share or a part of it. DNS is queried only if the path matches and the host does not.
+    boolean shownBy(Mount mount) throws UnknownHostException {
+        var other = parse(mount.source(), mount.type()).filter(share -> Mount.within(share.path, path));
+        if (other.isEmpty()) {
+            return false;
+        }
+        var address = mount.superOptions().value("addr");
+        return other.get().host.equals(host) || (address.isPresent()
+                && List.of(InetAddress.getAllByName(host)).contains(InetAddress.getByName(address.get())));
+    }
+}
