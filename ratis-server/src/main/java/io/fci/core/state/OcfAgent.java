@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 /// @param monitorMillis how long it may take to look
 /// @param deepMonitors looks at more than whether it runs
 /// @param validates it is asked before each start whether its parameters are right
+/// @param safeWithoutFencing the administrator declares that two nodes cannot write to its storage at once
 public record OcfAgent(String agent, SortedMap<String, String> parameters, List<String> environmentFiles,
-        long monitorMillis, List<DeepMonitor> deepMonitors, boolean validates) implements ResourceKind.Program {
+        long monitorMillis, List<DeepMonitor> deepMonitors, boolean validates,
+        boolean safeWithoutFencing) implements ResourceKind.Program {
     /// What agents advise is less for most of them.
     public static final long MONITOR_MILLIS = 30_000;
 
@@ -46,6 +48,11 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
         parameters = Sorted.copyOf(parameters);
         environmentFiles = List.copyOf(environmentFiles);
         deepMonitors = List.copyOf(deepMonitors);
+    }
+
+    public OcfAgent(String agent, SortedMap<String, String> parameters, List<String> environmentFiles,
+            long monitorMillis, List<DeepMonitor> deepMonitors, boolean validates) {
+        this(agent, parameters, environmentFiles, monitorMillis, deepMonitors, validates, false);
     }
 
     @Override
