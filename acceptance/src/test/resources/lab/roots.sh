@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced, after packages.sh. Parts of Debian releases, fetched once and kept in /var/cache/fci-test; each prints its archive.
+# Sourced, after packages.sh. Parts of Debian releases, fetched once and kept in /var/cache/fci-test; each prints its path.
 roots=/var/cache/fci-test
 
 fetched() { # NAME MMDEBSTRAP-ARGUMENTS, with ARCHIVE where its path stands
@@ -14,9 +14,32 @@ fetched() { # NAME MMDEBSTRAP-ARGUMENTS, with ARCHIVE where its path stands
   echo "$archive"
 }
 
+# Small enough to be the initial RAM disk of an emulated machine.
 debian_root() {
   fetched bookworm-nginx --variant=minbase --include=systemd-sysv,dbus,iproute2,nftables,busybox,nginx-light bookworm ARCHIVE
 }
+
+# A directory with the packages of an ordinary server. All machines share it as the read-only layer of their roots.
+server_root() (
+  set -e
+  root=$roots/bookworm-server
+  packages=systemd-sysv,dbus,libpam-systemd,iproute2,nftables,busybox-static,nginx-light,podman,crun,postgresql
+  packages+=,mariadb-server,resource-agents,e2fsprogs,xfsprogs,btrfs-progs,procps,psmisc
+  mkdir -p "$roots"
+  exec 9> "$root.lock"
+  flock 9
+  if [ ! -d "$root" ]; then
+    fetched bookworm-server --variant=minbase --include="$packages" bookworm ARCHIVE > /dev/null
+    rm -rf "$root.new"
+    mkdir "$root.new"
+    tar --numeric-owner -xf "$root.tar" -C "$root.new"
+    # Debian 12's crun fails on a host that forbids raising RLIMIT_MEMLOCK; runc does not need to raise it.
+    fetched bookworm-runc --variant=extract --include=runc bookworm ARCHIVE > /dev/null
+    tar -xf "$roots/bookworm-runc.tar" -C "$root.new" --wildcards './usr/*bin/runc'
+    mv "$root.new" "$root"
+  fi
+  echo "$root"
+)
 
 # Unpacked only: what a kernel's package does to a machine that boots from a disk is not needed.
 debian_kernel() { # SUITE

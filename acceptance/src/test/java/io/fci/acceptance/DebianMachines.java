@@ -10,33 +10,45 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/// Three Debian machines under systemd, without a checkout and without Java. The package of this build lies in their `/packages`.
-final class DebianMachines implements AutoCloseable {
-    static final List<String> NODES = List.of("n1", "n2", "n3");
+/// Debian servers under systemd, without a checkout and without Java. Their `/packages/fci.deb` is the package of this
+/// build, or the file that the system property `fci.package` names.
+public final class DebianMachines implements AutoCloseable {
+    public static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    /// Set by `scripts/bench/isolated`, whose labs share nothing and need not take turns.
+    private static final Optional<String> ISOLATED = Optional.ofNullable(System.getenv("FCI_LAB_DIR"));
+    private static final Path DIRECTORY = Path.of(ISOLATED.orElse("/var/tmp/fci") + "-debian");
+
     /// Seen by each machine as `/packages`.
-    static final Path PACKAGES = Path.of("/var/tmp/fci-debian/packages");
+    public static final Path PACKAGES = DIRECTORY.resolve("packages");
 
     private static final Path ROOT = Path.of(System.getProperty("fci.root")).toAbsolutePath().normalize();
     private static final Duration LONG = Duration.ofMinutes(10);
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    private final Turn turn;
+    private final List<String> nodes;
+    private final Optional<Turn> turn = ISOLATED.isPresent() ? Optional.empty() : Optional.of(Turn.taken());
+    /// Loop devices would outlive an interrupted run.
+    private final Thread shutdownHook = new Thread(() -> lab(LIMIT, "down").orFail());
 
-    private DebianMachines(Turn turn) {
-        this.turn = turn;
+    private DebianMachines(List<String> nodes) {
+        this.nodes = nodes;
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    static DebianMachines up() {
+    public static DebianMachines up() {
+        return up(NODES.size());
+    }
+
+    /// Boots the first `count` of [#NODES].
+    public static DebianMachines up(int count) {
         Root.needed();
-        var machines = new DebianMachines(Turn.taken());
+        var machines = new DebianMachines(NODES.subList(0, count));
         try {
-            lab(LONG, "up", NODES.toArray(String[]::new)).orFail();
-            try (var packages = Files.newDirectoryStream(ROOT.resolve("target"), "fci_*.deb")) {
-                for (var file : packages) {
-                    Files.copy(file, PACKAGES.resolve("fci.deb"));
-                }
-            }
+            lab(LONG, "up", machines.nodes.toArray(String[]::new)).orFail();
+            Files.copy(packageFile(), PACKAGES.resolve("fci.deb"));
             return machines;
         } catch (IOException e) {
             machines.close();
@@ -47,57 +59,138 @@ final class DebianMachines implements AutoCloseable {
         }
     }
 
+    private static Path packageFile() throws IOException {
+        var chosen = System.getProperty("fci.package");
+        if (chosen != null) {
+            return ROOT.resolve(chosen);
+        }
+        try (var files = Files.list(ROOT.resolve("target"))) {
+            var packages = files.filter(file -> file.getFileName().toString().matches("fci_.*\\.deb")).toList();
+            if (packages.size() != 1) {
+                throw new IOException("expected one package in target/, found " + packages);
+            }
+            return packages.getFirst();
+        }
+    }
+
     @Override
     public void close() {
-        try (turn) {
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        try {
             lab(LIMIT, "down").orFail();
+        } finally {
+            turn.ifPresent(Turn::close);
         }
     }
 
     private static Shell.Ran lab(Duration limit, String command, String... arguments) {
         var all = new ArrayList<>(List.of(ROOT.resolve("acceptance/src/test/resources/lab/debian").toString(), command,
-                PACKAGES.getParent().toString()));
+                DIRECTORY.toString()));
         all.addAll(List.of(arguments));
         return Shell.run(Map.of(), limit, all);
     }
 
     /// On the machine, as root.
-    Shell.Ran on(String node, String command) {
+    public Shell.Ran on(String node, String command) {
         return lab(LIMIT, "run", node, "sh", "-c", command);
     }
 
-    Shell.Ran client(String... command) {
+    /// Fails unless the command succeeds on every machine.
+    public void onAll(String command) {
+        nodes.forEach(node -> on(node, command).orFail());
+    }
+
+    public Shell.Ran client(String... command) {
         return lab(LIMIT, "client", command);
     }
 
-    void crash(String node) {
-        lab(LIMIT, "crash", node).orFail();
+    /// Adds an empty shared disk, which every machine sees as `/dev/NAME` and through the link `/dev/vg0/NAME`.
+    public void addDisk(String name, String size) {
+        lab(LIMIT, "disk", name, size).orFail();
     }
 
-    void install() {
-        for (var node : NODES) {
-            on(node, "dpkg -i /packages/fci.deb").orFail();
-        }
+    /// Makes this machine's writes to the disk fail with I/O errors.
+    public void failDisk(String node, String disk) {
+        lab(LIMIT, "fail-disk", node, disk).orFail();
     }
 
-    /// Of the nodes where the package is installed, with the example of the package.
-    void cluster() {
-        for (var node : NODES) {
-            on(node, "sed -e 's/^node: n1 /node: " + node + " /' -e 's/10\\.0\\.0\\./10.77.0./g' -e '/^tls:/d'"
-                    + " -e 's/^cluster_key:.*/insecure: true/' /usr/share/doc/fci/examples/node.yaml > /etc/fci/node.yaml"
-                    + " && fcid --check --config /etc/fci/node.yaml && systemctl enable --now fci").orFail();
+    public void repairDisk(String node, String disk) {
+        lab(LIMIT, "repair-disk", node, disk).orFail();
+    }
+
+    /// Returns when systemd has completed an orderly shutdown.
+    public void shutDown(String node) {
+        lab(LONG, "shutdown", node).orFail();
+    }
+
+    public void reboot(String node) {
+        lab(LONG, "reboot", node).orFail();
+    }
+
+    /// The machine loses what it has not written to the shared disks. Its root file system loses nothing.
+    public void powerOff(String node) {
+        lab(LIMIT, "power-off", node).orFail();
+    }
+
+    /// Returns when the machine has booted.
+    public void powerOn(String node) {
+        lab(LIMIT, "power-on", node).orFail();
+    }
+
+    /// The switch drops all packets from and to the machine, whose link stays up.
+    public void partition(String node) {
+        lab(LIMIT, "partition", node).orFail();
+    }
+
+    public void heal(String node) {
+        lab(LIMIT, "heal", node).orFail();
+    }
+
+    public void install() {
+        onAll("dpkg --force-unsafe-io -i /packages/fci.deb");
+    }
+
+    /// Forms a cluster from the example of the installed package. The system property `fci.profile` selects the lease
+    /// profile.
+    public void cluster() {
+        cluster(System.getProperty("fci.profile", "relaxed"));
+    }
+
+    /// @param settings more lines for each node file
+    public void cluster(String profile, String... settings) {
+        var members = String.join(", ", nodes.stream().map(node -> node + ": " + address(node)).toList());
+        for (var node : nodes) {
+            on(node, """
+                    set -e
+                    sed -e 's/^node: n1 /node: %s /' -e 's/^nodes:.*/nodes: {%s}/' -e '/^tls:/d' \
+                      -e 's/^cluster_key:.*/insecure: true/' /usr/share/doc/fci/examples/node.yaml - \
+                      > /etc/fci/node.yaml <<'END'
+                    profile: %s
+                    %s
+                    END
+                    fcid --check --config /etc/fci/node.yaml
+                    systemctl enable --now fci
+                    """.formatted(node, members, profile, String.join("\n", settings))).orFail();
         }
+        awaitNodes();
+    }
+
+    public void awaitNodes() {
         eventually("all nodes are up", LIMIT, () -> on("n1", "fci status"),
-                ran -> ran.out().contains("3 of 3 nodes up"));
+                ran -> ran.out().contains(nodes.size() + " of " + nodes.size() + " nodes up"));
     }
 
-    String owner(String from, String group) {
+    public static String address(String node) {
+        return "10.77.0." + (11 + NODES.indexOf(node));
+    }
+
+    public String owner(String from, String group) {
         var online = eventually(group + " is online", LIMIT, () -> on(from, "fci status -o json"),
                 ran -> ran.code() == 0 && Seen.of(Answer.of(ran).json()).online(group));
         return Seen.of(Answer.of(online).json()).group(group).orElseThrow().owner();
     }
 
-    static String other(String node) {
+    public static String other(String node) {
         return NODES.stream().filter(each -> !each.equals(node)).findFirst().orElseThrow();
     }
 }

@@ -116,7 +116,7 @@ class PackagesIT {
     @Order(5)
     void aCrashedMachinesInstanceGoesOnElsewhere() {
         var crashed = machines.owner("n1", "web");
-        machines.crash(crashed);
+        machines.powerOff(crashed);
         eventually("web is owned by somebody else", LIMIT, () -> machines.owner(DebianMachines.other(crashed), "web"),
                 now -> !now.equals(crashed));
         answers();
