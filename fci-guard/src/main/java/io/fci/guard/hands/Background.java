@@ -6,7 +6,6 @@ import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.ToDaemon;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +19,6 @@ final class Background implements Service {
     private static final int LOOK_MILLIS = 20;
     /// Some take the file away when they end, and their successor writes it then.
     private static final long HANDOVER_NANOS = 3_000_000_000L;
-    private static final int MOST_DIGITS = 32;
 
     private final Kin kin;
     private final Optional<Path> pidFile;
@@ -89,7 +87,7 @@ final class Background implements Service {
 
     private Optional<Child> next(Set<Integer> members) throws IOException {
         if (pidFile.isPresent()) {
-            int named = named(pidFile.get());
+            int named = PidFile.read(pidFile.get());
             return members.contains(named) ? kin.hold(named) : Optional.empty();
         }
         // Those that it has started itself are no others.
@@ -98,20 +96,6 @@ final class Background implements Service {
         int before = seen;
         seen = heads.size() == 1 ? heads.getFirst() : 0;
         return seen != 0 && seen == before ? kin.hold(seen) : Optional.empty();
-    }
-
-    /// 0: nobody.
-    private static int named(Path file) {
-        try {
-            if (!Files.isRegularFile(file) || Files.size(file) > MOST_DIGITS) {
-                return 0;
-            }
-            var text = Files.readString(file).strip();
-            return text.matches("[1-9][0-9]{0,8}") ? Integer.parseInt(text) : 0;
-        } catch (IOException e) {
-            // It is being replaced, or is not text: the next look tells.
-            return 0;
-        }
     }
 
     private void become(Child next) {
@@ -135,7 +119,7 @@ final class Background implements Service {
 
     /// Who ends without having thought of a successor is still named.
     private synchronized void succeed(Child process, Child.Ending ending) {
-        if (named(pidFile.orElseThrow()) == process.pid()) {
+        if (PidFile.read(pidFile.orElseThrow()) == process.pid()) {
             end(ending);
         } else {
             look(ending, BootClock.now() + HANDOVER_NANOS);

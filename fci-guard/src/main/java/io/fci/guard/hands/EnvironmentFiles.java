@@ -19,19 +19,37 @@ final class EnvironmentFiles {
 
     /// What is said last counts.
     ///
-    /// @param files absolute paths, with a `-` in front of one that may be missing
+    /// @param files absolute paths or wildcard patterns, with a `-` in front of one that may be missing
     static Map<String, String> read(List<String> files) throws RefusedException {
         var all = new TreeMap<String, String>();
         for (var file : files) {
             boolean optional = file.startsWith("-");
             var path = Path.of(optional ? file.substring(1) : file);
-            if (Files.exists(path)) {
-                all.putAll(parse(text(path)));
-            } else if (!optional) {
+            var matches = matches(path);
+            if (matches.isEmpty() && !optional) {
                 throw refused(path, "has no environment file " + path);
+            }
+            long size = 0;
+            for (var match : matches) {
+                var text = text(match);
+                size += text.length();
+                if (size > MOST_BYTES) {
+                    throw refused(path, "has environment files " + path + " of more than 1 MiB in total");
+                }
+                all.putAll(parse(text));
             }
         }
         return all;
+    }
+
+    private static List<Path> matches(Path pattern) throws RefusedException {
+        try {
+            // A wildcard may also match subdirectories and dangling links.
+            return Wildcards.expand(pattern).stream().filter(path -> path.equals(pattern) || Files.isRegularFile(path))
+                    .toList();
+        } catch (IOException e) {
+            throw refused(pattern, "cannot list environment files " + pattern + ": " + e.getMessage());
+        }
     }
 
     private static String text(Path file) throws RefusedException {

@@ -50,6 +50,11 @@ final class Examinations {
 
         /// Ends everything there.
         void end() throws IOException;
+
+        /// How much longer the program has asked to run; 0 if it has not.
+        default long extensionMillis() {
+            return 0;
+        }
     }
 
     private final class Run {
@@ -75,6 +80,11 @@ final class Examinations {
         }
 
         private synchronized void timeIsUp() throws IOException {
+            long extension = over || late ? 0 : place.extensionMillis();
+            if (extension > 0) {
+                endIn(extension);
+                return;
+            }
             if (!over) {
                 late = true;
                 // On a busy machine it may not have got to its place yet.
@@ -141,7 +151,7 @@ final class Examinations {
         var given = starts.given(program);
         var environment = ProcessHands.environment(given, user.flatMap(Users.User::account), leaseFile);
         check.now();
-        var command = place.joining(Limits.on(program.terms(), ProcessHands.as(user, program.argv())));
+        var command = place.joining(ProcessHands.command(program, user, given));
         check.now();
         var output = words.next();
         Child child;

@@ -53,7 +53,7 @@ final class ProcessHands {
         var user = user(request.user());
         var given = given(request);
         var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
-        var argv = Limits.on(request.terms(), as(user, request.argv()));
+        var argv = command(request, user, given);
         var output = outputs.prepare(of.group(), request.resource());
         // One start at a time within a group's epoch: two of the same resource must not both find it free.
         synchronized (open) {
@@ -119,6 +119,12 @@ final class ProcessHands {
         }
     }
 
+    /// Kills the program that starts or attends a resource, before its stop command runs.
+    void interrupt(GroupEpoch of, Ledger.Open open, String resource, Check check)
+            throws IOException, RefusedException {
+        kill(of, open, resource, check);
+    }
+
     boolean lackedMemory(GroupEpoch of, String resource) {
         try {
             return processes.lackedMemory(of, resource);
@@ -151,10 +157,16 @@ final class ProcessHands {
         }
     }
 
+    /// The command line that applies the limits, changes the user and becomes the program.
+    static List<String> command(HandsRequest.Spawn program, Optional<Users.User> user, Map<String, String> given)
+            throws IOException {
+        return Limits.on(program.terms(), as(user, LoaderVariables.setting(given, program.argv())));
+    }
+
     /// `setpriv` becomes the user and then the command, in the same process.
     ///
     /// @param who empty: the guard's own
-    static List<String> as(Optional<Users.User> who, List<String> argv) {
+    private static List<String> as(Optional<Users.User> who, List<String> argv) {
         if (who.isEmpty()) {
             return argv;
         }
@@ -195,7 +207,8 @@ final class ProcessHands {
 
     /// What is given counts, whatever the system or the account says.
     static List<String> environment(Map<String, String> given, Optional<Users.Account> account, Path leaseFile) {
-        var usual = new TreeMap<>(Map.of("PATH", PATH));
+        // With this class pam_systemd registers no login session, so su and runuser stay in their cgroup.
+        var usual = new TreeMap<>(Map.of("PATH", PATH, "XDG_SESSION_CLASS", "none"));
         account.ifPresent(who -> usual.putAll(Map.of("HOME", who.home(), "USER", who.name(), "LOGNAME", who.name(),
                 "SHELL", who.shell())));
         usual.keySet().removeAll(given.keySet());
@@ -203,7 +216,7 @@ final class ProcessHands {
         environment.add(LEASE_FILE + "=" + leaseFile);
         usual.forEach((name, value) -> environment.add(name + "=" + value));
         given.forEach((name, value) -> {
-            if (!name.equals(LEASE_FILE)) {
+            if (!name.equals(LEASE_FILE) && !LoaderVariables.includes(name)) {
                 environment.add(name + "=" + value);
             }
         });

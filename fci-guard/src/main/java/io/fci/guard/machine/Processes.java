@@ -2,6 +2,7 @@ package io.fci.guard.machine;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Places, and how a process gets into one.
@@ -38,4 +39,10 @@ public interface Processes extends Places {
 
     /// Ends that program, with whatever it has started.
     void endExamination(GroupEpoch of, String resource) throws IOException;
+
+    /// What the resource runs outside the lease, with the remedy: at most 300 characters that follow the node's name.
+    /// Does not block.
+    default Optional<String> uncontained(String group, String resource) {
+        return Optional.empty();
+    }
 }

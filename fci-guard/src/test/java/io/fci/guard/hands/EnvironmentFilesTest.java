@@ -74,4 +74,19 @@ class EnvironmentFilesTest {
         assertThatThrownBy(() -> EnvironmentFiles.read(List.of("/dev/zero"))).isInstanceOf(RefusedException.class)
                 .hasMessageContaining("is no file");
     }
+
+    @Test
+    void wildcardsAreExpandedInSortedOrder() throws Exception {
+        var directory = Files.createDirectories(home.resolve("app.d/old.env")).getParent();
+        Files.writeString(directory.resolve("20.env"), "B=2");
+        Files.writeString(directory.resolve("10.env"), "A=1\nB=1");
+        Files.writeString(directory.resolve(".hidden.env"), "C=3");
+        for (var pattern : List.of("/app.d/*.env", "/*.d//?0.env", "/app.d/[12]0.env", "/app.d/{10,20}.env")) {
+            assertThat(EnvironmentFiles.read(List.of("-" + home + pattern))).as(pattern)
+                    .isEqualTo(Map.of("A", "1", "B", "2"));
+        }
+        assertThat(EnvironmentFiles.read(List.of("-" + home + "/*.none", "-" + home + "/["))).isEmpty();
+        assertThatThrownBy(() -> EnvironmentFiles.read(List.of(home + "/*.none")))
+                .hasMessage("this node has no environment file " + home + "/*.none");
+    }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -178,5 +179,39 @@ class BackgroundTest {
         start(Optional.of(pidFile.toString()), "/bin/sh", "-c", "sleep 1000 & exit 0");
         assertThat(((HandsAnswer.Said) ask(new HandsRequest.Listen(ORDERS, "web", 300))).words())
                 .isEqualTo(pidFile + " names none of its processes");
+    }
+
+    @Test
+    void pidFilesAreReadAsDaemonsWriteThem() throws Exception {
+        var link = Files.createSymbolicLink(home.resolve("var-run"), home);
+        for (var format : List.of("%d", "%10d\\n", "%010d\\r\\n", "\\n%d \\n", "%d\\0\\0", "%d sendmail -bd",
+                "%d\\n/var/lib/postgresql/15/m\\344in\\n1735130000\\n5432\\n/var/run/postgresql\\nready   \\n")) {
+            start(Optional.of(link + "//./pid"), "/bin/sh", "-c", "sleep 1000 & printf \"$1\" $! > $0",
+                    pidFile.toString(), format);
+            assertThat(said().well()).as(format).isTrue();
+            assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        }
+    }
+
+    @Test
+    void aStalePidFileMayBeReplacedLate() throws Exception {
+        Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
+        start(Optional.of(pidFile.toString()), "/bin/sh", "-c", "sleep 1000 & echo $! > $0.new", pidFile.toString());
+        Deadline.until("the starter has exited", 10_000, () -> ask(new HandsRequest.Listen(ORDERS, "web", 10))
+                .toString().contains("names none"));
+        var pid = Files.readString(home.resolve("pid.new"));
+        Files.writeString(pidFile, pid);
+        assertThat(main()).isEqualTo(Long.parseLong(pid.strip()));
+    }
+
+    @Test
+    void loaderVariablesReachOnlyTheFinalProgram() throws Exception {
+        var file = Files.writeString(home.resolve("env"), "LD_SHOW_AUXV=1");
+        var terms = new HandsRequest.Terms(List.of(file.toString()), Map.of(), OptionalInt.empty(), 0, 0);
+        ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/true"), Map.of(), Optional.of("nobody"),
+                Optional.of("/tmp/"), new HandsRequest.Started(), terms));
+        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+        assertThat(Files.readAllLines(home.resolve("output/orders/web.log")))
+                .filteredOn(line -> line.startsWith("AT_EXECFN")).singleElement().asString().endsWith("/bin/true");
     }
 }
