@@ -58,7 +58,13 @@ public enum Feature {
     /// A resource of a new group fails if it starts a process that a lease expiry could not kill.
     CONTAINMENT(3),
     /// A group that is down is retried on another node, even if its failover budget is exhausted.
-    RETRY_ON_OTHER_NODE(3);
+    RETRY_ON_OTHER_NODE(3),
+    /// A stop that asked for more time and then finished is not reported as forced.
+    EXTENDED_STOPS(3),
+    /// A drained node that stops with no groups is reported as information, not as an error.
+    PLANNED_SHUTDOWN(3),
+    /// A gRPC health check may name the host that it sends as authority and TLS server name.
+    GRPC_CHECK_HOST(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;
