@@ -19,8 +19,10 @@ public record NodeConfig(Identity identity, Directories directories, Network net
     /// Where Debian's package fence-agents puts them.
     static final Path DEBIAN_FENCE_AGENTS = Path.of("/usr/sbin");
 
-    /// With what follows it fits the 90 s that systemd gives a service by default.
-    static final int STOP_SECONDS = 75;
+    /// Without `stop_time`, the stop timeouts of the resources bound a shutdown; this limit is only a backstop.
+    static final int STOP_SECONDS = 86_400;
+    /// With FORCE_SECONDS it fits the 90 s that service managers usually allow.
+    private static final int USUAL_STOP_SECONDS = 75;
     /// For what is left to do then: force, and the end of the node's own programs.
     private static final int FORCE_SECONDS = 15;
 
@@ -149,9 +151,9 @@ public record NodeConfig(Identity identity, Directories directories, Network net
         return network.demoLoopback();
     }
 
-    /// After so many seconds this node has ended, whatever its groups do.
+    /// The time that a service manager should allow for a shutdown. It is an upper bound if `stop_time` is set.
     public int endSeconds() {
-        return programs.stopSeconds() + FORCE_SECONDS;
+        return (programs.stopSeconds() == STOP_SECONDS ? USUAL_STOP_SECONDS : programs.stopSeconds()) + FORCE_SECONDS;
     }
 
     public InetAddress address() {

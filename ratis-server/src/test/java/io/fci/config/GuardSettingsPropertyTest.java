@@ -67,7 +67,7 @@ class GuardSettingsPropertyTest {
                 daemon.command=/opt/fci/bin/fcid\\u001f--config\\u001f/etc/fci/fci.yaml
                 daemon.ports_below_1024=true
                 demo_loopback=false
-                stop.seconds=75
+                stop.seconds=86400
                 """);
     }
 
