@@ -50,6 +50,7 @@ import io.fci.core.rules.LackRules;
 import io.fci.core.rules.LevelRules;
 import io.fci.core.rules.NodeReports;
 import io.fci.core.rules.NodeRules;
+import io.fci.core.rules.QuotaRules;
 import io.fci.core.rules.Refused;
 import io.fci.core.rules.ReleaseRules;
 import io.fci.core.rules.RemovalRules;
@@ -74,6 +75,7 @@ import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -119,6 +121,7 @@ public final class Cluster {
             run(turn, proposal.command());
             WaitingGroups.settle(turn);
             DrainRules.settle(turn);
+            QuotaRules.enforce(before, turn, proposal.command());
             return accepted(before, turn, proposal.command());
         } catch (Refused refused) {
             return new Outcome.Refused(refused.refusal());
@@ -267,6 +270,11 @@ public final class Cluster {
         var create = new Command.CreateGroup(self, spec, Sorted.empty(), Group.Desired.OFFLINE);
         return Stream.concat(LevelRules.early(state, create).stream(), SpecRules.objections(state, self, spec).stream())
                 .toList();
+    }
+
+    /// Why the quota has no room for a new or updated group; empty if it has.
+    public static Optional<Refusal> overQuota(State state, GroupName name, GroupSpec spec, Map<String, String> labels) {
+        return QuotaRules.objection(state, name, spec, labels);
     }
 
     /// What the command would be answered now, changing nothing. For dry runs.

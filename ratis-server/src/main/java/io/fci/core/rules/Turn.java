@@ -6,9 +6,11 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Moment;
+import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
+import io.fci.core.state.Quota;
 import io.fci.core.state.Shares;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
@@ -132,6 +134,9 @@ public final class Turn {
         if (operations.size() > State.MAX_OPERATIONS) {
             operations = operations.forgettable().map(operations::without).orElse(operations);
         }
+        if (!operation.isRunning() && Feature.STATE_QUOTA.isIn(state)) {
+            operations = operations.within(Quota.MAX_OPERATION_BYTES, operation.id());
+        }
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), operations, state.requests(), state.events()));
     }
@@ -167,8 +172,15 @@ public final class Turn {
             OptionalLong operation, String... facts) {
         var map = new TreeMap<String, String>();
         for (int i = 0; i < facts.length; i += 2) {
-            map.put(facts[i], facts[i + 1]);
+            map.put(facts[i], bounded(facts[i + 1]));
         }
-        events.add(new Event(revision, events.size(), wall, severity, reason, subject, node, message, operation, map));
+        events.add(new Event(revision, events.size(), wall, severity, reason, subject, node, bounded(message),
+                operation, map));
+    }
+
+    private String bounded(String text) {
+        return text.length() > Quota.MAX_EVENT_CHARACTERS && Feature.STATE_QUOTA.isIn(state)
+                ? Names.beginning(text, Quota.MAX_EVENT_CHARACTERS - 3) + "..."
+                : text;
     }
 }

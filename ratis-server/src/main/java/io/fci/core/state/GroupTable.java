@@ -13,6 +13,13 @@ import java.util.stream.Stream;
 public final class GroupTable extends IndexedMap<GroupName, Group> {
     private final SortedMap<Key, SortedSet<Rank>> index;
     private final Trail trail;
+    private final Usage usage;
+
+    private record Usage(Footprint stored, long releasedHeapBytes) {
+        Usage replace(Footprint removed, Footprint added) {
+            return new Usage(stored.minus(removed).plus(added), releasedHeapBytes + removed.heapBytes());
+        }
+    }
 
     private enum By {
         OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME
@@ -36,10 +43,12 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         }
     }
 
-    private GroupTable(SortedMap<GroupName, Group> entries, SortedMap<Key, SortedSet<Rank>> index, Trail trail) {
+    private GroupTable(SortedMap<GroupName, Group> entries, SortedMap<Key, SortedSet<Rank>> index, Trail trail,
+            Usage usage) {
         super(entries);
         this.trail = trail;
         this.index = index;
+        this.usage = usage;
     }
 
     public static GroupTable of(SortedMap<GroupName, Group> groups) {
@@ -47,14 +56,35 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
             return table;
         }
         var index = Sorted.<Key, SortedSet<Rank>>empty();
+        var stored = Footprint.ZERO;
         for (var group : groups.values()) {
+            stored = stored.plus(Footprint.of(group));
             index = add(index, group, keys(group, true));
         }
-        return new GroupTable(groups, index, new Trail());
+        return new GroupTable(groups, index, new Trail(), new Usage(stored, 0));
     }
 
     public GroupTable with(Group group) {
-        return new GroupTable(Sorted.with(entries, group.name(), group), indexWith(group), trail.then(group.name()));
+        return new GroupTable(Sorted.with(entries, group.name(), group), indexWith(group), trail.then(group.name()),
+                usageWith(group));
+    }
+
+    private Usage usageWith(Group group) {
+        var before = get(group.name());
+        if (before == null) {
+            return usage.replace(Footprint.ZERO, Footprint.of(group));
+        }
+        return Footprint.isShared(before, group) ? usage : usage.replace(Footprint.of(before), Footprint.of(group));
+    }
+
+    /// Of all groups together.
+    public Footprint footprint() {
+        return usage.stored();
+    }
+
+    /// Estimates how much replaced or deleted configuration a reference to `ancestor` keeps on the heap.
+    public long heapBytesReleasedSince(GroupTable ancestor) {
+        return Math.max(0, usage.releasedHeapBytes() - ancestor.usage.releasedHeapBytes());
     }
 
     private SortedMap<Key, SortedSet<Rank>> indexWith(Group group) {
@@ -75,7 +105,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         return before == null
                 ? this
                 : new GroupTable(Sorted.without(entries, name), drop(index, before, keys(before, true)),
-                        trail.then(name));
+                        trail.then(name), usage.replace(Footprint.of(before), Footprint.ZERO));
     }
 
     /// By priority, highest first, then by name. All other answers are by name.

@@ -1,0 +1,32 @@
+package io.fci.core.state;
+
+import java.util.Optional;
+
+/// Limits on the replicated state under [Feature#STATE_QUOTA]. Two full states must fit into the daemon's default heap,
+/// because a node that installs a snapshot still holds its previous state.
+public final class Quota {
+    /// For all groups together.
+    public static final Footprint LIMIT = new Footprint(32 << 20, 1_500_000);
+    /// For all finished operations together.
+    public static final long MAX_OPERATION_BYTES = 3 << 20;
+    /// For the message of an event, and for each of its facts.
+    public static final int MAX_EVENT_CHARACTERS = 3_000;
+    /// The reason of the event and of the API notice.
+    public static final String NEARLY_FULL = "QUOTA_NEARLY_FULL";
+    private static final int WARNING_PERCENT = 80;
+
+    private Quota() {}
+
+    /// Empty while usage is below the warning threshold.
+    public static Optional<String> warning(Footprint used) {
+        long percent = Math.max(100 * used.bytes() / LIMIT.bytes(), 100 * used.values() / LIMIT.values());
+        return percent < WARNING_PERCENT
+                ? Optional.empty()
+                : Optional.of("groups use " + percent + "% of the state quota (" + describe(used)
+                        + "); growth beyond it is refused, so delete or shrink groups");
+    }
+
+    public static String describe(Footprint used) {
+        return used.bytes() + " of " + LIMIT.bytes() + " bytes, " + used.values() + " of " + LIMIT.values() + " values";
+    }
+}
