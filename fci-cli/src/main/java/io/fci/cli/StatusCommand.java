@@ -85,9 +85,15 @@ final class StatusCommand implements Callable<Integer> {
                 .setMinRevision(nodes.getHeader().getRevision())
                 .build();
         List<Group> groups = names.isEmpty()
-                ? client.groups().list(after).getGroupsList()
+                ? groups(client, after)
                 : names.stream().map(name -> group(client, name, after)).toList();
         return new StatusScreen(nodes.getHeader(), nodes.getNodesList(), groups, quorum);
+    }
+
+    /// Only JSON shows the specifications, which can be far larger than the status.
+    private List<Group> groups(FciClient client, ReadOptions read) {
+        var groups = client.groups();
+        return (output.format() == Format.JSON ? groups.list(read) : groups.summaries(read)).getGroupsList();
     }
 
     private static Group group(FciClient client, String name, ReadOptions read) {

@@ -79,8 +79,19 @@ public final class Groups {
 
     /// All groups by name, page after page in one answer. The header is that of the first page, and no page is older.
     public ListGroupsResponse list(ReadOptions read) {
+        return list(read, false);
+    }
+
+    /// Like [#list(ReadOptions)], but without labels and with only the addresses among the specified resources. The
+    /// status is complete. Do not pass these groups to `update`.
+    public ListGroupsResponse summaries(ReadOptions read) {
+        return list(read, true);
+    }
+
+    private ListGroupsResponse list(ReadOptions read, boolean summary) {
         var all = new ArrayList<Group>();
-        var request = ListGroupsRequest.newBuilder().setPage(PageRequest.newBuilder().setPageSize(PAGE)).setRead(read);
+        var request = ListGroupsRequest.newBuilder().setPage(PageRequest.newBuilder().setPageSize(PAGE)).setRead(read)
+                .setSummary(summary);
         var first = calls.read(GroupServiceGrpc.getListGroupsMethod(), request.build());
         var page = first;
         all.addAll(page.getGroupsList());

@@ -2,11 +2,13 @@ package io.fci.rpc;
 
 import com.google.protobuf.util.Durations;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Quota;
 import io.fci.core.state.State;
 import io.fci.journal.Change;
 import io.fci.journal.Journal;
 import io.fci.journal.NotDecided;
 import io.fci.v1.ErrorReason;
+import io.fci.v1.QuotaUsage;
 import io.fci.v1.ReadOptions;
 import io.fci.v1.ResponseHeader;
 import io.grpc.Context;
@@ -53,6 +55,16 @@ final class Consensus {
     }
 
     ResponseHeader header(long revision) {
+        var used = journal.state().groups().footprint();
+        var header = streamHeader(revision).setQuota(QuotaUsage.newBuilder()
+                .setUsedBytes(used.bytes()).setMaxBytes(Quota.LIMIT.bytes())
+                .setUsedValues(used.values()).setMaxValues(Quota.LIMIT.values()));
+        Quota.warning(used).ifPresent(text -> header.addNoticesBuilder().setReason(Quota.NEARLY_FULL).setMessage(text));
+        return header.build();
+    }
+
+    /// Without the quota, which would not be that of an earlier revision.
+    ResponseHeader.Builder streamHeader(long revision) {
         var leadership = journal.leadership();
         var header = ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
@@ -64,7 +76,7 @@ final class Consensus {
         if (leadership.heardMillisAgo() >= 0) {
             header.setStaleness(Durations.fromMillis(leadership.heardMillisAgo()));
         }
-        return header.build();
+        return header;
     }
 
     State read(ReadOptions options) {

@@ -1,16 +1,18 @@
 package io.fci.rpc;
 
+import io.fci.codec.api.ApiNames;
 import io.fci.codec.api.EventWriter;
 import io.fci.codec.api.GroupWriter;
 import io.fci.codec.api.NodeWriter;
 import io.fci.codec.api.OperationWriter;
 import io.fci.core.state.Event;
 import io.fci.core.state.Group;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.State;
 import io.fci.v1.Change;
-import io.fci.v1.WatchedObject;
+import io.fci.v1.ObjectKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,34 +26,27 @@ final class Differences {
     private Differences() {}
 
     /// Everything there is, as changes: nodes, groups, operations, each by name.
-    static List<Change> all(State state, Optional<NodeName> leader) {
-        var changes = new ArrayList<Change>();
-        state.nodes().values().forEach(node -> changes.add(put(w -> w.setNode(NodeWriter.write(state, node, leader)))));
-        state.groups().values().forEach(group -> changes.add(put(w -> w.setGroup(GroupWriter.write(state, group)))));
-        state.operations().values().forEach(o -> changes.add(put(w -> w.setOperation(OperationWriter.write(o)))));
-        return changes;
+    static Stream<LazyChange> all(State state, Optional<NodeName> leader) {
+        // Not flatMap: its iterator would buffer all groups.
+        return Stream.concat(state.nodes().values().stream().map(node -> put(state, node, leader)),
+                Stream.concat(state.groups().values().stream().map(group -> put(state, group)),
+                        state.operations().values().stream().map(Differences::put)));
     }
 
-    static List<Change> between(State before, State after, List<Event> events, Optional<NodeName> leader) {
-        var changes = new ArrayList<Change>();
+    static List<LazyChange> between(State before, State after, List<Event> events, Optional<NodeName> leader) {
+        var changes = new ArrayList<LazyChange>();
         nodes(before, after, leader, changes);
         var operations = operations(before, after);
         groups(before, after, operations, changes);
         for (var operation : operations) {
-            var written = OperationWriter.write(operation);
-            changes.add(after.operations().containsKey(operation.id())
-                    ? put(w -> w.setOperation(written))
-                    : deleted(w -> w.getOperationBuilder().setName(written.getName())));
+            changes.add(after.operations().containsKey(operation.id()) ? put(operation) : deleted(operation));
         }
-        for (int i = 0; i < events.size(); i++) {
-            var written = EventWriter.write(events.get(i));
-            changes.add(put(w -> w.setEvent(written)));
-        }
+        events.forEach(event -> changes.add(put(event)));
         return changes;
     }
 
     /// A node shows which groups it owns, so a change of owner is one of both nodes.
-    private static void nodes(State before, State after, Optional<NodeName> leader, List<Change> changes) {
+    private static void nodes(State before, State after, Optional<NodeName> leader, List<LazyChange> changes) {
         var touched = new TreeSet<NodeName>();
         for (var node : after.nodes().values()) {
             if (before.nodes().get(node.name()) != node) {
@@ -67,8 +62,7 @@ final class Differences {
             }
         }
         for (var name : touched) {
-            after.node(name).ifPresent(
-                    node -> changes.add(put(w -> w.setNode(NodeWriter.write(after, node, leader)))));
+            after.node(name).ifPresent(node -> changes.add(put(after, node, leader)));
         }
     }
 
@@ -77,7 +71,7 @@ final class Differences {
     }
 
     /// A group shows its last operation and which nodes could take it, so it changes with them.
-    private static void groups(State before, State after, List<Operation> operations, List<Change> changes) {
+    private static void groups(State before, State after, List<Operation> operations, List<LazyChange> changes) {
         boolean nodesChanged = !before.nodes().equals(after.nodes());
         var touched = after.groups().changedSince(before.groups());
         var names = new TreeSet<>(nodesChanged ? after.groups().keySet() : touched);
@@ -90,11 +84,11 @@ final class Differences {
             }
         }
         for (var name : names) {
-            after.group(name).ifPresent(group -> changes.add(put(w -> w.setGroup(GroupWriter.write(after, group)))));
+            after.group(name).ifPresent(group -> changes.add(put(after, group)));
         }
         for (var name : touched) {
             if (after.group(name).isEmpty()) {
-                changes.add(deleted(w -> w.setGroup(GroupWriter.nameAndMeta(before.group(name).orElseThrow()))));
+                changes.add(deleted(before.group(name).orElseThrow()));
             }
         }
     }
@@ -110,21 +104,36 @@ final class Differences {
                 .toList();
     }
 
-    private interface Filling {
-        void of(WatchedObject.Builder object);
+    private static LazyChange put(State state, Node node, Optional<NodeName> leader) {
+        return new LazyChange(ObjectKind.OBJECT_KIND_NODE, List.of(ApiNames.of(node.name())), Change.Type.TYPE_PUT,
+                object -> object.setNode(NodeWriter.write(state, node, leader)));
     }
 
-    private static Change put(Filling filling) {
-        return change(Change.Type.TYPE_PUT, filling);
+    private static LazyChange put(State state, Group group) {
+        return new LazyChange(ObjectKind.OBJECT_KIND_GROUP, List.of(ApiNames.of(group.name())), Change.Type.TYPE_PUT,
+                object -> object.setGroup(GroupWriter.write(state, group)));
     }
 
-    private static Change deleted(Filling filling) {
-        return change(Change.Type.TYPE_DELETE, filling);
+    private static LazyChange put(Operation operation) {
+        return new LazyChange(ObjectKind.OBJECT_KIND_OPERATION, List.of(ApiNames.operation(operation.id())),
+                Change.Type.TYPE_PUT, object -> object.setOperation(OperationWriter.write(operation)));
     }
 
-    private static Change change(Change.Type type, Filling filling) {
-        var object = WatchedObject.newBuilder();
-        filling.of(object);
-        return Change.newBuilder().setType(type).setObject(object).build();
+    /// A watch on an object also receives the events about it.
+    private static LazyChange put(Event event) {
+        var written = EventWriter.write(event);
+        return new LazyChange(ObjectKind.OBJECT_KIND_EVENT, List.of(written.getName(), written.getSubject()),
+                Change.Type.TYPE_PUT, object -> object.setEvent(written));
+    }
+
+    private static LazyChange deleted(Group group) {
+        return new LazyChange(ObjectKind.OBJECT_KIND_GROUP, List.of(ApiNames.of(group.name())), Change.Type.TYPE_DELETE,
+                object -> object.setGroup(GroupWriter.nameAndMeta(group)));
+    }
+
+    private static LazyChange deleted(Operation operation) {
+        var name = ApiNames.operation(operation.id());
+        return new LazyChange(ObjectKind.OBJECT_KIND_OPERATION, List.of(name), Change.Type.TYPE_DELETE,
+                object -> object.getOperationBuilder().setName(name));
     }
 }

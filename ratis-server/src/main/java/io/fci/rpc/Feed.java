@@ -1,12 +1,10 @@
 package io.fci.rpc;
 
-import io.fci.core.state.Event;
 import io.fci.core.state.State;
 import io.fci.journal.Change;
 import io.fci.journal.Journal;
 import io.fci.rpc.RecentRevisions.Revision;
 import io.fci.v1.ErrorReason;
-import io.fci.v1.WatchResponse;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +13,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +22,6 @@ import org.slf4j.LoggerFactory;
 final class Feed implements AutoCloseable {
     private static final int MOST_WATCHERS = 200;
     private static final int MOST_INPUTS = 10_000;
-    private static final int SNAPSHOT_CHUNK = 100;
-    private static final int MOST_RESUMED = 5_000;
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration FUTURE = Duration.ofSeconds(5);
 
@@ -33,6 +30,8 @@ final class Feed implements AutoCloseable {
     private final Consensus consensus;
     private final BlockingQueue<Input> inputs = new ArrayBlockingQueue<>(MOST_INPUTS);
     private final AtomicBoolean overflown = new AtomicBoolean();
+    private final AtomicLong queuedHeapBytes = new AtomicLong();
+    private final AtomicBoolean wakeQueued = new AtomicBoolean();
     private final List<Watcher> watchers = new ArrayList<>();
     private final RecentRevisions history = new RecentRevisions();
     private final Thread thread = Thread.ofPlatform().daemon().name("fci-watch").unstarted(this::run);
@@ -43,7 +42,9 @@ final class Feed implements AutoCloseable {
 
     private sealed interface Input {}
 
-    private record Changed(Change change) implements Input {}
+    private record Changed(Change change, long heapBytes) implements Input {}
+
+    private record Wake() implements Input {}
 
     private record Opened(Watcher watcher) implements Input {}
 
@@ -56,8 +57,29 @@ final class Feed implements AutoCloseable {
 
     /// Called on the applying thread.
     private void changed(Change change) {
-        if (!inputs.offer(new Changed(change))) {
+        long bytes = change instanceof Change.Advanced(var before, var after, var events)
+                ? RecentRevisions.heapBytes(before, after, events)
+                : 0;
+        if (queuedHeapBytes.getAndAdd(bytes) > RecentRevisions.MAX_HEAP_BYTES
+                || !inputs.offer(new Changed(change, bytes))) {
+            queuedHeapBytes.addAndGet(-bytes);
             overflown.set(true);
+        }
+    }
+
+    /// A watcher can take more messages. From any thread.
+    void wake() {
+        if (wakeQueued.compareAndSet(false, true) && !inputs.offer(new Wake())) {
+            // The queue is full, so the thread is awake.
+            wakeQueued.set(false);
+        }
+    }
+
+    private void dequeued(Input input) {
+        if (input instanceof Changed changed) {
+            queuedHeapBytes.addAndGet(-changed.heapBytes());
+        } else if (input instanceof Wake) {
+            wakeQueued.set(false);
         }
     }
 
@@ -79,11 +101,14 @@ final class Feed implements AutoCloseable {
         while (!closed) {
             try {
                 var input = inputs.poll(TICK.toMillis(), TimeUnit.MILLISECONDS);
-                if (overflown.getAndSet(false)) {
+                boolean lost = overflown.getAndSet(false);
+                if (input != null) {
+                    dequeued(input);
+                    take(input);
+                }
+                if (lost) {
                     startOver(Statuses.of(ErrorReason.ERROR_REASON_SLOW_CONSUMER,
                             "this node could not follow its own changes; resume after the last revision that arrived"));
-                } else if (input != null) {
-                    take(input);
                 }
                 tick(System.nanoTime());
             } catch (InterruptedException e) {
@@ -106,6 +131,7 @@ final class Feed implements AutoCloseable {
         LOG.warn("watchers start over: {}", why.getMessage());
         var newcomers = new ArrayList<Input>();
         inputs.drainTo(newcomers);
+        newcomers.forEach(this::dequeued);
         watchers.forEach(w -> w.end(why));
         watchers.clear();
         newcomers.forEach(i -> {
@@ -119,32 +145,22 @@ final class Feed implements AutoCloseable {
 
     private void take(Input input) {
         switch (input) {
-            case Changed(Change.Advanced(var before, var after, var events)) -> {
+            case Changed(Change.Advanced(var before, var after, var events), var heapBytes) -> {
                 // After starting over, the queue may still bring what the present state has already.
                 if (after.revision() > state.revision()) {
-                    advance(before, after, events);
+                    state = after;
+                    history.add(new Revision(before, after, events, consensus.leader(), heapBytes));
                 }
             }
-            case Changed(Change.Restored(var after)) -> {
-                boolean gap = after.revision() > state.revision() && state != State.EMPTY;
+            case Changed(Change.Restored(var after), var _) -> {
                 state = after;
                 history.restart(after.revision());
-                if (gap) {
-                    watchers.stream().filter(Watcher::live).forEach(w -> w.end(compacted()));
-                }
+                watchers.stream().filter(w -> w.position() < after.revision()).forEach(w -> w.end(compacted()));
             }
             case Opened(var watcher) -> admit(watcher);
-        }
-    }
-
-    private void advance(State before, State after, List<Event> events) {
-        state = after;
-        var revision = new Revision(before, after, events, consensus.leader());
-        history.add(revision);
-        var live = watchers.stream().filter(Watcher::live).toList();
-        if (!live.isEmpty()) {
-            var changes = revision.changes();
-            live.forEach(w -> tell(w, after.revision(), changes));
+            case Wake() -> {
+                // The watchers are served after every input.
+            }
         }
     }
 
@@ -158,51 +174,9 @@ final class Feed implements AutoCloseable {
         }
         watchers.add(watcher);
         if (watcher.start() == 0) {
-            snapshot(watcher);
-            watcher.goLive();
+            watcher.beginSnapshot(state.revision(), Differences.all(state, consensus.leader()));
         } else if (watcher.start() <= history.compacted()) {
             watcher.end(compacted());
-        } else {
-            resume(watcher);
-        }
-    }
-
-    private void snapshot(Watcher watcher) {
-        var changes = watcher.filter().of(Differences.all(state, consensus.leader()));
-        for (int from = 0; from < changes.size(); from += SNAPSHOT_CHUNK) {
-            watcher.tell(message(WatchResponse.Kind.KIND_SNAPSHOT, state.revision())
-                    .addAllChanges(changes.subList(from, Math.min(changes.size(), from + SNAPSHOT_CHUNK)))
-                    .build(), System.nanoTime());
-        }
-        watcher.tell(message(WatchResponse.Kind.KIND_SNAPSHOT_END, state.revision()).build(), System.nanoTime());
-    }
-
-    /// Goes live once everything before its start is applied here.
-    private void resume(Watcher watcher) {
-        if (watcher.start() > state.revision() + 1) {
-            return;
-        }
-        int told = 0;
-        for (var missed : history.since(watcher.start())) {
-            var changes = missed.changes();
-            told += changes.size();
-            if (told > MOST_RESUMED) {
-                // Everybody else would wait for it, and a snapshot is shorter.
-                watcher.end(compacted());
-            }
-            if (watcher.ended()) {
-                return;
-            }
-            tell(watcher, missed.number(), changes);
-        }
-        watcher.goLive();
-    }
-
-    private void tell(Watcher watcher, long revision, List<io.fci.v1.Change> changes) {
-        var wanted = watcher.filter().of(changes);
-        if (!wanted.isEmpty()) {
-            watcher.tell(message(WatchResponse.Kind.KIND_CHANGES, revision).addAllChanges(wanted).build(),
-                    System.nanoTime());
         }
     }
 
@@ -210,24 +184,24 @@ final class Feed implements AutoCloseable {
         watchers.removeIf(Watcher::ended);
         // An election must not cost everybody their watch.
         boolean cutOff = !inTouch.look(nowNanos);
+        var round = new WatchRound(consensus, history, watchers.size());
         for (var watcher : watchers) {
             if (cutOff && !watcher.allowStale()) {
                 watcher.end(consensus.noMajority("the watch would miss what the others decide"));
-            } else if (!watcher.live()) {
-                resume(watcher);
-                if (!watcher.live() && watcher.waitedFor(FUTURE, nowNanos)) {
+            } else if (watcher.position() < history.compacted()) {
+                watcher.end(Statuses.of(ErrorReason.ERROR_REASON_SLOW_CONSUMER,
+                        "the watch fell behind this node's history; resume after the last revision that arrived",
+                        "revision", Long.toString(state.revision())));
+            } else if (watcher.position() > state.revision()) {
+                if (watcher.waitedFor(FUTURE, nowNanos)) {
                     watcher.end(Statuses.of(ErrorReason.ERROR_REASON_NODE_BEHIND,
                             "this node has reached revision " + state.revision() + ", and the watch begins at "
                                     + watcher.start() + "; ask another node"));
                 }
-            } else if (watcher.bookmarkIsDue(nowNanos)) {
-                watcher.tell(message(WatchResponse.Kind.KIND_BOOKMARK, state.revision()).build(), nowNanos);
+            } else if (round.serve(watcher, nowNanos)) {
+                wake();
             }
         }
-    }
-
-    private WatchResponse.Builder message(WatchResponse.Kind kind, long revision) {
-        return WatchResponse.newBuilder().setHeader(consensus.header(revision)).setKind(kind);
     }
 
     private StatusRuntimeException compacted() {

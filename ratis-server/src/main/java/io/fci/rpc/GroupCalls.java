@@ -5,6 +5,7 @@ import io.fci.codec.api.ExplainWriter;
 import io.fci.codec.api.GroupReader;
 import io.fci.codec.api.GroupWriter;
 import io.fci.core.log.Command;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.State;
@@ -49,6 +50,7 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     private final GroupUpdate update;
     private final SiteChecks site;
     private final Validation validation;
+    private final SizeLimits limits = new SizeLimits();
 
     GroupCalls(UnaryCalls answers, Consensus consensus, Mutations mutations, GroupReader reader,
             SiteChecks site) {
@@ -58,7 +60,7 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         this.reader = reader;
         this.update = new GroupUpdate(reader);
         this.site = site;
-        this.validation = new Validation(consensus, reader, site);
+        this.validation = new Validation(consensus, reader, site, limits);
     }
 
     @Override
@@ -117,13 +119,21 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .filter(g -> owner.isEmpty() || g.owner().map(o -> o.node().equals(owner.get())).orElse(false))
                     .limit(Pages.ENOUGH)
                     .toList();
-            var page = Pages.of(request.getPage(), matching, g -> g.name().value());
+            var page = Pages.of(request.getPage(), matching, g -> g.name().value(),
+                    g -> request.getSummary() ? summary(GroupWriter.write(state, g)) : GroupWriter.write(state, g),
+                    Pages.MAX_BYTES);
             var response = ListGroupsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
                     .setNextPageToken(page.nextToken());
-            page.items().forEach(group -> response.addGroups(GroupWriter.write(state, group)));
-            return response.build();
+            return response.addAllGroups(page.items()).build();
         });
+    }
+
+    private static io.fci.v1.Group summary(io.fci.v1.Group group) {
+        var summary = group.toBuilder().clearLabels();
+        summary.getSpecBuilder().clearResources().addAllResources(group.getSpec().getResourcesList().stream()
+                .filter(resource -> resource.hasIpAddress() || resource.hasIpv6TunnelAddress()).toList());
+        return summary.build();
     }
 
     @Override
@@ -139,9 +149,12 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
             var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
                     reader.labels("group.labels", group), desired);
-            site.require(command.spec(), Optional.empty());
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    command.withLacks(site.nodes().lacks(consensus.journal().state(), name, command.spec())));
+            var size = Footprint.of(command.spec(), command.labels());
+            var done = limits.admit(consensus.journal().state(), name, size, () -> {
+                site.require(command.spec(), Optional.empty());
+                return mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
+                        command.withLacks(site.nodes().lacks(consensus.journal().state(), name, command.spec())));
+            });
             var response = CreateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setGroup(stored(done, name));
@@ -182,11 +195,16 @@ final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     private Done update(UpdateGroupRequest request, GroupName name, State state) {
         var stored = find(state, name);
         var command = update.command(request, stored);
+        return limits.admit(state, name, Footprint.of(command.spec(), command.labels()),
+                () -> propose(request, state, stored, command));
+    }
+
+    private Done propose(UpdateGroupRequest request, State state, Group stored, Command.UpdateGroup command) {
         site.require(command.spec(), Optional.of(stored.spec()));
         if (stored.owner().isEmpty() && !(stored.spec().resources().equals(command.spec().resources())
                 && stored.spec().possibleNodes().equals(command.spec().possibleNodes()))) {
             // It may get a node by this very change.
-            command = command.withLacks(site.nodes().lacks(state, name, command.spec()));
+            command = command.withLacks(site.nodes().lacks(state, stored.name(), command.spec()));
         }
         return mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
     }

@@ -40,12 +40,12 @@ final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBase {
                     .filter(e -> e.getValue().severity().compareTo(least) >= 0)
                     .filter(e -> e.getValue().wallMillis() >= since)
                     .toList();
-            var page = Pages.of(request.getPage(), matching, e -> Long.toString(e.getKey()));
+            var page = Pages.of(request.getPage(), matching, e -> Long.toString(e.getKey()),
+                    e -> EventWriter.write(e.getValue()), Pages.historyBytes(request.getPage()));
             var response = ListEventsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
                     .setNextPageToken(page.nextToken());
-            page.items().forEach(e -> response.addEvents(EventWriter.write(e.getValue())));
-            return response.build();
+            return response.addAllEvents(page.items()).build();
         });
     }
 

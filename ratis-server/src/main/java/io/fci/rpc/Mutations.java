@@ -8,6 +8,7 @@ import io.fci.core.Cluster;
 import io.fci.core.log.Command;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Names;
 import io.fci.core.state.State;
@@ -45,6 +46,11 @@ final class Mutations {
 
     /// @param request as it was sent; the same id with other content is refused
     Done decide(Message request, String requestId, boolean validateOnly, Command command) {
+        if (command instanceof Command.ConfigureFencing fencing) {
+            SizeLimits.objection("the fencing configuration", Footprint.of(fencing.devices())).ifPresent(refusal -> {
+                throw Statuses.of(refusal);
+            });
+        }
         var proposal = new Proposal(identity(request, requestId), principal.get(), command);
         return validateOnly ? rehearse(proposal) : propose(proposal);
     }

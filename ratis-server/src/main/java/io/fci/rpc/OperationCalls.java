@@ -57,12 +57,12 @@ final class OperationCalls extends OperationServiceGrpc.OperationServiceImplBase
                     .filter(o -> target.isEmpty() || o.about().equals(target.get()))
                     .filter(o -> o.isRunning() || !request.getActiveOnly())
                     .toList();
-            var page = Pages.of(request.getPage(), matching, o -> Long.toString(o.id()));
+            var page = Pages.of(request.getPage(), matching, o -> Long.toString(o.id()), OperationWriter::write,
+                    Pages.historyBytes(request.getPage()));
             var response = ListOperationsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
                     .setNextPageToken(page.nextToken());
-            page.items().forEach(operation -> response.addOperations(OperationWriter.write(operation)));
-            return response.build();
+            return response.addAllOperations(page.items()).build();
         });
     }
 

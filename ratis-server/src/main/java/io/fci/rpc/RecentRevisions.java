@@ -1,55 +1,64 @@
 package io.fci.rpc;
 
 import io.fci.core.state.Event;
-import io.fci.core.state.Group;
-import io.fci.core.state.GroupName;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
-import io.fci.v1.Change;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/// The last revisions, for watchers that come back. Bounded, because a node's heap is small; what falls out is told by a new
+/// The last revisions, from which all watchers read. Bounded, because a node's heap is small; what falls out is told by a new
 /// snapshot instead. Confined to the feed's thread.
 ///
 /// Kept as the states they led from and to, which share all but what changed, and written only for who asks: a group with a
 /// hundred resources is written anew with each of their reports, and mostly nobody watches.
 final class RecentRevisions {
-    private static final String GROUPS = "groups/";
     private static final int MOST_REVISIONS = 2_000;
     /// Under load each of those is an entry of hundreds of commands, and each command leaves some kilobytes in its state.
     private static final int MOST_COMMANDS = 5_000;
-    /// Of specifications that were replaced, which the states do not share: half a kilobyte each.
-    private static final int MOST_RESOURCES = 20_000;
+    /// Of data that only these revisions keep on the heap.
+    static final long MAX_HEAP_BYTES = 40 << 20;
+    /// An event stands for a changed group, and for a step of its operation.
+    private static final int HEAP_BYTES_PER_EVENT = 1_024;
+    private static final int HEAP_BYTES_PER_NAME = 48;
 
-    private final Deque<Revision> revisions = new ArrayDeque<>();
+    private final NavigableMap<Long, Revision> revisions = new TreeMap<>();
     private long compacted;
-    private long resources;
+    private long heapBytes;
 
     /// @param leader at that time
-    record Revision(State before, State after, List<Event> events, Optional<NodeName> leader) {
+    /// @param heapBytes see [RecentRevisions#heapBytes]
+    record Revision(State before, State after, List<Event> events, Optional<NodeName> leader, long heapBytes) {
         long number() {
             return after.revision();
         }
 
-        List<Change> changes() {
+        List<LazyChange> changes() {
             return Differences.between(before, after, events, leader);
         }
+    }
 
-        /// How many resources it specified anew, or made disappear. Whatever does that is an event of its group.
-        private long respecified() {
-            return events.stream().map(Event::subject).filter(subject -> subject.startsWith(GROUPS)).distinct()
-                    .map(subject -> new GroupName(subject.substring(GROUPS.length()).split("/")[0]))
-                    .mapToLong(name -> Math.max(resources(before, after, name), resources(after, before, name))).sum();
+    /// Estimates what a revision retains in addition to its newer state. Runs on the applying thread, so it visits no
+    /// group.
+    @SuppressWarnings("ReferenceEquality")
+    static long heapBytes(State before, State after, List<Event> events) {
+        long bytes = after.groups().heapBytesReleasedSince(before.groups());
+        for (var event : events) {
+            bytes += HEAP_BYTES_PER_EVENT + 2L * event.message().length();
         }
-
-        private static long resources(State one, State other, GroupName name) {
-            return one.group(name).map(Group::spec)
-                    .filter(spec -> other.group(name).filter(group -> group.spec() == spec).isEmpty())
-                    .map(spec -> (long) spec.resources().size()).orElse(0L);
+        for (var node : before.nodes().values()) {
+            if (after.nodes().get(node.name()) != node) {
+                long drained = node.pauseState().paused().flatMap(PauseState.Paused::drain)
+                        .map(drain -> drain.moved().size()).orElse(0);
+                bytes += Footprint.of(node.fencing().devices()).heapBytes()
+                        + HEAP_BYTES_PER_NAME * (drained + node.networks().size());
+            }
         }
+        return bytes;
     }
 
     /// Nothing up to this revision is known any more.
@@ -58,12 +67,12 @@ final class RecentRevisions {
     }
 
     void add(Revision revision) {
-        revisions.add(revision);
-        resources += revision.respecified();
-        while (revisions.size() > MOST_REVISIONS || resources > MOST_RESOURCES
-                || revisions.size() > 1 && revision.number() - compacted > MOST_COMMANDS) {
-            var oldest = revisions.remove();
-            resources -= oldest.respecified();
+        revisions.put(revision.number(), revision);
+        heapBytes += revision.heapBytes();
+        while (revisions.size() > 1 && (revisions.size() > MOST_REVISIONS || heapBytes > MAX_HEAP_BYTES
+                || revision.number() - compacted > MOST_COMMANDS)) {
+            var oldest = revisions.pollFirstEntry().getValue();
+            heapBytes -= oldest.heapBytes();
             compacted = oldest.number();
         }
     }
@@ -71,12 +80,12 @@ final class RecentRevisions {
     /// What lies before the given revision is not known.
     void restart(long revision) {
         revisions.clear();
-        resources = 0;
+        heapBytes = 0;
         compacted = revision;
     }
 
-    /// In order; call only with a revision that is not compacted.
-    List<Revision> since(long revision) {
-        return revisions.stream().filter(r -> r.number() >= revision).toList();
+    /// The successor of a revision that is not below [#compacted].
+    Optional<Revision> after(long revision) {
+        return Optional.ofNullable(revisions.higherEntry(revision)).map(Map.Entry::getValue);
     }
 }

@@ -6,6 +6,7 @@ import io.fci.codec.api.GroupWriter;
 import io.fci.codec.api.Malformed;
 import io.fci.core.Cluster;
 import io.fci.core.log.Refusal;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
@@ -24,16 +25,23 @@ final class Validation {
     private final Consensus consensus;
     private final GroupReader reader;
     private final SiteChecks site;
+    private final SizeLimits limits;
 
-    Validation(Consensus consensus, GroupReader reader, SiteChecks site) {
+    Validation(Consensus consensus, GroupReader reader, SiteChecks site, SizeLimits limits) {
         this.consensus = consensus;
         this.reader = reader;
         this.site = site;
+        this.limits = limits;
     }
 
     ValidateGroupResponse of(Group group) {
-        var state = consensus.barrier();
         var looked = reader.look("spec", group.getSpec());
+        var size = Footprint.of(looked.spec(), group.getLabelsMap());
+        return limits.reserve(size, () -> validate(group, looked, size));
+    }
+
+    private ValidateGroupResponse validate(Group group, GroupReader.Looked looked, Footprint size) {
+        var state = consensus.barrier();
         var objections = new ArrayList<Objection>();
         try {
             ApiNames.group("name", group.getName());
@@ -49,6 +57,9 @@ final class Validation {
         var response = ValidateGroupResponse.newBuilder().setHeader(consensus.header(state.revision()));
         if (objections.isEmpty()) {
             var name = ApiNames.group("name", group.getName());
+            SizeLimits.objection(state, name, size)
+                    .or(() -> Cluster.overQuota(state, name, looked.spec(), group.getLabelsMap()))
+                    .ifPresent(refusal -> objections.add(of(refusal, "")));
             objections.addAll(whole(name, looked.spec()));
             if (objections.isEmpty()) {
                 places(state, name, looked.spec(), response);

@@ -37,7 +37,7 @@ final class WatchCalls extends WatchServiceGrpc.WatchServiceImplBase {
             caller.onError(e);
             return;
         }
-        stream.setOnReadyHandler(watcher::send);
+        stream.setOnReadyHandler(feed::wake);
         stream.setOnCancelHandler(watcher::forget);
         feed.open(watcher);
     }

@@ -1,11 +1,9 @@
 package io.fci.rpc;
 
 import io.fci.core.state.Names;
-import io.fci.v1.Change;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.ObjectKind;
 import io.fci.v1.WatchRequest;
-import io.fci.v1.WatchedObject;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -42,28 +40,7 @@ record WatchFilter(Set<ObjectKind> kinds, List<String> names) {
         return new WatchFilter(kinds, List.copyOf(request.getNamesList()));
     }
 
-    List<Change> of(List<Change> changes) {
-        return kinds.isEmpty() && names.isEmpty() ? changes : changes.stream().filter(this::wants).toList();
-    }
-
-    private boolean wants(Change change) {
-        return switch (change.getObject().getObjectCase()) {
-            case NODE -> wants(ObjectKind.OBJECT_KIND_NODE, change.getObject().getNode().getName());
-            case GROUP -> wants(ObjectKind.OBJECT_KIND_GROUP, change.getObject().getGroup().getName());
-            case OPERATION -> wants(ObjectKind.OBJECT_KIND_OPERATION, change.getObject().getOperation().getName());
-            case EVENT -> wantsEvent(change.getObject());
-            case OBJECT_NOT_SET -> false;
-        };
-    }
-
-    /// An event is of interest to who watches what it is about.
-    private boolean wantsEvent(WatchedObject object) {
-        var event = object.getEvent();
-        return wants(ObjectKind.OBJECT_KIND_EVENT, event.getName())
-                || wants(ObjectKind.OBJECT_KIND_EVENT, event.getSubject());
-    }
-
-    private boolean wants(ObjectKind kind, String name) {
+    boolean wants(ObjectKind kind, String name) {
         return (kinds.isEmpty() || kinds.contains(kind))
                 && (names.isEmpty() || names.stream().anyMatch(n -> name.equals(n) || name.startsWith(n + "/")));
     }

@@ -1,33 +1,26 @@
 package io.fci.rpc;
 
-import io.fci.v1.ErrorReason;
 import io.fci.v1.WatchResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/// One watch: what is still to be sent, and no more than a bound of it. The feed's thread adds, gRPC's threads send what the
-/// connection takes; both under this object's lock, because a stream takes one message at a time and in order.
+/// One watch: a position in the node's history. It has no queue; a message is built when the connection can take it.
+/// Confined to the feed's thread, except for [#end] and [#forget].
 final class Watcher {
-    /// A client that is further behind is told to come back: it holds memory of a node that has better uses for it.
-    private static final int MOST_CHANGES = 10_000;
-    private static final long MOST_BYTES = 16 << 20;
-
     private final ServerCallStreamObserver<WatchResponse> stream;
     private final WatchFilter filter;
     private final long start;
     private final boolean allowStale;
     private final long bookmarkNanos;
-    private final ArrayDeque<WatchResponse> unsent = new ArrayDeque<>();
-    private int unsentChanges;
-    private long unsentBytes;
-    private boolean ended;
-
-    // Used by the feed's thread alone.
-    private boolean live;
-    private long lastToldNanos;
     private final long openedNanos;
+    private long lastSentNanos;
+    private long position;
+    private Optional<Iterator<LazyChange>> snapshot = Optional.empty();
+    private boolean ended;
 
     /// @param start first revision to send; 0: a snapshot first
     Watcher(ServerCallStreamObserver<WatchResponse> stream, WatchFilter filter, long start, boolean allowStale,
@@ -38,7 +31,8 @@ final class Watcher {
         this.allowStale = allowStale;
         this.bookmarkNanos = bookmarks.toNanos();
         this.openedNanos = nowNanos;
-        this.lastToldNanos = nowNanos;
+        this.lastSentNanos = nowNanos;
+        this.position = start - 1;
     }
 
     WatchFilter filter() {
@@ -53,46 +47,45 @@ final class Watcher {
         return allowStale;
     }
 
-    /// Gets changes as they come; before that it waits for its start to be reached.
-    boolean live() {
-        return live;
+    /// The last revision that was sent or skipped, or that of the snapshot in progress.
+    long position() {
+        return position;
     }
 
-    void goLive() {
-        live = true;
+    void advanceTo(long revision) {
+        position = revision;
+    }
+
+    void beginSnapshot(long revision, Stream<LazyChange> objects) {
+        position = revision;
+        snapshot = Optional.of(objects.filter(change -> change.matches(filter)).iterator());
+    }
+
+    /// The unsent part of the snapshot in progress.
+    Optional<Iterator<LazyChange>> snapshot() {
+        return snapshot;
+    }
+
+    /// Releases the state that the snapshot was taken from.
+    void endSnapshot() {
+        snapshot = Optional.empty();
     }
 
     boolean waitedFor(Duration atLeast, long nowNanos) {
         return nowNanos - openedNanos > atLeast.toNanos();
     }
 
-    /// A stream that has unsent messages needs no sign of life.
-    synchronized boolean bookmarkIsDue(long nowNanos) {
-        return live && unsent.isEmpty() && nowNanos - lastToldNanos >= bookmarkNanos;
+    boolean bookmarkIsDue(long nowNanos) {
+        return nowNanos - lastSentNanos >= bookmarkNanos;
     }
 
-    synchronized void tell(WatchResponse message, long nowNanos) {
-        if (ended) {
-            return;
-        }
-        lastToldNanos = nowNanos;
-        unsent.add(message);
-        unsentChanges += message.getChangesCount();
-        unsentBytes += message.getSerializedSize();
-        send();
-        if (unsentChanges > MOST_CHANGES || unsentBytes > MOST_BYTES) {
-            end(Statuses.of(ErrorReason.ERROR_REASON_SLOW_CONSUMER, "the watch is " + unsentChanges
-                    + " changes behind, too many to keep for it; resume after the last revision that arrived",
-                    "revision", Long.toString(message.getHeader().getRevision())));
-        }
+    synchronized boolean ready() {
+        return !ended && stream.isReady();
     }
 
-    /// Sends as much as the connection takes without buffering.
-    synchronized void send() {
-        while (!ended && stream.isReady() && !unsent.isEmpty()) {
-            var message = unsent.remove();
-            unsentChanges -= message.getChangesCount();
-            unsentBytes -= message.getSerializedSize();
+    synchronized void send(WatchResponse message) {
+        if (!ended) {
+            lastSentNanos = System.nanoTime();
             stream.onNext(message);
         }
     }
@@ -101,13 +94,14 @@ final class Watcher {
         if (!ended && !stream.isCancelled()) {
             stream.onError(why);
         }
+        // gRPC keeps a reference to this object for as long as a stalled client stays connected.
+        endSnapshot();
         forget();
     }
 
     /// The caller is gone.
     synchronized void forget() {
         ended = true;
-        unsent.clear();
     }
 
     synchronized boolean ended() {

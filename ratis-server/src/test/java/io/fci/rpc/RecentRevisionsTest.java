@@ -20,13 +20,13 @@ class RecentRevisionsTest {
     void ofFullEntriesOnlyAsManyAsHaveSomeThousandCommands() {
         apply(1_000, 250);
         assertThat(history.compacted()).isEqualTo(245_000);
-        assertThat(history.since(245_001)).hasSize(20);
+        assertThat(history.after(245_000).orElseThrow().number()).isEqualTo(245_250);
     }
 
     private void apply(int entries, long commands) {
         for (int i = 0; i < entries; i++) {
             history.add(new RecentRevisions.Revision(at(i * commands), at((i + 1) * commands), List.of(),
-                    Optional.empty()));
+                    Optional.empty(), 0));
         }
     }
 

@@ -22,13 +22,11 @@ import io.fci.v1.WatchResponse.Kind;
 import io.fci.v1.WatchServiceGrpc;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -252,66 +250,5 @@ class WatchCallsTest {
         assertThat(TestNode.reason(catchThrowableOfType(StatusRuntimeException.class, strict::hasNext)))
                 .isEqualTo("NO_QUORUM");
         assertThat(lenient.next().getKind()).isEqualTo(Kind.KIND_BOOKMARK);
-    }
-
-    @Test
-    void aWatcherThatDoesNotReadIsBoundedAndToldToResume() {
-        var stream = new NeverReady();
-        var watcher = new Watcher(stream, new WatchFilter(Set.of(), List.of()), 1, false,
-                java.time.Duration.ofSeconds(1), 0);
-        var message = WatchResponse.newBuilder().addChanges(Change.getDefaultInstance()).build();
-        for (int i = 0; i < 10_000; i++) {
-            watcher.tell(message, 0);
-        }
-        assertThat(watcher.ended()).isFalse();
-        watcher.tell(message, 0);
-        assertThat(watcher.ended()).isTrue();
-        assertThat(TestNode.reason((StatusRuntimeException) stream.ended)).isEqualTo("SLOW_CONSUMER");
-    }
-
-    /// A connection that takes nothing.
-    private static final class NeverReady extends ServerCallStreamObserver<WatchResponse> {
-        Throwable ended;
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public void setOnCancelHandler(Runnable handler) {}
-
-        @Override
-        public void setCompression(String compression) {}
-
-        @Override
-        public boolean isReady() {
-            return false;
-        }
-
-        @Override
-        public void setOnReadyHandler(Runnable handler) {}
-
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
-
-        @Override
-        public void disableAutoInboundFlowControl() {}
-
-        @Override
-        public void onNext(WatchResponse value) {
-            throw new AssertionError("sent although it was not ready");
-        }
-
-        @Override
-        public void onError(Throwable t) {
-            ended = t;
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 }
