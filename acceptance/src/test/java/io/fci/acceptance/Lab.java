@@ -2,8 +2,8 @@ package io.fci.acceptance;
 
 import static io.fci.acceptance.Eventually.eventually;
 
-import com.google.gson.JsonStreamParser;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonStreamParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +21,9 @@ import java.util.function.Predicate;
 /// before all tests and close it after them, also when it could not be started.
 public final class Lab implements AutoCloseable {
     private static final Path ROOT = Path.of(System.getProperty("fci.root"));
-    private static final Path DIRECTORY = Path.of("/var/lib/fci-acceptance");
+    /// Set by scripts/bench/isolated, so that such labs run side by side.
+    private static final Path DIRECTORY = Path.of(System.getenv().getOrDefault("FCI_ISOLATED_DIR", "/var/lib"),
+            "fci-acceptance");
     private static final Map<String, String> ENVIRONMENT = Map.of("FCI_LAB_DIR", DIRECTORY.toString());
     private static final Duration SCRIPT = Duration.ofSeconds(150);
     private static final Duration COMMAND = Duration.ofSeconds(60);

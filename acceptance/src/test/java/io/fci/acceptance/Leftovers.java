@@ -57,6 +57,6 @@ record Leftovers(Set<String> things) {
     }
 
     private static boolean ofALab(String text) {
-        return text.contains("fci-acceptance") || text.contains("/run/netns/fci-");
+        return text.contains(Lab.directory().toString()) || text.contains("/run/netns/fci-");
     }
 }

@@ -24,7 +24,8 @@ final class Turn implements AutoCloseable {
 
     static Turn taken() {
         try {
-            var file = Path.of(System.getProperty("java.io.tmpdir"), "fci-acceptance.lock");
+            var file = Path.of(System.getenv().getOrDefault("FCI_ISOLATED_DIR", System.getProperty("java.io.tmpdir")),
+                    "fci-acceptance.lock");
             var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             eventually("the lab of another run is over (" + file + ")", LONGEST, () -> lock(channel),
                     Optional::isPresent);
