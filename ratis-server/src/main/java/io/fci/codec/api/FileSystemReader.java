@@ -1,6 +1,7 @@
 package io.fci.codec.api;
 
 import io.fci.core.state.FileSystem;
+import io.fci.core.state.MountOrder;
 import io.fci.core.state.Names;
 import java.util.regex.Pattern;
 
@@ -35,16 +36,18 @@ final class FileSystemReader {
     }
 
     /// As the kernel says it.
-    private static String directory(String field, String directory) {
-        if (!directory.startsWith("/") || directory.matches(".*(//|/\\.{1,2}(/|$)).*|.+/")) {
-            throw Malformed.field(field, "directory '" + Names.abbreviate(directory)
-                    + "' is not absolute and plain; write it from '/', without '.', '..' and a '/' at its end");
+    private static String directory(String field, String given) {
+        // Where '..' leads depends on each node's symbolic links.
+        if (!given.startsWith("/") || (given + "/").contains("/../")) {
+            throw Malformed.field(field, "directory '" + Names.abbreviate(given)
+                    + "' is not absolute and plain; write it from '/', without '..'");
         }
+        String directory = MountOrder.normalize(Texts.line(field, "directory", given, MOST_TEXT));
         if (OF_THE_NODE.matcher(directory).matches()) {
             throw Malformed.field(field, "directory " + directory
                     + " is the node's own; mount below it, or somewhere else");
         }
-        return Texts.line(field, "directory", directory, MOST_TEXT);
+        return directory;
     }
 
     private static String format(String field, String format) {

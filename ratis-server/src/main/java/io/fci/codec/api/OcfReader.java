@@ -36,7 +36,8 @@ final class OcfReader {
                         ? Durations.millis(field + ".monitor_timeout", "monitor timeout", ocf.getMonitorTimeout(),
                                 LEAST_MONITOR, MOST_MONITOR)
                         : OcfAgent.MONITOR_MILLIS,
-                deepMonitors(field + ".deep_monitors", ocf.getDeepMonitorsList()), !ocf.getSkipValidation());
+                deepMonitors(field + ".deep_monitors", ocf.getDeepMonitorsList()), !ocf.getSkipValidation(),
+                ocf.getSafeWithoutFencing());
     }
 
     private static List<OcfAgent.DeepMonitor> deepMonitors(String field, List<Ocf.DeepMonitor> given) {

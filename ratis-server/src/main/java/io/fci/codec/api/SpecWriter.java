@@ -76,6 +76,7 @@ final class SpecWriter {
             case OcfAgent ocf -> message.setOcf(Ocf.newBuilder().setAgent(ocf.agent())
                     .putAllParameters(ocf.parameters()).addAllEnvironmentFiles(ocf.environmentFiles())
                     .setMonitorTimeout(Durations.of(ocf.monitorMillis())).setSkipValidation(!ocf.validates())
+                    .setSafeWithoutFencing(ocf.safeWithoutFencing())
                     .addAllDeepMonitors(ocf.deepMonitors().stream().map(deep -> Ocf.DeepMonitor.newBuilder()
                             .setDepth(deep.depth()).setInterval(Durations.of(deep.intervalMillis())).build())
                             .toList()));

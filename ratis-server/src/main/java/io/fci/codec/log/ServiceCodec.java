@@ -47,7 +47,7 @@ final class ServiceCodec {
     static SpecProto.Ocf encode(OcfAgent ocf) {
         return SpecProto.Ocf.newBuilder().setAgent(ocf.agent()).addAllParameters(SpecCodec.encode(ocf.parameters()))
                 .addAllEnvironmentFiles(ocf.environmentFiles()).setMonitorMillis(ocf.monitorMillis())
-                .setSkipValidation(!ocf.validates())
+                .setSkipValidation(!ocf.validates()).setSafeWithoutFencing(ocf.safeWithoutFencing())
                 .addAllDeepMonitors(ocf.deepMonitors().stream().map(deep -> SpecProto.Ocf.DeepMonitor.newBuilder()
                         .setDepth(deep.depth()).setIntervalMillis(deep.intervalMillis()).build()).toList())
                 .build();
@@ -61,7 +61,7 @@ final class ServiceCodec {
                     place.known(deep);
                     return new OcfAgent.DeepMonitor(deep.getDepth(),
                             place.natural("interval_millis", deep.getIntervalMillis()));
-                }), !in.getSkipValidation()));
+                }), !in.getSkipValidation(), in.getSafeWithoutFencing()));
     }
 
     private static SpecProto.Provision encode(Provision provision) {

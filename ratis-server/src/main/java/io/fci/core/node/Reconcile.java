@@ -5,6 +5,7 @@ import io.fci.core.node.Observed.Phase;
 import io.fci.core.node.Orders.EpochKey;
 import io.fci.core.node.Orders.GroupOrder;
 import io.fci.core.state.Dependencies;
+import io.fci.core.state.MountOrder;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ public final class Reconcile {
             steps.add(new Step.Open(order.key(), order.incarnation()));
             return;
         }
-        var dependencies = Dependencies.of(order.spec().resources());
+        var dependencies = MountOrder.dependencies(order.spec().resources());
         var providing = providing(order, held, dependencies);
         remove(steps, order, held, providing);
         for (var spec : order.spec().resources()) {
@@ -162,7 +163,7 @@ public final class Reconcile {
     /// @param specs of resources of which none is wanted any more
     /// @return whether something of them is left
     private static boolean end(List<Step> steps, EpochKey key, Held held, Collection<ResourceSpec> specs) {
-        var dependencies = Dependencies.of(List.copyOf(specs));
+        var dependencies = MountOrder.dependencies(List.copyOf(specs));
         var left = specs.stream().map(spec -> held.resources().get(spec.name()))
                 .filter(there -> there.phase() != Phase.IDLE).toList();
         var up = left.stream().filter(there -> there.phase() == Phase.UNREADY || there.phase() == Phase.RUNNING

@@ -79,10 +79,12 @@ final class GraphRules {
         }
     }
 
-    /// A node that is cut off unmounts a file system after another one may have mounted it.
+    /// A node that is cut off unmounts a file system after another one may have mounted it. This rule of level 2
+    /// accepts any `ro`; [StorageRules] refuses one that a later `rw` overrides.
     private static void storage(List<Refused> wrong, GroupName self, GroupSpec spec) {
         if (spec.takeover() == Takeover.LEASE) {
-            spec.resources().stream().filter(r -> r.kind() instanceof FileSystem system && system.needsFencing())
+            spec.resources().stream().filter(r -> r.kind() instanceof FileSystem system && !system.safeWithoutFencing()
+                    && !List.of(system.options().split(",", -1)).contains("ro"))
                     .forEach(r -> wrong.add(invalid("two nodes could write to file system '" + r.name() + "' of group '"
                             + self + "': the next owner would not wait until a lost one is off; give the group"
                             + " safety.takeover TAKEOVER_LEASE_AND_FENCE, or the file system safe_without_fencing if its"

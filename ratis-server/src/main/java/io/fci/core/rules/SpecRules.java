@@ -52,6 +52,9 @@ public final class SpecRules {
         int beforeGraph = wrong.size();
         GraphRules.check(wrong, self, spec);
         boolean graphIsRight = wrong.size() == beforeGraph;
+        if (graphIsRight) {
+            StorageRules.check(wrong, state, self, spec);
+        }
         int before = wrong.size();
         addresses(wrong, state, self, spec);
         // Its dependencies, too: what cannot do without an address follows from them.

@@ -36,6 +36,14 @@ public final class Dependencies {
         return new Dependencies(resources);
     }
 
+    /// Adds an implied dependency, while [MountOrder] is still building the graph.
+    void add(ResourceName dependent, ResourceName provider) {
+        var all = new ArrayList<>(clauses.getOrDefault(dependent, List.of()));
+        all.add(new AnyOf(List.of(provider)));
+        clauses.put(dependent, all);
+        dependents.computeIfAbsent(provider, _ -> new TreeSet<>()).add(dependent);
+    }
+
     /// Whether the resource may run, given what is online.
     public boolean satisfied(ResourceName resource, Predicate<ResourceName> online) {
         return clauses.getOrDefault(resource, List.of())

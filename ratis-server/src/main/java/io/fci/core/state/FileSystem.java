@@ -4,6 +4,7 @@ import io.fci.core.state.ResourceKind.Process;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 
 /// A file system that is mounted where its group is, and nowhere else.
@@ -40,7 +41,14 @@ public record FileSystem(String device, String directory, String format, String 
 
     /// Two nodes could write to it at once if another one took over from one that is only out of reach.
     public boolean needsFencing() {
-        return !safeWithoutFencing && !Arrays.asList(options.split(",")).contains("ro");
+        // As in mount(8), the last of the two wins.
+        var all = Arrays.asList(options.split(","));
+        return !safeWithoutFencing && all.lastIndexOf("ro") <= all.lastIndexOf("rw");
+    }
+
+    @Override
+    public SortedMap<String, String> told(String group, String resource, ResourcePolicy policy) {
+        return Sorted.with(Sorted.<String, String>empty(), "FCI_SAFE_TO_SHARE", Boolean.toString(!needsFencing()));
     }
 
     /// Others come from a server or from nowhere.

@@ -26,6 +26,9 @@ public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePol
 
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     Optional<Feature> needs() {
+        if (kind instanceof OcfAgent ocf && ocf.safeWithoutFencing()) {
+            return Optional.of(Feature.STORAGE_RULES);
+        }
         if (kind instanceof ResourceKind.Program program
                 && !(program instanceof ResourceKind.Process process && process.isPlain())) {
             return Optional.of(Feature.SERVICES);

@@ -1,0 +1,92 @@
+package io.fci.core.rules;
+
+import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
+
+import io.fci.core.state.Feature;
+import io.fci.core.state.FileSystem;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.MountOrder;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// Refuses specifications that risk two writers on one disk, or that hide a mount. A risk that the stored group
+/// already has is tolerated, so that groups of earlier releases can still be updated.
+final class StorageRules {
+    /// Agents that mount, assemble or export storage, which the kernel keeps writing to after a lease has expired.
+    /// The provider is ignored because sites copy agents. Replicas decide by this list: a change needs a new [Feature].
+    private static final List<String> STORAGE_AGENTS = List.of("AoEtarget", "EvmsSCC", "Filesystem", "ICP", "LVM",
+            "LVM-activate", "ManageRAID", "Raid1", "ServeRAID", "ZFS", "crypt", "iSCSILogicalUnit", "mdraid",
+            "nvmet-namespace", "oraasm", "rbd", "vdo-vol");
+    /// Pairs of mounts grow quadratically.
+    private static final int MAX_REFUSALS = 20;
+
+    private sealed interface Risk {}
+
+    private record Unfenced(ResourceName resource, String kind) implements Risk {}
+
+    private record Unordered(ResourceName inner, ResourceName outer) implements Risk {}
+
+    private record SameDirectory(String directory) implements Risk {}
+
+    private StorageRules() {}
+
+    /// @param spec whose dependencies are valid
+    static void check(List<Refused> wrong, State state, GroupName self, GroupSpec spec) {
+        if (Feature.STORAGE_RULES.isIn(state)) {
+            var tolerated = state.group(self).map(group -> risks(group.spec())).orElse(List.of());
+            risks(spec).stream().filter(risk -> !tolerated.contains(risk)).limit(MAX_REFUSALS)
+                    .forEach(risk -> wrong.add(refusal(self, risk)));
+        }
+    }
+
+    private static List<Risk> risks(GroupSpec spec) {
+        var risks = new ArrayList<Risk>();
+        var directories = new TreeSet<String>();
+        for (var resource : spec.resources()) {
+            if (spec.takeover() == Takeover.LEASE) {
+                needingFencing(resource.kind()).ifPresent(kind -> risks.add(new Unfenced(resource.name(), kind)));
+            }
+            var directory = MountOrder.directory(resource);
+            if (directory.isPresent() && !directories.add(directory.get())) {
+                risks.add(new SameDirectory(directory.get()));
+            }
+        }
+        MountOrder.unordered(spec.resources()).forEach(pair -> risks.add(new Unordered(pair.inner(), pair.outer())));
+        return risks;
+    }
+
+    private static Optional<String> needingFencing(ResourceKind kind) {
+        if (kind instanceof OcfAgent ocf && !ocf.safeWithoutFencing()
+                && STORAGE_AGENTS.contains(ocf.agent().substring(ocf.agent().indexOf(':') + 1))) {
+            return Optional.of(ocf.agent());
+        }
+        return kind instanceof FileSystem system && system.needsFencing()
+                ? Optional.of(system.type())
+                : Optional.empty();
+    }
+
+    private static Refused refusal(GroupName group, Risk risk) {
+        return switch (risk) {
+            case Unfenced(var resource, var kind) -> Refused.because(INVALID_FIELD,
+                    "two nodes could write to the storage of resource '" + resource + "' (" + kind + ") of group '"
+                            + group + "'; set safety.takeover to TAKEOVER_LEASE_AND_FENCE or TAKEOVER_MANUAL, or set"
+                            + " safe_without_fencing on the resource if its storage lets only one node write",
+                    "field", "spec.safety.takeover");
+            case Unordered(var inner, var outer) -> Refused.because(INVALID_FIELD,
+                    "resource '" + inner + "' of group '" + group + "' uses a path inside the file system of '" + outer
+                            + "', which must be mounted first; make '" + inner + "' depend on '" + outer + "'",
+                    "field", "spec.resources.depends_on");
+            case SameDirectory(var directory) -> Refused.because(INVALID_FIELD,
+                    "group '" + group + "' mounts two file systems at " + directory + "; one would hide the other",
+                    "field", "spec.resources");
+        };
+    }
+}
