@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,16 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients) imple
     @Override
     public List<Peer> lastClients(InetAddress address) {
         return clients.take(address);
+    }
+
+    @Override
+    public void followClients(InetAddress address, List<Peer> known, Predicate<List<Peer>> receiver) {
+        clients.follow(address, known, receiver);
+    }
+
+    @Override
+    public void unfollowClients(InetAddress address) {
+        clients.unfollow(address);
     }
 
     @Override

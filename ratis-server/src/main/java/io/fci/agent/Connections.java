@@ -3,7 +3,9 @@ package io.fci.agent;
 import io.fci.hands.GroupClaim;
 import io.fci.hands.Hands;
 import io.fci.hands.HandsRefused;
+import io.fci.hands.Peer;
 import java.net.InetAddress;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +34,14 @@ final class Connections {
 
     /// Those that the last owner had; they have waited long enough. Who was not connected is told where the address is, in any case.
     void endLast() {
-        var peers = surroundings.lastClients(address).stream().filter(peer -> resets || peer.port() == 0).toList();
+        var known = surroundings.lastClients(address);
+        notifyClients(known);
+        surroundings.followClients(address, known, this::notifyClients);
+    }
+
+    /// @return false if the guard refused, as it does once the lease has expired
+    private boolean notifyClients(List<Peer> reported) {
+        var peers = reported.stream().filter(peer -> resets || peer.port() == 0).toList();
         if (!peers.isEmpty()) {
             try {
                 hands.tickle(claim, resource, address, peers);
@@ -43,12 +52,15 @@ final class Connections {
                 }
             } catch (HandsRefused e) {
                 LOG.warn("the clients of {} wait for their own timers: {}", address.getHostAddress(), e.getMessage());
+                return false;
             }
         }
+        return true;
     }
 
     /// Those of this node, together with the address: a client that comes back at once must not find it here once more.
     void endWithAddress() throws HandsRefused {
+        surroundings.unfollowClients(address);
         hands.removeAddress(claim, resource, address, resets);
     }
 }

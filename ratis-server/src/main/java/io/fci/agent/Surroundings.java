@@ -5,6 +5,7 @@ import io.fci.hands.HandsRefused;
 import io.fci.hands.Peer;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// What other nodes have said that matters to an address, as far as this node has heard.
 @FunctionalInterface
@@ -12,6 +13,13 @@ public interface Surroundings {
     /// Who was connected to an address while another node had it, and who else may have spoken to it. Answers and forgets: at most
     /// [io.fci.hands.Hands#MOST_PEERS].
     List<Peer> lastClients(InetAddress address);
+
+    /// Passes on the clients that [#lastClients] did not return, as they become known. Does not block.
+    ///
+    /// @param receiver returns whether it wants more
+    default void followClients(InetAddress address, List<Peer> known, Predicate<List<Peer>> receiver) {}
+
+    default void unfollowClients(InetAddress address) {}
 
     /// The sentence about an address that somebody else has: it names the member of the cluster that it is, and how to remove it there. May
     /// ask them, for a bounded time.

@@ -7,6 +7,8 @@ import io.fci.proto.journal.ClientsGrpc;
 import io.fci.proto.journal.ClientsProto;
 import io.fci.proto.journal.ClientsProto.TellReply;
 import io.fci.proto.journal.ClientsProto.TellRequest;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
 import java.util.Collection;
@@ -97,6 +99,12 @@ final class Listener {
     /// Whether something said to it did not arrive: a busy machine may need longer for its first answer than there is time.
     synchronized boolean missed() {
         return missed;
+    }
+
+    /// Whether there is no connection to the node. Its daemon may have restarted and lost the last report.
+    synchronized boolean disconnected() {
+        return !asked && channels.to(api) instanceof ManagedChannel channel
+                && channel.getState(false) != ConnectivityState.READY;
     }
 
     void close() {

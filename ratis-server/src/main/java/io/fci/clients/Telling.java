@@ -1,12 +1,9 @@
 package io.fci.clients;
 
 import io.fci.base.Clock;
-import io.fci.core.state.Group;
+import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Ownership.Intent;
-import io.fci.core.state.ResourceKind;
-import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import io.fci.journal.Journal;
@@ -14,15 +11,18 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,11 +32,12 @@ public final class Telling implements AutoCloseable {
     /// Of all addresses of a node together.
     static final int MOST_CONNECTIONS = 2_000;
 
-    /// Each of them is asked something in the name of the address by its next owner.
-    private static final int MOST_MACHINES = 500;
-
     private static final Logger LOG = LoggerFactory.getLogger(Telling.class);
     private static final long PAUSE_MILLIS = 500;
+    /// A move or a new incarnation is reported after this delay, which keeps the work out of the move itself.
+    private static final long DEBOUNCE_MILLIS = 50;
+    /// Reading the IPv6 neighbours starts a program, so it is done less often while no address moves.
+    private static final long IPV6_NANOS = 5_000_000_000L;
     /// Said again although nothing changed: a node that was restarted has forgotten it.
     private static final long AGAIN_NANOS = 10_000_000_000L;
 
@@ -46,10 +47,17 @@ public final class Telling implements AutoCloseable {
     private final Supplier<Optional<SslContext>> tls;
     private final Clock clock;
     private final TcpTable table;
-    private final ArpTable neighbours;
+    private final Neighbourhood neighbours;
+    private final ClientReport report = new ClientReport();
+    private final Semaphore changed = new Semaphore(0);
+    private final Journal.Subscription subscription;
     private final Map<NodeName, Listener> listeners = new HashMap<>();
     private final Thread loop;
     private Set<ClientConnection> said = Set.of();
+    private List<HeldAddress> held = List.of();
+    private Map<NodeName, Long> incarnations = Map.of();
+    private List<InetAddress> ipv6Hosts = List.of();
+    private long ipv6ReadAt;
     private long saidAt;
     private boolean failed;
 
@@ -63,46 +71,77 @@ public final class Telling implements AutoCloseable {
         this.tls = tls;
         this.clock = clock;
         this.table = new TcpTable(Path.of("/proc/net"));
-        this.neighbours = new ArpTable(Path.of("/proc/net"));
+        this.neighbours = new Neighbourhood(Path.of("/proc/net"));
         this.saidAt = clock.monotonicNanos();
+        this.subscription = journal.follow(_ -> changed.release());
         this.loop = Thread.ofVirtual().name("clients")
                 .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
                 .start(this::run);
     }
 
     private void run() {
-        long pause = PAUSE_MILLIS;
+        long debounce = DEBOUNCE_MILLIS;
+        long due = clock.monotonicNanos();
         try {
             while (true) {
-                Thread.sleep(pause);
+                if (changed.tryAcquire(due - clock.monotonicNanos(), TimeUnit.NANOSECONDS)) {
+                    Thread.sleep(debounce);
+                    changed.drainPermits();
+                }
                 long begin = clock.monotonicNanos();
-                look(journal.state());
-                // A machine with very many connections takes long to show them: no more than a tenth of a processor for it.
-                pause = Math.max(PAUSE_MILLIS, 10 * (clock.monotonicNanos() - begin) / 1_000_000);
+                var state = journal.state();
+                boolean moved = trackAddresses(state);
+                boolean joined = trackPeers(state);
+                if (moved || joined || begin - due >= 0) {
+                    look(state, moved);
+                    // Listing very many connections is slow: spend at most a tenth of a CPU on it.
+                    long rest = 10 * (clock.monotonicNanos() - begin) / 1_000_000;
+                    due = clock.monotonicNanos() + Math.max(PAUSE_MILLIS, rest) * 1_000_000;
+                    debounce = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
+                }
             }
         } catch (InterruptedException e) {
             listeners.values().forEach(Listener::close);
         }
     }
 
-    private void look(State state) {
-        var present = present(state);
-        boolean again = !present.isEmpty() && clock.monotonicNanos() - saidAt > AGAIN_NANOS;
-        var others = state.nodes().values().stream().filter(node -> !node.name().equals(self) && node.isUp()).toList();
-        boolean missed = others.stream().anyMatch(node -> listener(node).missed());
-        if (present.equals(said) && !again && !missed) {
-            return;
-        }
-        said = present;
-        saidAt = clock.monotonicNanos();
-        listeners.keySet().removeIf(node -> {
-            boolean gone = state.node(node).isEmpty();
-            if (gone) {
-                listeners.get(node).close();
+    /// @return whether an address has come, begun to stop or left
+    private boolean trackAddresses(State state) {
+        var before = held;
+        held = HeldAddress.on(self, state);
+        return !held.equals(before);
+    }
+
+    /// A new incarnation gets a new connection: after a power loss the old one would only time out.
+    ///
+    /// @return whether any peer has come or gone
+    private boolean trackPeers(State state) {
+        var before = incarnations;
+        incarnations = peers(state).collect(Collectors.toMap(Node::name, node -> node.life().last()));
+        before.forEach((node, incarnation) -> {
+            if (!incarnation.equals(incarnations.get(node))) {
+                Optional.ofNullable(listeners.remove(node)).ifPresent(Listener::close);
             }
-            return gone;
         });
-        others.forEach(node -> listener(node).tell(present));
+        return !incarnations.equals(before);
+    }
+
+    private Stream<Node> peers(State state) {
+        return state.nodes().values().stream().filter(node -> !node.name().equals(self) && node.isUp());
+    }
+
+    /// @param moved forces a report, because a node that has started an address has consumed the previous one
+    private void look(State state, boolean moved) {
+        var present = present(state, moved);
+        boolean toAll = !present.equals(said)
+                || (!present.isEmpty() && (moved || clock.monotonicNanos() - saidAt > AGAIN_NANOS));
+        if (toAll) {
+            said = present;
+            saidAt = clock.monotonicNanos();
+        }
+        peers(state).map(this::listener)
+                .filter(peer -> toAll || peer.missed() || (!present.isEmpty() && peer.disconnected()))
+                .forEach(peer -> peer.tell(present));
     }
 
     private Listener listener(Node node) {
@@ -110,58 +149,51 @@ public final class Telling implements AutoCloseable {
                 _ -> new Listener(node.addresses().api(), tls, clusterId, self));
     }
 
-    private Set<ClientConnection> present(State state) {
-        var all = online(state, self, _ -> true);
-        if (all.isEmpty()) {
-            return Set.of();
+    private Set<ClientConnection> present(State state, boolean moved) {
+        long now = clock.monotonicNanos();
+        var addresses = report.track(held, address -> isOnline(state, address), now);
+        var routers = new ArrayList<Neighbourhood.Router>();
+        var hosts = new ArrayList<InetAddress>();
+        if (addresses.stream().anyMatch(HeldAddress::isIpv4)) {
+            routers.addAll(neighbours.routers(true));
+            hosts.addAll(neighbours.hosts(true));
         }
+        if (addresses.stream().anyMatch(each -> !each.isIpv4() && each.network().isPresent())) {
+            if (moved || now - ipv6ReadAt > IPV6_NANOS) {
+                ipv6Hosts = neighbours.hosts(false);
+                ipv6ReadAt = now;
+            }
+            routers.addAll(neighbours.routers(false));
+            hosts.addAll(ipv6Hosts);
+        }
+        return report.next(connections(addresses), routers.stream().map(Neighbourhood.Router::address).toList(), hosts);
+    }
+
+    private List<ClientConnection> connections(List<HeldAddress> addresses) {
+        var wanted = addresses.stream().filter(HeldAddress::resets).map(HeldAddress::address).toList();
         try {
-            // Connections first: of more than can be told the last are left out.
-            var present = new LinkedHashSet<>(table.to(online(state, self, Telling::resets), MOST_CONNECTIONS));
-            neighbours.machines().stream()
-                    .flatMap(machine -> all.stream().filter(address -> address.getAddress().length == 4)
-                            .map(address -> ClientConnection.machine(address, machine)))
-                    .limit(Math.min(MOST_MACHINES, MOST_CONNECTIONS - present.size())).forEach(present::add);
+            var found = wanted.isEmpty() ? List.<ClientConnection>of() : table.to(wanted, MOST_CONNECTIONS);
             failed = false;
-            return present;
+            return found;
         } catch (IOException e) {
             if (!failed) {
                 LOG.warn("who is connected to the addresses of this node cannot be told: {}", e.getMessage());
             }
             failed = true;
-            return said;
+            return said.stream().filter(each -> !each.isOnlyMachine()).toList();
         }
     }
 
-    /// Addresses of such resources that are online here.
-    private static List<InetAddress> online(State state, NodeName self, Predicate<ResourceKind> such) {
-        return state.groups().ownedBy(self)
-                .filter(group -> group.owner().filter(o -> o.intent() instanceof Intent.Run)
-                        .isPresent())
-                .flatMap(group -> group.inEffect().resources().stream()
-                        .filter(resource -> online(group, resource.name()))
-                        .filter(resource -> such.test(resource.kind()))
-                        .flatMap(resource -> group.inEffect().ip(resource).stream()))
-                .map(InetAddress::ofLiteral)
-                .toList();
-    }
-
-    /// Whether its clients are to be told when it goes.
-    private static boolean resets(ResourceKind kind) {
-        return switch (kind) {
-            case ResourceKind.Address address -> address.clients().resets();
-            case ResourceKind.Ipv6Tunnel tunnel -> tunnel.resets();
-            case ResourceKind.NetworkName name -> false;
-            case ResourceKind.Program program -> false;
-        };
-    }
-
-    private static boolean online(Group group, ResourceName resource) {
-        return group.resource(resource).phase() == Phase.ONLINE;
+    private static boolean isOnline(State state, InetAddress address) {
+        var ip = Networks.text(address.getAddress());
+        return state.groups().withAddress(ip).anyMatch(group -> group.inEffect().resources().stream()
+                .anyMatch(resource -> group.inEffect().ip(resource).equals(Optional.of(ip))
+                        && group.resource(resource.name()).phase() == Phase.ONLINE));
     }
 
     @Override
     public void close() throws InterruptedException {
+        subscription.close();
         loop.interrupt();
         loop.join(1_000);
     }

@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,27 @@ class ListenerTest {
     void stop() {
         listener.close();
         node.shutdownNow();
+    }
+
+    @Test
+    void aNewOrRestartedDaemonNeedsTheReportAgain() throws Exception {
+        busy = false;
+        assertThat(listener.disconnected()).isTrue();
+        await(() -> {
+            listener.tell(List.of(CLIENT));
+            return !heard.isEmpty();
+        });
+        assertThat(listener.disconnected()).isFalse();
+        node.shutdown().awaitTermination();
+        await(listener::disconnected);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long end = System.nanoTime() + 30_000_000_000L;
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            LockSupport.parkNanos(10_000_000);
+        }
     }
 
     @Test

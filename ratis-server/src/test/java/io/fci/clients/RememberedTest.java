@@ -7,6 +7,8 @@ import io.fci.hands.Hands;
 import io.fci.hands.Peer;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,25 @@ class RememberedTest {
         assertThat(remembered.take(ONE)).containsExactlyInAnyOrder(to(ONE, 1).peer(), to(ONE, 3).peer());
         assertThat(remembered.take(ONE)).isEmpty();
         assertThat(remembered.take(TWO)).containsExactly(to(TWO, 2).peer());
+    }
+
+    @Test
+    void aReportThatArrivesAfterTheStartIsDeliveredWithoutWhatWasTaken() throws Exception {
+        var late = new LinkedBlockingQueue<List<Peer>>();
+        remembered.tell(N1, List.of(to(ONE, 1)));
+        remembered.follow(ONE, remembered.take(ONE), late::add);
+        remembered.tell(N1, List.of(to(ONE, 1), to(ONE, 2), to(TWO, 3)));
+        assertThat(late.poll(30, TimeUnit.SECONDS)).containsExactly(to(ONE, 2).peer());
+        remembered.tell(N1, List.of(to(ONE, 2), to(ONE, 4)));
+        assertThat(late.poll(30, TimeUnit.SECONDS)).containsExactly(to(ONE, 4).peer());
+    }
+
+    @Test
+    void connectionsBeyondTheFirstRequestFollow() throws Exception {
+        var late = new LinkedBlockingQueue<List<Peer>>();
+        remembered.tell(N1, IntStream.rangeClosed(1, 1_500).mapToObj(port -> to(ONE, port)).toList());
+        remembered.follow(ONE, remembered.take(ONE), late::add);
+        assertThat(late.poll(30, TimeUnit.SECONDS)).hasSize(500);
     }
 
     @Test

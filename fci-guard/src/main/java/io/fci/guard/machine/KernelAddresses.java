@@ -14,6 +14,8 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /// Addresses over rtnetlink. Which interface one goes to, who has it, and who is told of it are jobs of their own.
 final class KernelAddresses implements Addresses {
@@ -24,6 +26,8 @@ final class KernelAddresses implements Addresses {
     private final AddressMonitor monitor;
     private final AddressSearch search;
     private final Announcements announcements = new Announcements();
+    /// The networks of addresses that are this machine's only ones in them.
+    private final Map<InetAddress, LocalAddress> foreign = new ConcurrentHashMap<>();
 
     /// @param gate what an address is reachable through, if there is one
     KernelAddresses(RouteNetlink netlink, Optional<GateTables> gate, AddressFiles files) throws IOException {
@@ -84,6 +88,8 @@ final class KernelAddresses implements Addresses {
         // Before it comes, so that there is no moment at which it is here and not behind the gate.
         gate.ifPresent(tables -> tables.cover(address));
         files.add(address, target.link());
+        target.neighbours()
+                .ifPresent(prefix -> foreign.put(address, new LocalAddress(address, prefix, target.linkIndex(), true)));
         try {
             here.add(address, target.linkIndex(), seconds);
             reachNeighbours(target, address, seconds);
@@ -125,7 +131,7 @@ final class KernelAddresses implements Addresses {
 
     /// Some machines learn nothing from announcements. Routers are among those that are known, where clients are beyond them.
     private void introduce(InetAddress address, List<Peer> peers, Check check) throws IOException, RefusedException {
-        var own = here.own();
+        var own = Stream.concat(here.own().stream(), Stream.ofNullable(foreign.get(address))).toList();
         for (var local : here.of(address)) {
             var link = netlink.link(local.linkIndex()).filter(Link::speaksArp);
             if (link.isPresent()) {
@@ -150,6 +156,7 @@ final class KernelAddresses implements Addresses {
     public void remove(InetAddress address) throws IOException {
         take(address);
         files.remove(address);
+        foreign.remove(address);
         gate.ifPresent(tables -> tables.uncover(address));
     }
 
@@ -179,6 +186,7 @@ final class KernelAddresses implements Addresses {
             }
         }
         files.removeAll();
+        foreign.clear();
     }
 
     @Override

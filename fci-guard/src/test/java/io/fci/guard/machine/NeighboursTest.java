@@ -57,7 +57,9 @@ class NeighboursTest {
             here.anAddressOfAnotherNetworkAnswersItsNeighbours("10.99.0.50", 24);
             here.anAddressOfAnotherNetworkAnswersItsNeighbours("fd99::50", 64);
             here.anInterfaceIsFoundByEachOfItsNames();
-            here.whoDropsAnnouncementsIsIntroduced();
+            here.whoDropsAnnouncementsIsIntroduced("10.77.0.50", 24, "10.77.0.100");
+            here.whoDropsAnnouncementsIsIntroduced("10.99.0.50", 24, "10.99.0.100");
+            here.whoDropsAnnouncementsIsIntroduced("fd99::50", 64, "fd99::100");
         }
 
         private void anAddressOfAnotherNetworkAnswersItsNeighbours(String ip, int prefix) throws Exception {
@@ -93,19 +95,21 @@ class NeighboursTest {
         }
 
         /// Its own way to learn where an address is would take half a minute.
-        private void whoDropsAnnouncementsIsIntroduced() throws Exception {
-            var address = InetAddress.ofLiteral("10.77.0.50");
-            other("sysctl", "-qw", "net.ipv4.conf.eth0.drop_gratuitous_arp=1");
-            other("ip", "neigh", "replace", "10.77.0.50", "lladdr", "02:00:00:00:00:99", "nud", "reachable", "dev",
-                    "eth0");
-            var target = addresses.target(address, 24, Optional.empty());
+        private void whoDropsAnnouncementsIsIntroduced(String ip, int prefix, String neighbour) throws Exception {
+            var address = InetAddress.ofLiteral(ip);
+            other("sysctl", "-qw", "net.ipv4.conf.eth0.drop_gratuitous_arp=1",
+                    "net.ipv6.conf.eth0.drop_unsolicited_na=1");
+            other("ip", "neigh", "replace", ip, "lladdr", "02:00:00:00:00:99", "nud", "reachable", "dev", "eth0");
+            var target = addresses.target(address, prefix, Optional.of("eth0"));
             addresses.add(target, address, SECONDS);
             addresses.announce(target, address);
-            addresses.tickle(address, List.of(new Peer(0, InetAddress.ofLiteral("10.77.0.100"), 0)), () -> {});
             var mac = Shell.run("ip", "-o", "link", "show", "eth0").replaceFirst("(?s).*link/ether ([0-9a-f:]+).*",
                     "$1");
-            Deadline.until("the neighbour knows the machine", 5_000,
-                    () -> other("ip", "neigh", "show", "10.77.0.50").contains(mac));
+            // IPv6 takes a moment to work on a link that has just come up.
+            Deadline.until("the neighbour knows the machine", 10_000, () -> {
+                addresses.tickle(address, List.of(new Peer(0, InetAddress.ofLiteral(neighbour), 0)), () -> {});
+                return other("ip", "neigh", "show", ip).contains(mac);
+            });
         }
     }
 }
