@@ -36,7 +36,24 @@ final class OcfCheck {
     /// @param before what the group is now, if there is one: what stays as it is, is not judged anew
     Stream<String> objections(GroupSpec spec, Optional<GroupSpec> before) {
         return spec.resources().stream().filter(resource -> before.stream().flatMap(had -> had.resources().stream())
-                .noneMatch(had -> had.kind().equals(resource.kind()))).flatMap(this::objections);
+                .noneMatch(had -> had.kind().equals(resource.kind())))
+                .flatMap(resource -> Stream.concat(sourceAddress(spec, resource), objections(resource)));
+    }
+
+    /// The stop action of IPsrcaddr fails on an interface with two primary addresses, and a group address is always
+    /// a second one. The group could start, but never move.
+    private Stream<String> sourceAddress(GroupSpec spec, ResourceSpec resource) {
+        if (!(resource.kind() instanceof OcfAgent ocf) || !ocf.agent().equals("heartbeat:IPsrcaddr")) {
+            return Stream.of();
+        }
+        var ip = ocf.parameters().getOrDefault("ipaddress", "");
+        if (spec.ips().isEmpty() && consensus.journal().state().groups().withAddress(ip).findAny().isEmpty()) {
+            return Stream.of();
+        }
+        return Stream.of("OCF agent " + ocf.agent() + " of resource '" + resource.name() + "' cannot stop on an"
+                + " interface that has a group address. Bind outgoing connections to an address in FCI_ADDRESSES, or"
+                + " run 'ip route replace ... src ADDRESS' as a one-shot process that depends on the address"
+                + " (docs/networking.md, Source addresses and routes)");
     }
 
     private Stream<String> objections(ResourceSpec resource) {

@@ -24,7 +24,8 @@ final class Netlink implements AutoCloseable {
 
     private final Descriptor socket;
     private final Arena arena = Arena.ofShared();
-    private final MemorySegment out = arena.allocate(512, 8);
+    /// As large as `in`: a route that was read may be sent back.
+    private final MemorySegment out = arena.allocate(65_536, 8);
     private final MemorySegment in = arena.allocate(65_536, 8);
     private final ByteBuffer writing = out.asByteBuffer().order(ByteOrder.nativeOrder());
     private final ByteBuffer reading = in.asByteBuffer().order(ByteOrder.nativeOrder());
@@ -99,6 +100,11 @@ final class Netlink implements AutoCloseable {
         if (socket.readable(millis)) {
             show(Sockets.receive(socket, in, 0), each);
         }
+    }
+
+    /// Waits up to `millis` for news without reading any, so another thread may use the socket meanwhile.
+    void awaitNews(int millis) throws SystemCallException {
+        socket.readable(millis);
     }
 
     /// Shows all news that are there, without waiting for any; ENOBUFS when some are lost.

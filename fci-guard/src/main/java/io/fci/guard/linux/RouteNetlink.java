@@ -35,7 +35,7 @@ public final class RouteNetlink implements AutoCloseable {
     private static final int CREATE_EXCLUSIVE = 0x400 | 0x200;
     private static final int REPLACE = 0x100;
     private static final int NO_DUPLICATE_DETECTION_NO_PREFIX_ROUTE = 0x02 | 0x200;
-    private static final byte MARK = (byte) 0x99;
+    static final byte MARK = (byte) 0x99;
     /// The same mark for kernels before 5.18, which forget an address's protocol: a metric that nobody else uses, without
     /// effect on an address that has no prefix route.
     private static final int METRIC_MARK = 0x0fc1_0099;

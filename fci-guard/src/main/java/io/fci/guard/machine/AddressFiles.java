@@ -1,5 +1,6 @@
 package io.fci.guard.machine;
 
+import io.fci.guard.linux.LocalAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -38,6 +39,11 @@ final class AddressFiles {
             old.forEach(file -> written.put(file.getFileName().toString(), ""));
         }
         this.writer = Thread.ofPlatform().daemon().name("address files").start(this::run);
+    }
+
+    /// The routes that depend on the addresses are recorded beside them, for the same readers.
+    RouteKeeper keepRoutes(LocalAddresses here) throws IOException {
+        return new RouteKeeper(here, directory.resolveSibling("routes"), notes);
     }
 
     void add(InetAddress address, String link) {

@@ -23,6 +23,7 @@ final class KernelAddresses implements Addresses {
     private final LocalAddresses here;
     private final Optional<GateTables> gate;
     private final AddressFiles files;
+    private final RouteKeeper routes;
     private final AddressMonitor monitor;
     private final AddressSearch search;
     private final Announcements announcements = new Announcements();
@@ -35,6 +36,7 @@ final class KernelAddresses implements Addresses {
         this.here = new LocalAddresses(netlink);
         this.gate = gate;
         this.files = files;
+        this.routes = files.keepRoutes(here);
         this.monitor = new AddressMonitor(netlink);
         this.search = new AddressSearch(netlink, here);
     }
@@ -85,6 +87,7 @@ final class KernelAddresses implements Addresses {
                                     + InterfaceChoice.name(netlink.links(), there.get())),
                     Map.of("address", address.getHostAddress()));
         }
+        routes.adding(address, target.linkIndex());
         // Before it comes, so that there is no moment at which it is here and not behind the gate.
         gate.ifPresent(tables -> tables.cover(address));
         files.add(address, target.link());
@@ -92,6 +95,7 @@ final class KernelAddresses implements Addresses {
                 .ifPresent(prefix -> foreign.put(address, new LocalAddress(address, prefix, target.linkIndex(), true)));
         try {
             here.add(address, target.linkIndex(), seconds);
+            routes.added(address);
             reachNeighbours(target, address, seconds);
         } catch (SystemCallException e) {
             remove(address);
@@ -154,7 +158,9 @@ final class KernelAddresses implements Addresses {
 
     @Override
     public void remove(InetAddress address) throws IOException {
+        routes.release(address::equals);
         take(address);
+        routes.removed(address::equals);
         files.remove(address);
         foreign.remove(address);
         gate.ifPresent(tables -> tables.uncover(address));
@@ -180,11 +186,13 @@ final class KernelAddresses implements Addresses {
 
     @Override
     public void removeMarked() throws IOException {
+        routes.release(_ -> true);
         for (var local : netlink.addresses()) {
             if (local.marked()) {
                 take(local);
             }
         }
+        routes.removed(_ -> true);
         files.removeAll();
         foreign.clear();
     }
