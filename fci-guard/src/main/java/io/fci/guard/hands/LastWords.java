@@ -78,8 +78,10 @@ final class LastWords {
                 // It has not begun, or is over.
                 continue;
             } catch (IOException e) {
-                written.remove(file);
-                notes.accept("what a program prints into " + file + " is not bounded: " + e.getMessage());
+                // A file that was taken meanwhile has disappeared for a good reason.
+                if (written.remove(file)) {
+                    notes.accept("what a program prints into " + file + " is not bounded: " + e.getMessage());
+                }
             }
         }
     }

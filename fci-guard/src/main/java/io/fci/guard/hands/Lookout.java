@@ -6,10 +6,11 @@ import io.fci.guard.wire.HandsReason;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Looks for files. Storage may stand still, such as that of a file server that is gone, and whoever looks there does, too, until it is back:
 /// nothing can end that. So hands have others look, one for all who ask for the same, and wait a limited time.
@@ -28,8 +30,11 @@ final class Lookout {
     private static final int READY = 8;
 
     private final ThreadPoolExecutor lookers;
+    /// Admits lookups. The pool cannot: a thread that has delivered its result is not idle yet.
+    private final Semaphore capacity;
     private final Semaphore patient;
     private final long patienceNanos;
+    private final LongSupplier clock;
     private final Map<Object, Looking> underWay = new ConcurrentHashMap<>();
 
     interface Look {
@@ -38,15 +43,21 @@ final class Lookout {
         Map<String, String> variables(Consumer<String> at) throws IOException, RefusedException;
     }
 
-    private record Looking(FutureTask<Map<String, String>> task, AtomicReference<String> at, long begun) {}
+    private record Looking(CompletableFuture<Map<String, String>> task, AtomicReference<String> at, long begun) {}
 
     /// @param most look at the same time
     /// @param waiting so many hands at most wait for what does not answer soon
     Lookout(int most, int waiting, long patienceNanos) {
-        this.lookers = new ThreadPoolExecutor(Math.min(READY, most), most, 10, TimeUnit.SECONDS,
+        this(most, waiting, patienceNanos, BootClock::now);
+    }
+
+    Lookout(int most, int waiting, long patienceNanos, LongSupplier clock) {
+        this.clock = clock;
+        this.lookers = new ThreadPoolExecutor(Math.min(READY, most), Integer.MAX_VALUE, 10, TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 Thread.ofPlatform().daemon().stackSize(GuardHands.HAND_STACK_BYTES).name("lookout-", 0).factory());
         lookers.prestartAllCoreThreads();
+        this.capacity = new Semaphore(most);
         this.patient = new Semaphore(waiting);
         this.patienceNanos = patienceNanos;
     }
@@ -55,30 +66,39 @@ final class Lookout {
     ///
     /// @param subject equal for those who look for the same
     Map<String, String> look(Object subject, Look look) throws IOException, RefusedException {
-        var at = new AtomicReference<>("");
-        var next = new Looking(new FutureTask<>(() -> look.variables(at::set)), at, BootClock.now());
+        var next = new Looking(new CompletableFuture<>(), new AtomicReference<>(""), clock.getAsLong());
         var first = underWay.putIfAbsent(subject, next);
         if (first == null) {
-            begin(subject, next);
+            begin(subject, next, look);
         }
         return await(first == null ? next : first);
     }
 
-    private void begin(Object subject, Looking looking) {
-        try {
-            lookers.execute(() -> {
-                looking.task().run();
-                underWay.remove(subject);
-            });
-        } catch (RejectedExecutionException e) {
+    private void begin(Object subject, Looking looking, Look look) {
+        if (capacity.tryAcquire()) {
+            lookers.execute(() -> run(subject, looking, look));
+        } else {
             underWay.remove(subject);
             // Somebody may wait for the same.
             looking.task().cancel(false);
         }
     }
 
+    /// The result is published last, so that the caller's next lookup is admitted and reads the file again.
+    private void run(Object subject, Looking looking, Look look) {
+        var task = new FutureTask<>(() -> look.variables(looking.at()::set));
+        task.run();
+        capacity.release();
+        underWay.remove(subject);
+        if (task.state() == Future.State.SUCCESS) {
+            looking.task().complete(task.resultNow());
+        } else {
+            looking.task().completeExceptionally(task.exceptionNow());
+        }
+    }
+
     private Map<String, String> await(Looking looking) throws IOException, RefusedException {
-        long left = looking.begun() + patienceNanos - BootClock.now();
+        long left = looking.begun() + patienceNanos - clock.getAsLong();
         try {
             return within(Math.min(left, SOON_NANOS), looking);
         } catch (TimeoutException e) {

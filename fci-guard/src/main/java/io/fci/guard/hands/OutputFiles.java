@@ -33,7 +33,7 @@ final class OutputFiles {
     private static final int OLD_SECONDS = 3_600;
 
     /// What is written while a part is copied is copied, too, unless somebody writes as fast as the disk.
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 16;
 
     private final Path directory;
     private final Consumer<String> notes;
@@ -119,7 +119,7 @@ final class OutputFiles {
             }
             var copy = file.resolveSibling(file.getFileName() + ".new");
             try {
-                copy(channel, copy);
+                drain(channel, copy);
             } catch (IOException e) {
                 // A full disk is one more reason to empty the file.
                 notes.accept("what is cut off output file " + file + " is not kept: " + e);
@@ -127,27 +127,32 @@ final class OutputFiles {
                 Files.deleteIfExists(copy);
                 return;
             }
-            channel.truncate(0);
             Files.move(copy, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException e) {
             return;
         }
     }
 
-    private static void copy(FileChannel from, Path to) throws IOException {
+    /// Copies the end of a file and empties it. Output that arrives between the last size check and the truncation is
+    /// lost, so nothing else is done there.
+    private static void drain(FileChannel from, Path to) throws IOException {
         try (var copy = FileChannel.open(to, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
                 StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS)) {
             long size = from.size();
-            long done = size > 2 * LIMIT ? size - LIMIT : 0;
-            if (done > 0) {
-                copy.write(ByteBuffer.wrap(("... " + done + " bytes before this are not kept\n").getBytes()));
-            }
+            long done = 0;
             for (int i = 0; i < ROUNDS && done < size; i++) {
+                // Checked in every round: the process may have written any amount since the last one.
+                if (copy.position() + size - done > 2 * LIMIT) {
+                    done = size - LIMIT;
+                    copy.truncate(0);
+                    copy.write(ByteBuffer.wrap(("... " + done + " bytes before this are not kept\n").getBytes()));
+                }
                 for (long more = 1; more > 0; done += more) {
                     more = from.transferTo(done, size - done, copy);
                 }
                 size = from.size();
             }
+            from.truncate(0);
         }
     }
 }

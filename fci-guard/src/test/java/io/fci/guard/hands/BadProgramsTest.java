@@ -159,9 +159,11 @@ class BadProgramsTest {
     /// As resources.md promises.
     @Test
     void ofAProgramThatPrintsVeryMuchTheEndIsKept() throws Exception {
-        start(shell(HUNDRED_MIB + "; exec sleep 1000"));
-        Deadline.until("its output is short", 50_000, () -> Files.exists(output())
-                && Files.size(output()) <= OutputFiles.LIMIT && text().endsWith("xxx\nthe end\n"));
+        start(shell(HUNDRED_MIB + "; touch printed; exec sleep 1000"));
+        // While web.log.new exists, a part of the output is in neither file.
+        Deadline.until("its output is short", 50_000, () -> Files.exists(home.resolve("printed"))
+                && Files.size(output()) <= OutputFiles.LIMIT && !Files.exists(output().resolveSibling("web.log.new")));
+        assertThat(text()).endsWith("xxx\nthe end\n");
         assertThat(text().length()).isBetween((int) OutputFiles.LIMIT, (int) (3 * OutputFiles.LIMIT));
     }
 
