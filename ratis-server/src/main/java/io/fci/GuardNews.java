@@ -110,6 +110,11 @@ final class GuardNews implements GuardEvents {
     }
 
     @Override
+    public void timeoutExtended(String group, long epoch, String resource, Duration remaining) {
+        concerned().monitor().timeoutExtended(group, epoch, resource, remaining);
+    }
+
+    @Override
     public void handedOver(String group, long epoch, String resource) {
         concerned().monitor().handedOver(group, epoch, resource);
     }

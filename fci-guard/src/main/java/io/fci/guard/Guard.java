@@ -91,7 +91,8 @@ public final class Guard {
         var permission = new Permission();
         var leaseFiles = new LeaseFiles(settings.run(), permission, notes::say);
         // What an earlier guard left behind ends before anybody may say that its incarnation is over.
-        var found = clean(machine, leaseFiles.left());
+        var found = clean(machine, leaseFiles.left(), () -> new GuardHands(machine, profile, permission, reaper,
+                settings.data(), settings.run(), leaseFiles, _ -> {}, Optional.empty(), notes::say).undoAll());
         // The daemon needs longer to start than what follows here, and tries again until this guard listens: a node that returns is
         // needed.
         var daemonSeen = new AtomicBoolean();
@@ -293,15 +294,24 @@ public final class Guard {
         }
     }
 
+    private interface StopCommands {
+        /// @return what is not stopped, or the empty string
+        String run() throws IOException;
+    }
+
     /// How it was ended, if there was anything.
     ///
     /// @param held whether the earlier guard held anything: its launcher has ended most of it by now
-    private static Optional<ToDaemon.TornDown> clean(Machine machine, boolean held) throws IOException {
+    /// @param stops run before giving up: one process that cannot be killed must not keep other groups active
+    private static Optional<ToDaemon.TornDown> clean(Machine machine, boolean held, StopCommands stops)
+            throws IOException {
         boolean something = held || !machine.processes().open().isEmpty() || !machine.addresses().marked().isEmpty();
         var steps = new ArrayList<TeardownStep>();
         var problem = TeardownWorker.tearDown(machine, BootClock.now() + CLEAN_NANOS, steps);
         if (!problem.isEmpty()) {
-            throw new IOException("what an earlier guard left behind does not end: " + problem);
+            var left = stops.run();
+            throw new IOException("what an earlier guard left behind does not end: " + problem
+                    + (left.isEmpty() ? "" : "; " + left));
         }
         machine.gate().forgetAddresses();
         return something

@@ -59,6 +59,11 @@ public interface Agent {
         return main.sentence();
     }
 
+    /// Why the exit of its main process was planned, to follow the resource's name; empty: the exit is a failure.
+    default Optional<String> plannedExit() {
+        return Optional.empty();
+    }
+
     /// How the last stop had to end it, to follow its name; empty: it stopped when it was asked.
     default Optional<String> forced() {
         return Optional.empty();

@@ -31,6 +31,10 @@ final class ProcessAgent implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessAgent.class);
 
     private static final Duration MOST_WAIT = Duration.ofSeconds(1);
+    private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
+    /// Some agents reject their own defaults.
+    private static final String SKIP_VALIDATION = "; if the parameters are right, set skip_validation"
+            + " (--skip-validation)";
 
     private final Hands hands;
     private final GroupClaim claim;
@@ -79,9 +83,9 @@ final class ProcessAgent implements Agent {
         long pid = hands.spawn(claim, resource, new MainProcess(trial.command(), environment, kind.user(),
                 kind.workingDirectory(), new Beginning.Started(), terms(kind.provision())));
         var end = ending.awaitEarlier(pid, limit).orElseThrow(() -> new AgentFailed(
-                HealthAnswer.late(program.called(trial.command()), limit.toMillis()).words()));
+                HealthAnswer.late(program.called(trial.command()), limit.toMillis()).words() + SKIP_VALIDATION));
         if (end.process().signal() != 0 || !program.exit(trial.command(), end.process().status()).well()) {
-            throw new AgentFailed(end.sentence());
+            throw new AgentFailed(end.sentence() + SKIP_VALIDATION);
         }
         // The start must find its place free.
         hands.kill(claim, resource);
@@ -100,8 +104,13 @@ final class ProcessAgent implements Agent {
     }
 
     private MainProcess program(List<String> command) {
+        return program(command, Map.of());
+    }
+
+    private MainProcess program(List<String> command, Map<String, String> overrides) {
         var environment = new TreeMap<String, String>(kind.environment());
         environment.putAll(identity);
+        environment.putAll(overrides);
         return new MainProcess(ours(command), environment, kind.user(), kind.workingDirectory(),
                 switch (kind.readiness()) {
                     case Readiness.Started() -> new Beginning.Started();
@@ -156,7 +165,7 @@ final class ProcessAgent implements Agent {
 
     /// What its program did beyond its processes is there until that is done, so nothing less is a stop.
     private void takeBack() throws AgentFailed, HandsRefused {
-        var allowed = stopTimeout;
+        var allowed = commandTimeout();
         var ended = hands.undo(claim, resource, allowed);
         if (ended.filter(Examined::late).isPresent() && !(kind.readiness() instanceof Readiness.Completed)) {
             forced = Optional.of("did not end within " + allowed.toSeconds() + " s and was ended by force");
@@ -171,9 +180,15 @@ final class ProcessAgent implements Agent {
         }
     }
 
+    /// At the end of a shutdown no time is left, but a kill cannot replace a stop command.
+    private Duration commandTimeout() {
+        var allowed = stopTimeout;
+        return allowed.isZero() ? LAST_CHANCE : allowed;
+    }
+
     private ProcessStop ask() throws HandsRefused {
         if (!kind.stopCommand().isEmpty()) {
-            var answer = examine(kind.stopCommand(), stopTimeout.toMillis());
+            var answer = examine(kind.stopCommand(), commandTimeout().toMillis());
             if (answer.passed()) {
                 return ProcessStop.WAIT;
             }
@@ -194,8 +209,13 @@ final class ProcessAgent implements Agent {
 
     private ProcessStop await() throws InterruptedException {
         var allowed = stopTimeout;
-        if (!ending.await(allowed)) {
-            forced = Optional.of("did not end within " + allowed.toSeconds() + " s and was ended by force");
+        var wait = allowed;
+        while (!ending.await(wait)) {
+            wait = hands.extension(claim, resource);
+            if (wait.isZero()) {
+                forced = Optional.of("did not end within " + allowed.toSeconds() + " s and was ended by force");
+                break;
+            }
         }
         return ProcessStop.KILL;
     }
@@ -234,7 +254,10 @@ final class ProcessAgent implements Agent {
 
     private HealthAnswer examine(List<String> command, long timeoutMillis) throws HandsRefused {
         try {
-            return answer(command, hands.examine(claim, resource, program(command), Duration.ofMillis(timeoutMillis)),
+            var check = program(command, program instanceof OcfAgent
+                    ? Map.of(OcfAgent.TIMEOUT, Long.toString(timeoutMillis))
+                    : Map.of());
+            return answer(command, hands.examine(claim, resource, check, Duration.ofMillis(timeoutMillis)),
                     timeoutMillis);
         } catch (HandsRefused e) {
             if (e.reason() == HandsRefused.Reason.INVALID) {
@@ -245,10 +268,11 @@ final class ProcessAgent implements Agent {
     }
 
     private HealthAnswer answer(List<String> command, Examined ended, long timeoutMillis) {
-        if (ended.late()) {
-            return HealthAnswer.late(program.called(command), timeoutMillis);
-        }
         var said = HealthAnswer.end(OcfAgent.reason(ended.said().lines()).orElse(ended.said()));
+        if (ended.late()) {
+            return new HealthAnswer(false, HealthAnswer.late(program.called(command), timeoutMillis).words()
+                    + (said.isEmpty() ? "" : "; it printed last: " + said));
+        }
         var exit = ended.signal() == 0
                 ? program.exit(command, ended.status())
                 : new ResourceKind.Exit(false,

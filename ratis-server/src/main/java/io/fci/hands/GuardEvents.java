@@ -36,6 +36,9 @@ public interface GuardEvents {
     /// Another process is the main one of a resource from now on.
     void handedOver(String group, long epoch, String resource);
 
+    /// The program of a resource has asked for more time; zero: the work for which it needed that is over.
+    default void timeoutExtended(String group, long epoch, String resource, Duration remaining) {}
+
     /// An address was taken away by something else than the guard, or its interface is down.
     void addressLost(String group, long epoch, String resource, InetAddress address);
 

@@ -55,6 +55,7 @@ public final class GuardLink implements Hands, AutoCloseable {
     private final LongSupplier nanos;
     private final Consumer<Throwable> fatal;
     private final Pulse pulse = new Pulse();
+    private final ExtendedTimeouts extensions = new ExtendedTimeouts();
     private final AtomicLong ids = new AtomicLong();
     private final Semaphore examinations = new Semaphore(EXAMINATIONS);
     private final Map<Long, CompletableFuture<HandsAnswer>> pending = new ConcurrentHashMap<>();
@@ -257,13 +258,18 @@ public final class GuardLink implements Hands, AutoCloseable {
     @Override
     public Optional<Examined> undo(GroupClaim claim, String resource, Duration limit) throws HandsRefused {
         return switch (call(() -> new HandsRequest.Undo(wire(claim), resource, Math.toIntExact(limit.toMillis())),
-                ANSWER.plus(limit))) {
+                ANSWER.plus(limit), () -> extension(claim, resource).isPositive())) {
             case HandsAnswer.Done() -> Optional.empty();
             case HandsAnswer.Examined(var status, var signal, var late, var said) ->
                 Optional.of(new Examined(status, signal, late, said));
             case HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
                 throw mismatch();
         };
+    }
+
+    @Override
+    public Duration extension(GroupClaim claim, String resource) {
+        return extensions.remaining(claim, resource, nanos.getAsLong());
     }
 
     @Override
@@ -360,6 +366,11 @@ public final class GuardLink implements Hands, AutoCloseable {
     }
 
     private HandsAnswer call(Request request, Duration patience) throws HandsRefused {
+        return call(request, patience, () -> false);
+    }
+
+    /// @param extended whether the guard has granted more time to the program that the answer waits for
+    private HandsAnswer call(Request request, Duration patience, BooleanSupplier extended) throws HandsRefused {
         final byte[] bytes;
         long id = ids.incrementAndGet();
         try {
@@ -377,7 +388,7 @@ public final class GuardLink implements Hands, AutoCloseable {
             if (!connected.map(to -> to.offer(bytes)).orElse(false)) {
                 throw new ClosedChannelException();
             }
-            return checked(answer.get(patience.toMillis(), TimeUnit.MILLISECONDS));
+            return checked(await(answer, patience, extended));
         } catch (TimeoutException e) {
             throw new HandsRefused(HandsRefused.Reason.TIMEOUT,
                     "the guard did not answer within " + patience.toSeconds() + " s; it may have done it", Map.of());
@@ -389,6 +400,19 @@ public final class GuardLink implements Hands, AutoCloseable {
                     + " is not there or has just ended; whatever was asked may have been done", Map.of());
         } finally {
             pending.remove(id);
+        }
+    }
+
+    private static HandsAnswer await(CompletableFuture<HandsAnswer> answer, Duration patience, BooleanSupplier extended)
+            throws TimeoutException, InterruptedException, ExecutionException {
+        for (var wait = patience;; wait = ANSWER) {
+            try {
+                return answer.get(wait.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (!extended.getAsBoolean()) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -485,6 +509,8 @@ public final class GuardLink implements Hands, AutoCloseable {
             case ToDaemon.Exited m ->
                 events.exited(m.group(), m.epoch(), m.resource(), m.pid(), m.status(), m.signal());
             case ToDaemon.HandedOver m -> events.handedOver(m.group(), m.epoch(), m.resource());
+            case ToDaemon.TimeoutExtended m ->
+                events.timeoutExtended(m.group(), m.epoch(), m.resource(), extensions.update(m, nanos.getAsLong()));
             case ToDaemon.AddressLost m -> events.addressLost(m.group(), m.epoch(), m.resource(), m.address());
             case ToDaemon.Superseded _ -> {
                 // Connected again, this one would supersede the newer in its turn.

@@ -121,4 +121,9 @@ public interface Hands {
     /// Verifies that no process and no address of this claim is left and ends it: from then on every request for it
     /// is refused. Only after this may Released be proposed. Refused with NOT_STOPPED when something is left.
     void close(GroupClaim claim) throws HandsRefused;
+
+    /// How much longer the resource's program has asked to be waited for; zero if it has not. Does not block.
+    default Duration extension(GroupClaim claim, String resource) {
+        return Duration.ZERO;
+    }
 }

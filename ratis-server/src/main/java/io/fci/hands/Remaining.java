@@ -1,5 +1,6 @@
 package io.fci.hands;
 
+import io.fci.guard.wire.Kept;
 import io.fci.guard.wire.ToDaemon;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,12 @@ import java.util.Optional;
 public record Remaining(List<GroupClaim> open, List<Resource> resources) {
     /// @param memo see [Hands#keep]
     /// @param main its main process, if it has one
-    public record Resource(GroupClaim claim, String name, String memo, Optional<Main> main) {}
+    public record Resource(GroupClaim claim, String name, String memo, Optional<Main> main) {
+        /// Whether its start or stop was interrupted: it has no memo, and has to be stopped.
+        public boolean isUnfinished() {
+            return memo.equals(Kept.UNFINISHED);
+        }
+    }
 
     /// @param ended by `signal` when that is not 0, else with `status`; both mean nothing while it runs
     public record Main(long pid, boolean ended, int status, int signal) {

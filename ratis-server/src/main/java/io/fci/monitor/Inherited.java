@@ -16,7 +16,8 @@ import java.util.Optional;
 /// What the last daemon of this node left running under an incarnation that is still held.
 ///
 /// @param open ownerships that have a place on this machine
-record Inherited(long incarnation, List<EpochKey> open, List<Resource> resources) {
+/// @param unfinished resources whose start or stop was interrupted, and which this daemon has to stop
+record Inherited(long incarnation, List<EpochKey> open, List<Resource> resources, List<Remaining.Resource> unfinished) {
     /// @param main its main process, if it has one; it may have ended since
     record Resource(GroupClaim claim, Memo memo, Optional<Remaining.Main> main) {
         EpochKey key() {
@@ -30,6 +31,9 @@ record Inherited(long incarnation, List<EpochKey> open, List<Resource> resources
         var resources = new ArrayList<Resource>();
         boolean strange = false;
         for (var each : remaining.resources()) {
+            if (each.isUnfinished()) {
+                continue;
+            }
             try {
                 resources.add(new Resource(each.claim(), MemoCodec.decode(each.memo()), each.main()));
             } catch (CodecException e) {
@@ -38,12 +42,13 @@ record Inherited(long incarnation, List<EpochKey> open, List<Resource> resources
             }
         }
         if (strange) {
-            hands.takeOver(incarnation);
+            remaining = hands.takeOver(incarnation);
         }
-        return new Inherited(incarnation, remaining.open().stream().map(Inherited::key).toList(), resources);
+        return new Inherited(incarnation, remaining.open().stream().map(Inherited::key).toList(), resources,
+                remaining.resources().stream().filter(Remaining.Resource::isUnfinished).toList());
     }
 
-    private static EpochKey key(GroupClaim claim) {
+    static EpochKey key(GroupClaim claim) {
         return new EpochKey(new GroupName(claim.group()), claim.epoch());
     }
 }

@@ -75,6 +75,9 @@ public final class Monitor implements AutoCloseable {
     /// Only by the loop: the steps under way that close a place, and whether one has ended. Nothing else makes a resident leave.
     private final Set<Long> closing = new HashSet<>();
     private boolean closed;
+    /// Only by the loop: the stops in progress that are not retries.
+    private final Set<Long> firstStops = new HashSet<>();
+    private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
     private volatile List<String> overlooked = List.of();
@@ -104,6 +107,8 @@ public final class Monitor implements AutoCloseable {
         record ProcessEnded(EpochKey key, ResourceName resource, int attempt, String how) implements Input {}
 
         record HandedOver(EpochKey key, ResourceName resource) implements Input {}
+
+        record TimeoutExtended(EpochKey key, ResourceName resource, long millis) implements Input {}
 
         record AddressLost(EpochKey key, ResourceName resource) implements Input {}
 
@@ -180,6 +185,11 @@ public final class Monitor implements AutoCloseable {
         return overlooked;
     }
 
+    /// Whether the first attempt to stop some resource is in progress.
+    public boolean isStopping() {
+        return stopping;
+    }
+
     /// Whether everything is stopped since [#stopAll].
     public boolean isBare() {
         return bare;
@@ -205,6 +215,10 @@ public final class Monitor implements AutoCloseable {
             LOG.info("what {} of {} printed last is not told: {}", resource, key, e.getMessage());
             return "";
         }
+    }
+
+    public void timeoutExtended(String group, long epoch, String resource, Duration remaining) {
+        inputs.add(new Input.TimeoutExtended(key(group, epoch), new ResourceName(resource), remaining.toMillis()));
     }
 
     public void handedOver(String group, long epoch, String resource) {
@@ -240,6 +254,7 @@ public final class Monitor implements AutoCloseable {
                     residents.retain(upkeep::has);
                 }
                 overlooked = residents.overlooked(key -> Orders.of(journal.state(), self, key.group()));
+                stopping = !firstStops.isEmpty();
                 bare = upkeep.isBare();
             }
         } catch (InterruptedException e) {
@@ -278,15 +293,23 @@ public final class Monitor implements AutoCloseable {
             }
             case Input.Ended(var ended) -> {
                 work.over(ended);
+                firstStops.remove(ended.number());
                 closed |= closing.remove(ended.number());
                 upkeep.ended(ended.number(), ended.result(), ended.elapsedMillis(), journal.state(), now());
             }
             case Input.Exited exited when taking != 0 -> early.add(exited);
             case Input.Exited(var key, var resource, var main, var words, var advice) ->
                 residents.exited(key, resource, main, words, advice, now());
-            case Input.ProcessEnded(var key, var resource, var attempt, var how) ->
+            case Input.ProcessEnded(var key, var resource, var attempt, var how) -> {
+                residents.plannedExit(key, resource).ifPresent(why -> {
+                    notable.add(new Notable(resource + " of " + key.group() + " " + why, now()));
+                    upkeep.expectExit(key, resource, attempt);
+                });
                 upkeep.exited(key, resource, attempt, how, journal.state(), now());
+            }
             case Input.HandedOver(var key, var resource) -> upkeep.handedOver(key, resource, now());
+            case Input.TimeoutExtended(var key, var resource, var millis) ->
+                upkeep.timeoutExtended(key, resource, millis, now());
             case Input.AddressLost(var key, var resource) -> upkeep.suspect(key, resource, now());
             case Input.Told(var subject, var decided, var refusal) -> {
                 refusal.ifPresent(why -> LOG.info("the log does not take what was reported of {}: {}", subject, why));
@@ -318,6 +341,11 @@ public final class Monitor implements AutoCloseable {
             upkeep.inherited(resource.key(), resource.memo(), now());
             residents.inherit(resource, what, orders, now());
         }
+        for (var left : what.unfinished()) {
+            var memo = upkeep.unfinished(Inherited.key(left.claim()), new ResourceName(left.name()), journal.state(),
+                    now());
+            residents.inherit(new Inherited.Resource(left.claim(), memo, Optional.empty()), what, orders, now());
+        }
         if (!unattended.isZero()) {
             long tenths = unattended.plusMillis(50).toMillis() / 100;
             var sentence = "its daemon was away for " + tenths / 10.0 + " s"
@@ -341,6 +369,9 @@ public final class Monitor implements AutoCloseable {
             case Deed.Stop stop -> {
                 var agent = residents.agent(stop.step());
                 agent.allow(Duration.ofMillis(stop.allowedMillis()));
+                if (residents.beginStop(stop.step())) {
+                    firstStops.add(stop.number());
+                }
                 begin(stop.number(), stop.step(), () -> stop(agent, stop));
             }
             case Deed.Check(var number, var step, var asks) -> {
@@ -403,7 +434,7 @@ public final class Monitor implements AutoCloseable {
                 LOG.warn("{}", sentence);
                 notable.add(new Notable(sentence, now()));
             });
-            return Result.done();
+            return agent.forced().isPresent() ? new Result.Forced() : Result.done();
         } catch (HandsRefused e) {
             if (stop.last() && e.reason() == HandsRefused.Reason.NOT_STOPPED) {
                 LOG.error("{} of {} does not stop: this node is to fence itself", name, claim.group());

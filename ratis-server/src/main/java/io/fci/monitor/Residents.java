@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -33,7 +34,7 @@ final class Residents {
     private final Map<Subject, Resident> all = new HashMap<>();
 
     /// A resource since its last start.
-    private record Resident(Agent agent, Ending ending, long started) {}
+    private record Resident(Agent agent, Ending ending, long started, AtomicBoolean stopBegun) {}
 
     /// Is told how a main process has ended, from any thread; must not block.
     interface Ends {
@@ -53,6 +54,15 @@ final class Residents {
         return Optional.ofNullable(all.get(Subject.of(step))).orElseThrow().agent();
     }
 
+    /// @return whether this is the first stop since its start, and not a retry
+    boolean beginStop(Step step) {
+        return !Optional.ofNullable(all.get(Subject.of(step))).orElseThrow().stopBegun().getAndSet(true);
+    }
+
+    Optional<String> plannedExit(EpochKey key, ResourceName resource) {
+        return Optional.ofNullable(all.get(Subject.of(key, resource))).flatMap(it -> it.agent().plannedExit());
+    }
+
     /// The one that is to start it.
     Agent begin(Deed.Start start, long now) {
         var step = start.step();
@@ -63,7 +73,8 @@ final class Residents {
     private Resident add(GroupClaim claim, EpochKey key, GroupSpec group, ResourceSpec resource, int attempt,
             boolean vacated, long now) {
         var ending = new Ending(how -> ends.ended(key, resource.name(), attempt, how));
-        var resident = new Resident(agents.agent(claim, group, resource, vacated, ending), ending, now);
+        var resident = new Resident(agents.agent(claim, group, resource, vacated, ending), ending, now,
+                new AtomicBoolean());
         all.put(Subject.of(key, resource.name()), resident);
         return resident;
     }

@@ -137,7 +137,17 @@ class AgentsTest {
         assertThat(started.environment()).containsAllEntriesOf(Map.of("OCF_ROOT", "/usr/lib/ocf",
                 "OCF_RESOURCE_PROVIDER", "heartbeat", "OCF_RESOURCE_TYPE", "Dummy", "OCF_RESOURCE_INSTANCE",
                 "orders_web", "OCF_RA_VERSION_MAJOR", "1", "OCF_RESKEY_state", "a b\n$(c)",
-                "OCF_RESKEY_CRM_meta_interval", "5000", "OCF_RESKEY_CRM_meta_timeout", "20", "FCI_GROUP", "orders"));
+                "OCF_RESKEY_CRM_meta_interval", "5000", "OCF_RESKEY_CRM_meta_timeout", "60000", "FCI_GROUP", "orders"));
+    }
+
+    @Test
+    void aMonitorActionIsToldItsOwnTimeout() throws Exception {
+        var spec = managed("x:exit-0");
+        var agent = agent(spec);
+        agent.start();
+        agent.ask(spec.asked().getLast());
+        assertThat(hands.started("orders", "web.check").orElseThrow().environment())
+                .containsEntry("OCF_RESKEY_CRM_meta_timeout", "30000");
     }
 
     @ParameterizedTest
@@ -154,7 +164,8 @@ class AgentsTest {
     @Test
     void anOcfAgentThatDoesNotAgreeIsNotAskedToStop() throws Exception {
         var agent = agent(managed("x:exit-5"));
-        assertThatThrownBy(() -> agent.validate(Duration.ofSeconds(20))).isInstanceOf(AgentFailed.class);
+        assertThatThrownBy(() -> agent.validate(Duration.ofSeconds(20))).isInstanceOf(AgentFailed.class)
+                .hasMessageContaining("skip_validation");
         assertThat(agent.ended(new Remaining.Main(4711, true, 5, 0))).startsWith("x:exit-5 validate-all exits with 5");
         agent.stop();
         assertThat(hands.done()).doesNotContain("undo web of orders");
@@ -164,7 +175,7 @@ class AgentsTest {
     void aValidationThatHangsIsEnded() throws Exception {
         var agent = agent(managed("x:mute"));
         assertThatThrownBy(() -> agent.validate(Duration.ofMillis(10)))
-                .hasMessage("x:mute validate-all: no answer within 10 ms");
+                .hasMessageStartingWith("x:mute validate-all: no answer within 10 ms");
         agent.stop();
         assertThat(hands.runs("orders", "web")).isFalse();
     }
@@ -286,7 +297,7 @@ class AgentsTest {
         assertThat(web.ask(exec("/bin/exit-0"))).isEqualTo(new HealthAnswer(true,
                 "/bin/exit-0 exits with 0: all is well"));
         assertThat(web.ask(exec("/bin/exit-2")).passed()).isFalse();
-        assertThat(web.ask(exec("/bin/slow"))).isEqualTo(new HealthAnswer(false, "/bin/slow: no answer within 3 s"));
+        assertThat(web.ask(exec("/bin/slow"))).isEqualTo(new HealthAnswer(false, "/bin/slow: no answer within 3 s; it printed last: all is well"));
         assertThat(hands.started("orders", "web.check").orElseThrow().user())
                 .isEqualTo(((ResourceKind.Process) WEB.kind()).user());
     }

@@ -149,9 +149,10 @@ class MonitorTest {
         station.passUntil("it is noted", () -> concerns().stream().anyMatch(said -> said.startsWith(
                 "web of orders ended in maintenance: process ") && said.endsWith(" exited with status 3")));
         maintain(Optional.empty());
-        station.await("attempt 2", () -> station.resource("web").attempt() == 2 && station.hands.has(VIP));
-        assertThat(station.resource("web").failure().orElseThrow()).endsWith("exited with status 3");
+        station.passUntil("it runs again", () -> station.hands.runs("orders", "web") && station.hands.has(VIP));
         awaitOnlineAgain();
+        assertThat(station.resource("web").attempt()).isEqualTo(1);
+        assertThat(reports()).noneMatch(report -> report.startsWith("web failed"));
     }
 
     private void maintain(Optional<Command.Terms> terms) {
@@ -429,7 +430,7 @@ class MonitorTest {
                 .map(r -> r.resource() + " " + switch (r.report()) {
                     case Report.Online(var checks) -> "online" + checks.map(words -> ": " + words).orElse("");
                     case Report.Checked(var well, var words) -> (well ? "well: " : "unwell: ") + words;
-                    case Report.Stopped() -> "stopped";
+                    case Report.Stopped _ -> "stopped";
                     case Report.Failed(var why, var cause) -> "failed: " + why;
                     case Report.Stuck(var why) -> "stuck: " + why;
                     case Report.Mended(var what) -> "mended: " + what;

@@ -142,7 +142,7 @@ final class DaemonTwin {
             case ToDaemon.Health _,ToDaemon.Alive _ -> {
                 // Nothing is decided by it.
             }
-            case ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.AddressLost _,ToDaemon.Reply _ ->
+            case ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.TimeoutExtended _,ToDaemon.AddressLost _,ToDaemon.Reply _ ->
                 throw new IllegalStateException("the modelled hands speak for themselves: " + message);
             case ToDaemon.ShutDown _ -> throw new IllegalStateException("no modelled guard is told to end");
         }

@@ -2,7 +2,6 @@ package io.fci.guard.hands;
 
 import io.fci.guard.machine.Check;
 import io.fci.guard.machine.GroupEpoch;
-import io.fci.guard.machine.Processes;
 import io.fci.guard.machine.RefusedException;
 import io.fci.guard.wire.Claim;
 import io.fci.guard.wire.HandsAnswer;
@@ -16,12 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
-/// What one daemon leaves to the next while this guard goes on: what it called online stays, and everything else that it had begun is
-/// ended before the next one hears of anything.
-final class DaemonChange {
+/// What one daemon leaves to the next while this guard goes on: what it called online stays, and everything else that
+/// it had begun is killed. A resource that needs its stop command, or survives the kill, is handed to the next daemon
+/// as [Kept#UNFINISHED], so that it holds up its own group only. Nothing here waits; the simulator runs it too.
+public final class DaemonChange {
+    /// How long [#settle] is repeated. Well below the time that a new daemon has to take over.
+    public static final long SETTLE_NANOS = 2_000_000_000L;
+
     /// Half of a message.
     private static final int MOST_CHARACTERS = 64 * 1_024;
     private static final int MOST = 1_000;
@@ -29,27 +31,24 @@ final class DaemonChange {
 
     private final Ledger ledger;
     private final Deeds deeds;
-    private final Processes processes;
-    private final ProcessHands processHands;
-    private final AddressHands addressHands;
+    private final CleanupRecords records;
+    private final Consumer<String> notes;
 
-    DaemonChange(Ledger ledger, Deeds deeds, Processes processes, ProcessHands processHands,
-            AddressHands addressHands) {
+    public DaemonChange(Ledger ledger, Deeds deeds, CleanupRecords records, Consumer<String> notes) {
         this.ledger = ledger;
         this.deeds = deeds;
-        this.processes = processes;
-        this.processHands = processHands;
-        this.addressHands = addressHands;
+        this.records = records;
+        this.notes = notes;
     }
 
-    void keep(ToGuard.Keep word) {
+    public void keep(ToGuard.Keep word) {
         ledger.find(of(word.claim())).filter(open -> open.incarnation() == word.claim().incarnation())
                 .ifPresent(open -> word.memo().ifPresentOrElse(memo -> open.memos().put(word.resource(), memo),
                         () -> open.memos().remove(word.resource())));
     }
 
     /// Called before the request waits for its turn: a daemon that ends now has begun to stop the resource.
-    void begins(HandsRequest.Claimed request) {
+    public void begins(HandsRequest.Claimed request) {
         var stopped = switch (request) {
             case HandsRequest.Signal signal -> Optional.of(signal.resource());
             case HandsRequest.Kill kill -> Optional.of(kill.resource());
@@ -66,50 +65,75 @@ final class DaemonChange {
         return new GroupEpoch(claim.group(), claim.epoch());
     }
 
-    /// Whoever asks commands, so nothing begins any more that an older daemon asked for.
-    HandsAnswer.TakenOver takeOver(HandsRequest.TakeOver request, Check check)
-            throws IOException, RefusedException, TimeoutException, InterruptedException {
-        check.now();
+    private Map<Claim, Ledger.Open> open(long incarnation) {
         var all = new TreeMap<Claim, Ledger.Open>(BY_NAME);
         ledger.all().forEach((of, open) -> {
-            if (open.incarnation() == request.incarnation()) {
-                all.put(new Claim(open.incarnation(), of.group(), of.epoch()), open);
+            if (open.incarnation() == incarnation) {
+                all.put(new Claim(incarnation, of.group(), of.epoch()), open);
             }
         });
-        if (request.from() == 0) {
-            for (var each : all.entrySet()) {
-                finish(of(each.getKey()), each.getValue(), check);
-            }
-        }
-        return page(all, request.from());
+        return all;
     }
 
-    /// What is under way for an ownership holds its lock.
-    private void finish(GroupEpoch of, Ledger.Open open, Check check)
-            throws IOException, RefusedException, TimeoutException, InterruptedException {
+    /// One pass over all groups. The caller is the current daemon, so queued requests of earlier ones cannot start.
+    ///
+    /// @param last the time is up: whatever is still there is handed to the daemon
+    /// @return whether the daemon can be answered; otherwise the caller repeats it
+    public boolean settle(long incarnation, boolean last, Check check) throws IOException, RefusedException {
+        boolean settled = true;
+        for (var each : open(incarnation).entrySet()) {
+            check.now();
+            settled &= settle(of(each.getKey()), each.getValue(), last);
+        }
+        return settled;
+    }
+
+    private boolean settle(GroupEpoch of, Ledger.Open open, boolean last) throws IOException {
+        // A request in progress holds the read lock.
         var lock = open.lock().writeLock();
-        if (!lock.tryLock(5, TimeUnit.SECONDS)) {
-            throw new TimeoutException("something is still being done for " + of);
+        boolean idle = lock.tryLock();
+        if (!idle && !last) {
+            return false;
         }
         try {
+            var owed = records.of(of).stream().map(CleanupRecords.Entry::resource).toList();
+            if (idle) {
+                // Not killed: a database may be in the middle of a clean shutdown.
+                owed.forEach(resource -> open.memos().putIfAbsent(resource, Kept.UNFINISHED));
+            }
+            var left = new ArrayList<String>();
             for (var resource : deeds.unfinished(of, open)) {
-                processHands.kill(of, open, resource, check);
-                for (var put : List.copyOf(open.addresses().entrySet())) {
-                    if (put.getValue().resource().equals(resource)) {
-                        addressHands.remove(open, resource, put.getKey());
-                    }
+                if (!discard(of, open, resource, last) || !idle) {
+                    left.add(resource);
                 }
             }
-            // The next daemon asks for itself.
-            for (var resource : open.mains().keySet()) {
-                processes.endExamination(of, resource);
+            if (last) {
+                left.addAll(owed);
+                left.forEach(resource -> open.memos().putIfAbsent(resource, Kept.UNFINISHED));
             }
+            return last || left.isEmpty();
         } finally {
-            lock.unlock();
+            if (idle) {
+                lock.unlock();
+            }
         }
     }
 
-    private static HandsAnswer.TakenOver page(Map<Claim, Ledger.Open> all, int from) {
+    private boolean discard(GroupEpoch of, Ledger.Open open, String resource, boolean last) {
+        try {
+            return deeds.discard(of, open, resource);
+        } catch (IOException | RefusedException e) {
+            if (last) {
+                notes.accept("resource '" + resource + "' of " + of + " is left to the new daemon: " + e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    /// What runs here, after [#settle].
+    public HandsAnswer.TakenOver page(HandsRequest.TakeOver request) {
+        var all = open(request.incarnation());
+        int from = request.from();
         var kept = new ArrayList<Kept>();
         int skipped = 0;
         int characters = 0;

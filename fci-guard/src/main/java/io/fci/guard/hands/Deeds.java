@@ -8,6 +8,7 @@ import io.fci.guard.machine.RefusedException;
 import io.fci.guard.wire.HandsReason;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -52,6 +53,14 @@ public final class Deeds {
         ledger.release(of);
     }
 
+    /// Closes the epoch unless the daemon that asked was superseded or a stop command is owed.
+    public void release(GroupEpoch of, CleanupRecords records, Check commands, Check check)
+            throws IOException, RefusedException {
+        commands.now();
+        records.requireNone(of);
+        close(of, check);
+    }
+
     public void requireStopped(GroupEpoch of, Ledger.Open open) throws IOException, RefusedException {
         for (var resource : places.resources(of)) {
             var left = left(of, open, resource);
@@ -94,6 +103,20 @@ public final class Deeds {
         open.addresses().values().forEach(put -> names.add(put.resource()));
         names.removeAll(open.memos().keySet());
         return names;
+    }
+
+    /// Kills the processes of a resource and removes its addresses. To be repeated until it returns true.
+    boolean discard(GroupEpoch of, Ledger.Open open, String resource) throws IOException, RefusedException {
+        kill(of, open, resource);
+        if (!isGone(of, open, resource)) {
+            return false;
+        }
+        synchronized (addresses) {
+            for (var address : List.copyOf(open.addresses().keySet())) {
+                remove(open, resource, address);
+            }
+        }
+        return true;
     }
 
     // ---- processes
@@ -196,6 +219,16 @@ public final class Deeds {
     }
 
     // ---- everything that any ownership has here
+
+    /// Whether a stop command that starts now proves anything. A process that survived the teardown may be a start that
+    /// hangs in the kernel and takes effect later.
+    public boolean isConclusive(CleanupRecords.Entry cleanup) {
+        try {
+            return !places.running(cleanup.of(), cleanup.resource());
+        } catch (IOException e) {
+            return false; // Unknown is not stopped; the teardown reports the error.
+        }
+    }
 
     /// Whether a main process is still there.
     public boolean anyMain() {

@@ -1,11 +1,13 @@
 package io.fci.guard.hands;
 
+import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.Signalable;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.machine.Check;
 import io.fci.guard.machine.GroupEpoch;
 import io.fci.guard.machine.Machine;
+import io.fci.guard.machine.Processes;
 import io.fci.guard.machine.RefusedException;
 import io.fci.guard.wire.Claim;
 import io.fci.guard.wire.HandsAnswer;
@@ -26,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -46,6 +49,8 @@ public final class GuardHands {
     private static final long KEEP_MILLIS = 500;
     private static final long BOUND_MILLIS = 1_000;
     private static final long SHORTEN_MILLIS = 100;
+    private static final long EXTENSIONS_MILLIS = 100;
+    private static final long SETTLE_PAUSE_NANOS = 2_000_000;
     private static final long REST_MILLIS = 5_000;
 
     private static final int TERM = 15;
@@ -60,6 +65,8 @@ public final class GuardHands {
     private final Ledger ledger = new Ledger();
     private final Deeds deeds;
     private final ProcessHands processHands;
+    private final Processes processes;
+    private final CleanupRecords records;
     private final Undoings undoings;
     private final Services services;
     private final Examinations examinations;
@@ -92,17 +99,20 @@ public final class GuardHands {
         this.processHands = new ProcessHands(machine.processes(), deeds, outputs,
                 new Lookout(2 * THREADS, THREADS / 2, PATIENCE_NANOS));
         this.examinations = new Examinations(machine.processes(), processHands, words, reaper, chores, pool);
-        this.undoings = new Undoings(machine.undoing(), examinations, chores, run, notes);
-        this.services = new Services(machine.processes(), processHands, reaper, chores, undoings, run, events,
-                notes);
+        var extensions = new TimeoutExtensions(run, events, notes);
+        this.processes = machine.processes();
+        this.records = new CleanupRecords(new CleanupFiles(run), notes);
+        this.undoings = new Undoings(records, machine.undoing(), examinations, extensions, chores);
+        this.services = new Services(processes, processHands, reaper, chores, records, extensions, run, events, notes);
         this.addressHands = new AddressHands(machine.addresses(), deeds, chores, lifetimeSeconds(profile), notes);
         this.tunnelHands = new TunnelHands(machine.tunnels(), addressHands, processHands, deeds);
-        this.daemonChange = new DaemonChange(ledger, deeds, machine.processes(), processHands, addressHands);
+        this.daemonChange = new DaemonChange(ledger, deeds, records, notes);
         this.needs = new Needs(machine.processes(), machine.addresses(), reaper,
                 new Lookout(LOOKING_FOR_NEEDS, 1, PATIENCE_NANOS));
         chores.every(KEEP_MILLIS, "keeper", this::keepAddresses);
         chores.every(BOUND_MILLIS, "outputs", () -> outputs.tidy(this::isHere));
         chores.every(SHORTEN_MILLIS, "words", words::shorten);
+        chores.every(EXTENSIONS_MILLIS, "extensions", extensions::report);
         chores.every(REST_MILLIS, "rest", machine.addresses()::rest);
         new AddressWatch(machine.addresses(), ledger, events,
                 links -> forEachOpen((open, check) -> addressHands.announceOn(links, open, check)), notes).start();
@@ -136,15 +146,35 @@ public final class GuardHands {
     /// @param done it knows all of it
     public void takeOver(HandsRequest.TakeOver request, Check commands, Consumer<HandsAnswer> reply, Runnable done) {
         queue("incarnation " + request.incarnation(), reply, () -> {
-            var answer = daemonChange.takeOver(request, () -> {
+            Check check = () -> {
                 permission.check(request.incarnation());
                 commands.now();
-            });
+            };
+            check.now();
+            if (request.from() == 0) {
+                long end = BootClock.now() + DaemonChange.SETTLE_NANOS;
+                while (!daemonChange.settle(request.incarnation(), BootClock.now() >= end, check)) {
+                    LockSupport.parkNanos(SETTLE_PAUSE_NANOS);
+                }
+                ledger.all().forEach(this::killHealthChecks);
+            }
+            var answer = daemonChange.page(request);
             if (!answer.more()) {
                 done.run();
             }
             reply.accept(answer);
         });
+    }
+
+    /// The next daemon runs its own.
+    private void killHealthChecks(GroupEpoch of, Ledger.Open open) {
+        for (var resource : open.mains().keySet()) {
+            try {
+                processes.endExamination(of, resource);
+            } catch (IOException e) {
+                notes.accept("cannot kill the health check of resource '" + resource + "' of " + of + ": " + e);
+            }
+        }
     }
 
     /// Asks the wire about an address of which nothing is known here. Called and answered like [#perform].
@@ -221,11 +251,11 @@ public final class GuardHands {
     /// Takes back what programs did to this machine beyond their processes, which have to be gone, and returns when that is done; or what
     /// is not, in words.
     public String undoAll() {
-        return undoings.all(leaseFiles::path);
+        return undoings.all(leaseFiles::path, deeds::isConclusive);
     }
 
     boolean hasUndoings() {
-        return undoings.any();
+        return !records.isEmpty();
     }
 
     /// On what is open here.
@@ -289,7 +319,11 @@ public final class GuardHands {
                 close(of, commands, check);
                 reply.accept(new HandsAnswer.Done());
             }
-            case HandsRequest.Spawn spawn -> within(of, commands, open -> spawn(of, open, spawn, check, reply));
+            case HandsRequest.Spawn spawn -> within(of, commands, open -> spawn(of, open, spawn, () -> {
+                // A start may wait for storage for longer than a new daemon waits for it.
+                commands.now();
+                check.now();
+            }, reply));
             case HandsRequest.Listen listen -> within(of, commands, open -> services.listen(open, listen, reply));
             case HandsRequest.Examine examine ->
                 within(of, commands, open -> examinations.begin(of, open, examine, leaseFiles.path(of), check, reply));
@@ -299,7 +333,7 @@ public final class GuardHands {
                 // What may still be doing it is ended first.
                 var main = open.mains().get(undo.resource());
                 if (main != null && !(main instanceof Completed program && program.isDone())) {
-                    processHands.kill(of, open, undo.resource(), check);
+                    processHands.interrupt(of, open, undo.resource(), check);
                 }
                 undoings.undo(of, undo, leaseFiles.path(of), check, reply);
             });
@@ -396,9 +430,7 @@ public final class GuardHands {
             throw new TimeoutException("something is still being done for " + of);
         }
         try {
-            commands.now();
-            undoings.requireNone(of);
-            deeds.close(of, check);
+            deeds.release(of, records, commands, check);
             leaseFiles.end(of);
         } finally {
             lock.unlock();
@@ -406,7 +438,8 @@ public final class GuardHands {
     }
 
     private void fence(GroupEpoch of, Ledger.Open open, String resource) throws IOException, RefusedException {
-        var left = deeds.left(of, open, resource).or(() -> undoings.left(of, resource));
+        var left = deeds.left(of, open, resource)
+                .or(() -> records.find(of, resource).map(CleanupRecords.Entry::describe));
         if (left.isEmpty()) {
             throw new RefusedException(HandsReason.NOT_RUNNING, "nothing of resource '" + resource + "' of " + of
                     + " is left", Map.of("resource", resource));
@@ -434,7 +467,7 @@ public final class GuardHands {
     }
 
     /// The lease in whole seconds, which is the kernel's grain, and one more: a coarse wall behind the guard's own deadline.
-    private static int lifetimeSeconds(Profile profile) {
+    public static int lifetimeSeconds(Profile profile) {
         return Math.toIntExact(Math.ceilDiv(profile.leaseNanos(), 1_000_000_000L)) + 1;
     }
 

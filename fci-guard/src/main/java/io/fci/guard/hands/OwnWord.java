@@ -1,14 +1,18 @@
 package io.fci.guard.hands;
 
 import io.fci.guard.wire.HandsAnswer;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /// What a program says of itself, in the words of `sd_notify(3)`. Those that are not understood here are for other managers.
 final class OwnWord {
     private static final int MOST_STATUS = 500;
+    private static final String EXTEND = "EXTEND_TIMEOUT_USEC=";
 
     private final long watchdogNanos;
     private final SecretValues secrets;
+    private final TimeoutExtension extension;
+    private boolean signalled;
     private boolean ready;
     private boolean reloads;
     private boolean stops;
@@ -19,7 +23,9 @@ final class OwnWord {
 
     /// @param watchdogMillis within which it has to say that it lives, from when it is ready; 0: it need not
     /// @param secrets that it knows: everybody may read what it says
-    OwnWord(long watchdogMillis, SecretValues secrets) {
+    /// @param extension of its start or stop timeout and of the watchdog
+    OwnWord(long watchdogMillis, SecretValues secrets, TimeoutExtension extension) {
+        this.extension = extension;
         this.watchdogNanos = watchdogMillis * 1_000_000;
         this.secrets = secrets;
     }
@@ -29,16 +35,24 @@ final class OwnWord {
     /// @return which process is the main one from now on; empty: it says nothing about that
     OptionalInt hear(String message, long now) {
         var main = OptionalInt.empty();
+        var requested = Optional.<String>empty();
         for (var line : message.split("\n")) {
             switch (line.strip()) {
                 case "READY=1" -> {
-                    lived = ready ? lived : now;
+                    if (!ready) {
+                        resetWatchdog(now);
+                    }
                     ready = true;
                     reloads = false;
                 }
                 case "RELOADING=1" -> reloads = true;
                 case "STOPPING=1" -> stops = true;
-                case "WATCHDOG=1" -> lived = now;
+                case "WATCHDOG=1" -> {
+                    if (ready) {
+                        resetWatchdog(now);
+                    }
+                }
+                case String it when it.startsWith(EXTEND) -> requested = Optional.of(it.substring(EXTEND.length()));
                 case "WATCHDOG=trigger" -> ill = true;
                 case String it when it.startsWith("STATUS=") -> {
                     var said = secrets.hide(it.substring("STATUS=".length()));
@@ -51,7 +65,26 @@ final class OwnWord {
                 }
             }
         }
+        // Applied last: it belongs to the phase that the same message begins.
+        requested.ifPresent(micros -> extension.request(micros, now));
         return main;
+    }
+
+    private void resetWatchdog(long now) {
+        lived = now;
+        resetUnlessStopping();
+    }
+
+    /// It is about to get its stop signal. Time that it requested for starting or running does not count for the stop.
+    void signalled() {
+        resetUnlessStopping();
+        signalled = true;
+    }
+
+    private void resetUnlessStopping() {
+        if (!stops && !signalled) {
+            extension.reset();
+        }
     }
 
     boolean isReady() {
@@ -68,7 +101,7 @@ final class OwnWord {
         if (ill) {
             return no("it says that something is wrong with it (WATCHDOG=trigger)");
         }
-        if (watchdogNanos > 0 && now - lived > watchdogNanos) {
+        if (watchdogNanos > 0 && now - lived > watchdogNanos && extension.remainingMillis(now) == 0) {
             return no("it has not said for " + time(watchdogNanos / 1_000_000) + " that it lives (WATCHDOG=1)");
         }
         return new HandsAnswer.Said(true, reloads

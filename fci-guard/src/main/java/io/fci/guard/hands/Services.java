@@ -41,7 +41,8 @@ final class Services {
     private final ProcessHands hands;
     private final Reaper reaper;
     private final Chores chores;
-    private final Undoings undoings;
+    private final CleanupRecords records;
+    private final TimeoutExtensions extensions;
     private final Path directory;
     private final Consumer<ToDaemon> events;
     private final Consumer<String> notes;
@@ -53,13 +54,15 @@ final class Services {
     private record Listening(Supervised service, Path file) {}
 
     /// @param run the run directory
-    Services(Processes processes, ProcessHands hands, Reaper reaper, Chores chores, Undoings undoings, Path run,
-            Consumer<ToDaemon> events, Consumer<String> notes) throws IOException {
+    Services(Processes processes, ProcessHands hands, Reaper reaper, Chores chores, CleanupRecords records,
+            TimeoutExtensions extensions, Path run, Consumer<ToDaemon> events, Consumer<String> notes)
+            throws IOException {
         this.processes = processes;
         this.hands = hands;
         this.reaper = reaper;
         this.chores = chores;
-        this.undoings = undoings;
+        this.records = records;
+        this.extensions = extensions;
         this.directory = run.resolve(DIRECTORY);
         this.events = events;
         this.notes = notes;
@@ -94,29 +97,34 @@ final class Services {
             Check check, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
             throws IOException, RefusedException {
         var service = new Completed(new Home(of, request.resource()), ended::accept);
-        var undoing = undoings.expect(of, request, how.undo(), how.undoMillis());
+        var undoing = records.add(of, request, how.undo(), how.undoMillis());
+        var tracked = extensions.track(of, request.resource());
         Child child;
         try {
-            child = hands.spawn(of, open, request, leaseFile, service::begin, check);
+            child = hands.spawn(of, open, tracked.withFile(request), leaseFile, service::begin, check);
         } catch (IOException | RefusedException e) {
-            undoing.ifPresent(undoings::forget);
+            tracked.close();
+            undoing.ifPresent(records::remove);
             throw e;
         }
         reply.accept(new HandsAnswer.Spawned(child.pid()));
-        reaper.watch(child, service::started);
+        reaper.watch(child, ending -> {
+            tracked.close();
+            service.started(ending);
+        });
     }
 
     /// Starts the program of a resource that looks after what the service manager runs.
     void start(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, HandsRequest.Attending how, Path leaseFile,
             Check check, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
             throws IOException, RefusedException {
-        var undoing = undoings.expect(of, request, how.undo(), how.undoMillis());
+        var undoing = records.add(of, request, how.undo(), how.undoMillis());
         try {
             check.now();
             processes.allowUnits();
             start(of, open, request, new HandsRequest.Notified(0), leaseFile, check, reply, ended);
         } catch (IOException | RefusedException e) {
-            undoing.ifPresent(undoings::forget);
+            undoing.ifPresent(records::remove);
             throw e;
         }
     }
@@ -127,12 +135,14 @@ final class Services {
             throws IOException, RefusedException {
         var environment = hands.given(request);
         var file = directory.resolve(Long.toString(numbers.incrementAndGet()));
-        var service = new Supervised(new Home(of, request.resource()), socket(file),
-                new OwnWord(how.watchdogMillis(), SecretValues.in(environment)), (it, ending) -> {
+        var socket = socket(file);
+        var tracked = extensions.track(of, request.resource());
+        var service = new Supervised(new Home(of, request.resource()), socket,
+                new OwnWord(how.watchdogMillis(), SecretValues.in(environment), tracked.extension()), (it, ending) -> {
+                    tracked.close();
                     wakeup.wake();
                     ended.accept(it, ending);
                 });
-        arriving.add(new Listening(service, file));
         try {
             var started = told(request, environment, file, how.watchdogMillis());
             var child = hands.spawn(of, open, started, leaseFile, service::begin, check);
@@ -140,9 +150,12 @@ final class Services {
             reply.accept(new HandsAnswer.Spawned(child.pid()));
             reaper.watch(child, ending -> service.ended(child, ending));
         } catch (IOException | RefusedException e) {
+            tracked.close();
             service.forget();
             throw e;
         } finally {
+            // Not earlier: a MAINPID that is read before the start is registered would be overwritten by it.
+            arriving.add(new Listening(service, file));
             wakeup.wake();
         }
     }

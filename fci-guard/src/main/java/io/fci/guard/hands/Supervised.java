@@ -6,7 +6,9 @@ import io.fci.guard.linux.NotifySocket;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.wire.HandsAnswer;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -44,14 +46,14 @@ final class Supervised implements Service {
     /// What is on the socket, as far as one look goes: everybody can send there without end, and nobody may wait for that.
     ///
     /// @return whether there may be more
-    synchronized boolean hear() {
+    boolean hear() {
+        // Listing the processes of a resource is slow, so a stranger that floods the socket is looked up once.
+        var strangers = new HashSet<Integer>();
         try {
             for (int i = 0; i < MOST_AT_ONCE; i++) {
-                var next = receive();
-                if (next.isEmpty()) {
+                if (!hearNext(strangers)) {
                     return false;
                 }
-                hear(next.get());
             }
         } catch (IOException e) {
             kin.note("what " + kin.name() + " says of itself: " + e.getMessage());
@@ -59,12 +61,17 @@ final class Supervised implements Service {
         return true;
     }
 
-    private Optional<NotifySocket.Message> receive() throws SystemCallException {
-        return ended ? Optional.empty() : socket.receive();
+    /// @return whether there was a message
+    private synchronized boolean hearNext(Set<Integer> strangers) throws IOException {
+        var next = ended ? Optional.<NotifySocket.Message>empty() : socket.receive();
+        if (next.isPresent() && !strangers.contains(next.get().pid())) {
+            hear(next.get(), strangers);
+        }
+        return next.isPresent();
     }
 
     /// Everybody on this machine can send here, and only processes of the resource are heard.
-    private void hear(NotifySocket.Message message) throws IOException {
+    private void hear(NotifySocket.Message message, Set<Integer> strangers) throws IOException {
         if (main.filter(process -> process.pid() == message.pid()).isEmpty()
                 && !kin.members().contains(message.pid())) {
             if (!ignored) {
@@ -72,6 +79,7 @@ final class Supervised implements Service {
                         + " and is none of it: what such processes say is ignored");
             }
             ignored = true;
+            strangers.add(message.pid());
             return;
         }
         var named = word.hear(message.text(), BootClock.now());
@@ -138,6 +146,7 @@ final class Supervised implements Service {
         Optional<Child> to;
         synchronized (this) {
             to = main;
+            word.signalled();
         }
         return to.isPresent() && to.get().signal(signo);
     }

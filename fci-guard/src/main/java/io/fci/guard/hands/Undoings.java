@@ -5,243 +5,168 @@ import io.fci.guard.machine.Check;
 import io.fci.guard.machine.GroupEpoch;
 import io.fci.guard.machine.Processes;
 import io.fci.guard.machine.RefusedException;
-import io.fci.guard.wire.GuardCodec;
 import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.HandsReason;
 import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.ToGuard;
-import io.fci.guard.wire.WireException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/// What programs did to this machine that ends with no process, such as a mount, and the programs that take it back. Each is written into the
-/// run directory before anything is done, so that the guard that follows a dead one takes it back, too.
+/// Runs the stop commands of [CleanupRecords]: one when the daemon asks, or all as [CleanupSchedule] decides.
 final class Undoings {
-    private static final String DIRECTORY = "undo";
-    private static final long AGAIN_NANOS = 500_000_000;
-    /// What is told to end by force has ended by then, or hangs in the kernel.
-    private static final long GRACE_MILLIS = 5_000;
+    private static final String TIMEOUT = "FCI_TIMEOUT_MILLIS";
+    private static final String OCF_TIMEOUT = "OCF_RESKEY_CRM_meta_timeout";
+    private static final int POLL_MILLIS = 100;
     private static final int TIDY_MILLIS = 200;
 
+    private final CleanupRecords records;
     private final Processes places;
     private final Examinations programs;
+    private final TimeoutExtensions extensions;
     private final Chores chores;
-    private final Path directory;
-    private final Consumer<String> notes;
-    /// By the order in which they were begun.
-    private final ConcurrentSkipListMap<Long, HandsRequest.Examine> all = new ConcurrentSkipListMap<>();
-    private final Set<Long> underWay = ConcurrentHashMap.newKeySet();
+    private final Map<CleanupRecords.Entry, Attempt> underWay = new ConcurrentHashMap<>();
 
-    /// @param run the run directory
-    Undoings(Processes places, Examinations programs, Chores chores, Path run, Consumer<String> notes)
-            throws IOException {
+    private record Attempt(TimeoutExtensions.Tracked program, CompletableFuture<HandsAnswer> answer) {}
+
+    private record Finished(CleanupRecords.Entry entry, Optional<String> failure) {}
+
+    Undoings(CleanupRecords records, Processes places, Examinations programs, TimeoutExtensions extensions,
+            Chores chores) {
+        this.records = records;
         this.places = places;
         this.programs = programs;
+        this.extensions = extensions;
         this.chores = chores;
-        this.directory = run.resolve(DIRECTORY);
-        this.notes = notes;
-        // They hold the environment of programs.
-        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(
-                "rwx------")));
-        read();
-    }
-
-    private void read() throws IOException {
-        try (var files = Files.newDirectoryStream(directory, "[0-9]*")) {
-            for (var file : files) {
-                if (GuardCodec.decode(ByteBuffer.wrap(
-                        Files.readAllBytes(file))) instanceof ToGuard.Request(var number, HandsRequest.Examine undo)) {
-                    all.put(number, undo);
-                } else {
-                    throw new IOException(file + " says nothing that could be undone; remove it when you have looked");
-                }
-            }
-        } catch (WireException e) {
-            throw new IOException("what an earlier guard wrote into " + directory + " is not readable: "
-                    + e.getMessage(), e);
-        }
-    }
-
-    /// The program of a resource is about to be started.
-    ///
-    /// @param argv takes back what it will do, within `limitMillis` when this guard has to do that by itself
-    /// @return what to forget if it is not; empty: a kill takes it all back
-    Optional<Long> expect(GroupEpoch of, HandsRequest.Spawn program, List<String> argv, int limitMillis)
-            throws IOException, RefusedException {
-        var left = left(of, program.resource());
-        if (left.isPresent()) {
-            throw new RefusedException(HandsReason.ALREADY_RUNNING, left.get(), Map.of("resource", program.resource()));
-        }
-        if (argv.isEmpty()) {
-            return Optional.empty();
-        }
-        var undo = new HandsRequest.Examine(new HandsRequest.Spawn(program.claim(), program.resource(), argv,
-                program.env(), program.user(), program.directory(), new HandsRequest.Started(), program.terms()),
-                limitMillis);
-        return Optional.of(write(undo));
-    }
-
-    private synchronized long write(HandsRequest.Examine undo) throws IOException {
-        long number = all.isEmpty() ? 1 : all.lastKey() + 1;
-        var file = directory.resolve(Long.toString(number));
-        var next = directory.resolve("next");
-        Files.write(next, GuardCodec.encode(new ToGuard.Request(number, undo)));
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        all.put(number, undo);
-        return number;
-    }
-
-    void forget(long number) {
-        all.remove(number);
-        try {
-            Files.deleteIfExists(directory.resolve(Long.toString(number)));
-        } catch (IOException e) {
-            // The next guard would do it once more, which does no harm.
-            notes.accept("what is undone stays written: " + e);
-        }
-    }
-
-    boolean any() {
-        return !all.isEmpty();
-    }
-
-    private Optional<Map.Entry<Long, HandsRequest.Examine>> find(GroupEpoch of, String resource) {
-        return all.descendingMap().entrySet().stream()
-                .filter(each -> of(each.getValue()).equals(of) && each.getValue().program().resource().equals(resource))
-                .findFirst();
-    }
-
-    private static GroupEpoch of(HandsRequest.Examine undo) {
-        return new GroupEpoch(undo.claim().group(), undo.claim().epoch());
-    }
-
-    private static String words(HandsRequest.Examine undo) {
-        return "what resource '" + undo.program().resource() + "' did is not taken back";
-    }
-
-    /// What of the resource is there, in words.
-    Optional<String> left(GroupEpoch of, String resource) {
-        return find(of, resource).map(each -> words(each.getValue()));
-    }
-
-    void requireNone(GroupEpoch of) throws RefusedException {
-        for (var undo : all.values()) {
-            if (of(undo).equals(of)) {
-                throw Deeds.notStopped(of, words(undo), undo.program().resource());
-            }
-        }
     }
 
     /// Answered at once when there is nothing to undo, otherwise when the program has ended.
-    void undo(GroupEpoch of, HandsRequest.Undo request, Path leaseFile, Check check, Consumer<HandsAnswer> reply)
-            throws IOException, RefusedException {
-        var last = find(of, request.resource());
-        if (last.isEmpty()) {
-            reply.accept(new HandsAnswer.Done());
+    void undo(GroupEpoch of, HandsRequest.Undo request, Path leaseFile, Check check, Consumer<HandsAnswer> reply) {
+        records.find(of, request.resource()).ifPresentOrElse(
+                entry -> run(entry, request.limitMillis(), leaseFile, check, true, reply),
+                () -> reply.accept(new HandsAnswer.Done()));
+    }
+
+    /// A command that already runs, for an earlier daemon or since before the lease was lost, is awaited instead.
+    ///
+    /// @param conclusive whether success proves that the resource is stopped
+    private void run(CleanupRecords.Entry entry, int limitMillis, Path leaseFile, Check check, boolean conclusive,
+            Consumer<HandsAnswer> reply) {
+        var attempt = new Attempt(extensions.track(entry.of(), entry.resource()), new CompletableFuture<>());
+        var earlier = underWay.putIfAbsent(entry, attempt);
+        if (earlier != null) {
+            attempt.program().close();
+            var _ = earlier.answer().thenAccept(reply);
             return;
         }
-        run(last.get().getKey(), new HandsRequest.Examine(last.get().getValue().program(), request.limitMillis()),
-                leaseFile, check, reply);
-    }
-
-    private void run(long number, HandsRequest.Examine undo, Path leaseFile, Check check, Consumer<HandsAnswer> reply)
-            throws IOException, RefusedException {
-        if (!underWay.add(number)) {
-            throw new RefusedException(HandsReason.BUSY, "resource '" + undo.program().resource() + "' of " + of(undo)
-                    + " is being undone", Map.of());
+        var place = new Apart(entry.of(), entry.resource(), attempt.program());
+        Consumer<HandsAnswer> finish = answer -> {
+            if (conclusive && failure(entry, answer).isEmpty()) {
+                records.remove(entry);
+            }
+            attempt.program().close();
+            underWay.remove(entry);
+            chores.after(TIDY_MILLIS, "removing the place of a program", place::remove);
+            attempt.answer().complete(answer);
+            reply.accept(answer);
+        };
+        if (!records.contains(entry)) {
+            finish.accept(new HandsAnswer.Done());
+            return;
         }
-        var place = new Apart(of(undo), undo.program().resource());
         try {
-            programs.run(of(undo), undo, place, leaseFile, check, answer -> {
-                if (answer instanceof HandsAnswer.Examined(var status, var signal, var late, _) && status == 0
-                        && signal == 0 && !late) {
-                    forget(number);
-                }
-                chores.after(TIDY_MILLIS, "removing the place of a program", place::remove);
-                underWay.remove(number);
-                reply.accept(answer);
-            });
-        } catch (IOException | RefusedException | RuntimeException e) {
-            underWay.remove(number);
-            throw e;
+            var program = attempt.program().withFile(withTimeout(entry.command().program(), limitMillis));
+            programs.run(entry.of(), new HandsRequest.Examine(program, limitMillis), place, leaseFile, check, finish);
+        } catch (RefusedException e) {
+            finish.accept(e.answer());
+        } catch (IOException | RuntimeException e) {
+            finish.accept(new HandsAnswer.Refused(HandsReason.SYSTEM, "cannot run the stop command: " + e, Map.of()));
         }
     }
 
-    /// Everything, the newest first. What could not be undone within its time, in words.
+    /// The recorded environment is that of the start, and the stop timeout may have changed since.
+    private static HandsRequest.Spawn withTimeout(HandsRequest.Spawn program, int limitMillis) {
+        var environment = new HashMap<>(program.env());
+        environment.put(TIMEOUT, Integer.toString(limitMillis));
+        environment.replace(OCF_TIMEOUT, Integer.toString(limitMillis));
+        return new HandsRequest.Spawn(program.claim(), program.resource(), program.argv(), environment, program.user(),
+                program.directory(), program.beginning(), program.terms());
+    }
+
+    /// Runs every stop command and returns what is not proven to be stopped, or the empty string.
     ///
     /// @param leaseFile of an ownership
-    String all(Function<GroupEpoch, Path> leaseFile) {
-        for (var each : all.descendingMap().entrySet()) {
-            var problem = now(each.getKey(), each.getValue(), leaseFile.apply(of(each.getValue())));
-            if (!problem.isEmpty()) {
-                return problem;
-            }
-        }
-        return "";
-    }
-
-    private String now(long number, HandsRequest.Examine undo, Path leaseFile) {
-        long end = BootClock.now() + undo.limitMillis() * 1_000_000L;
-        while (true) {
-            var problem = once(number, undo, leaseFile);
-            if (!all.containsKey(number)) {
-                return "";
-            }
-            if (BootClock.now() >= end) {
-                return of(undo) + ": " + words(undo) + ": " + problem;
-            }
-            LockSupport.parkNanos(AGAIN_NANOS);
-        }
-    }
-
-    private String once(long number, HandsRequest.Examine undo, Path leaseFile) {
-        var answer = new CompletableFuture<HandsAnswer>();
+    /// @param conclusive whether the success of a command that starts now would prove that its resource is stopped
+    String all(Function<GroupEpoch, Path> leaseFile, Predicate<CleanupRecords.Entry> conclusive) {
+        var owed = records.all();
+        var schedule = new CleanupSchedule(owed, records.unreadable());
+        var results = new LinkedBlockingQueue<Finished>();
+        // Starting a program blocks on storage that hangs. The schedule bounds the number of these threads.
+        var threads = Thread.ofPlatform().daemon().stackSize(GuardHands.HAND_STACK_BYTES).name("cleanup-", 0);
         try {
-            run(number, undo, leaseFile, () -> {}, answer::complete);
-            return switch (answer.get(undo.limitMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
-                case HandsAnswer.Examined(var status, var signal, var late, var said) ->
-                    undo.program().argv().getFirst() + (late
-                            ? " did not end within " + undo.limitMillis() + " ms"
-                            : signal != 0 ? " was killed by signal " + signal : " exits with " + status)
-                            + (said.isBlank() ? "" : ": " + said.strip());
-                case HandsAnswer.Refused refused -> refused.sentence();
-                case HandsAnswer other -> throw new IllegalStateException("answered with " + other);
-            };
-        } catch (IOException | RefusedException e) {
-            return String.valueOf(e.getMessage());
-        } catch (TimeoutException e) {
-            return undo.program().argv().getFirst() + " cannot be ended";
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
+            while (!schedule.isOver()) {
+                reportExtensions(schedule);
+                for (var entry : schedule.due(BootClock.now())) {
+                    threads.start(() -> run(entry, entry.command().limitMillis(), leaseFile.apply(entry.of()), () -> {},
+                            conclusive.test(entry),
+                            answer -> results.add(new Finished(entry, failure(entry, answer)))));
+                }
+                for (var next = results.poll(POLL_MILLIS, TimeUnit.MILLISECONDS); next != null; next = results.poll()) {
+                    schedule.finished(next.entry(), next.failure(), BootClock.now());
+                }
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "this guard is ending";
         }
+        return !schedule.problem().isEmpty()
+                ? schedule.problem()
+                : owed.stream().filter(records::contains).findFirst()
+                        .map(entry -> entry.of() + ": resource '" + entry.resource() + "' still has processes")
+                        .orElse("");
+    }
+
+    private void reportExtensions(CleanupSchedule schedule) {
+        underWay.forEach((entry, attempt) -> {
+            long millis = attempt.program().remainingMillis();
+            if (millis > 0) {
+                schedule.extended(entry, BootClock.now() + millis * 1_000_000);
+            }
+        });
+    }
+
+    private static Optional<String> failure(CleanupRecords.Entry entry, HandsAnswer answer) {
+        return switch (answer) {
+            case HandsAnswer.Done _ -> Optional.empty();
+            case HandsAnswer.Examined(var status, var signal, var late, _) when status == 0 && signal == 0 && !late ->
+                Optional.empty();
+            case HandsAnswer.Examined(var status, var signal, var late, var said) ->
+                Optional.of(entry.command().program().argv().getFirst() + (late
+                        ? " did not end within " + entry.command().limitMillis() + " ms"
+                        : signal != 0 ? " was killed by signal " + signal : " exits with " + status)
+                        + (said.isBlank() ? "" : ": " + said.strip()));
+            case HandsAnswer.Refused refused -> Optional.of(refused.sentence());
+            case HandsAnswer other -> throw new IllegalStateException("answered with " + other);
+        };
     }
 
     /// A place apart from those of groups.
     private final class Apart implements Examinations.Place {
         private final GroupEpoch of;
         private final String resource;
+        private final TimeoutExtensions.Tracked program;
 
-        Apart(GroupEpoch of, String resource) {
+        Apart(GroupEpoch of, String resource, TimeoutExtensions.Tracked program) {
+            this.program = program;
             this.of = of;
             this.resource = resource;
         }
@@ -250,8 +175,15 @@ final class Undoings {
         public List<String> joining(List<String> argv) throws IOException {
             // One of an earlier guard may still be at it.
             places.kill(of, resource);
-            places.open(of);
-            return places.joining(of, resource, argv);
+            synchronized (Undoings.this) {
+                places.open(of);
+                return places.joining(of, resource, argv);
+            }
+        }
+
+        @Override
+        public long extensionMillis() {
+            return program.remainingMillis();
         }
 
         @Override
@@ -259,11 +191,16 @@ final class Undoings {
             places.kill(of, resource);
         }
 
+        /// The place of a command that is about to join it is empty, too, and must stay.
         void remove() throws IOException {
-            if (!places.running(of, resource)) {
-                places.remove(of, resource);
-                if (places.resources(of).isEmpty()) {
-                    places.remove(of);
+            synchronized (Undoings.this) {
+                boolean inUse = underWay.keySet().stream()
+                        .anyMatch(entry -> entry.of().equals(of) && entry.resource().equals(resource));
+                if (!inUse && !places.running(of, resource)) {
+                    places.remove(of, resource);
+                    if (places.resources(of).isEmpty()) {
+                        places.remove(of);
+                    }
                 }
             }
         }

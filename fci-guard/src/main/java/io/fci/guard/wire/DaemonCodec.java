@@ -27,6 +27,8 @@ public final class DaemonCodec {
             case ToDaemon.Exited m -> out.tag(9).text(m.group()).i64(m.epoch()).text(m.resource()).i64(m.pid())
                     .i32(m.status()).i32(m.signal());
             case ToDaemon.HandedOver m -> out.tag(51).text(m.group()).i64(m.epoch()).text(m.resource());
+            case ToDaemon.TimeoutExtended m ->
+                out.tag(60).text(m.group()).i64(m.epoch()).text(m.resource()).i64(m.millis());
             case ToDaemon.AddressLost m -> out.tag(10).text(m.group()).i64(m.epoch()).text(m.resource())
                     .bytes(m.address().getAddress());
             case ToDaemon.Health m -> health(out.tag(50), m.health());
@@ -54,6 +56,7 @@ public final class DaemonCodec {
             case 9 -> new ToDaemon.Exited(in.text(), in.i64(), in.text(), in.i64(), in.i32(), in.i32());
             case 10 -> new ToDaemon.AddressLost(in.text(), in.i64(), in.text(), GuardCodec.address(in));
             case 51 -> new ToDaemon.HandedOver(in.text(), in.i64(), in.text());
+            case 60 -> new ToDaemon.TimeoutExtended(in.text(), in.i64(), in.text(), in.i64());
             case 50 -> new ToDaemon.Health(health(in));
             case 11 -> new ToDaemon.Reply(in.i64(), answer(in));
             case 12 -> new ToDaemon.Alive();

@@ -66,6 +66,11 @@ public sealed interface ToDaemon {
     /// Another process is the main one of a resource from now on, and it may say something else of itself.
     record HandedOver(String group, long epoch, String resource) implements ToDaemon {}
 
+    /// The program that starts or stops a resource has asked for more time. Repeated while the request lasts.
+    ///
+    /// @param millis from now; 0: the work for which it needed the time is over
+    record TimeoutExtended(String group, long epoch, String resource, long millis) implements ToDaemon {}
+
     /// An address that was added for a resource is no longer on the machine, and the guard did not remove it; or nobody reaches
     /// it any more, as its interface is down.
     record AddressLost(String group, long epoch, String resource, InetAddress address) implements ToDaemon {}

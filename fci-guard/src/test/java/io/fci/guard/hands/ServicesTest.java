@@ -34,10 +34,9 @@ class ServicesTest {
             import os, socket, sys
             s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
             s.connect(os.environ['NOTIFY_SOCKET'])
-            while True:
-                with open(sys.argv[1]) as words:
-                    for line in words:
-                        s.send(line.strip().replace('|', '\\n').encode())
+            # Also open for writing: a pipe that is closed and opened again loses what arrives in between.
+            for line in open(os.open(sys.argv[1], os.O_RDWR)):
+                s.send(line.strip().replace('|', '\\n').encode())
             """;
 
     @TempDir
@@ -63,9 +62,11 @@ class ServicesTest {
     void close() throws Exception {
         assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
         assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
-        try (var left = Files.list(home.resolve("notify"))) {
-            Deadline.until("its socket is gone", 5_000, () -> Files.list(home.resolve("notify")).findAny().isEmpty());
-        }
+        Deadline.until("its socket is gone", 20_000, () -> {
+            try (var left = Files.list(home.resolve("notify"))) {
+                return left.findAny().isEmpty();
+            }
+        });
     }
 
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
@@ -130,8 +131,26 @@ class ServicesTest {
         parrot(300);
         say("READY=1");
         until(new HandsAnswer.Said(false, "it has not said for 300 ms that it lives (WATCHDOG=1)"));
-        say("WATCHDOG=1");
+        say("EXTEND_TIMEOUT_USEC=3600000000");
         until(new HandsAnswer.Said(true, "it says that it is ready"));
+    }
+
+    @Test
+    void anExtensionIsReportedUntilTheStartOrTheStopIsOver() throws Exception {
+        parrot(0);
+        say("EXTEND_TIMEOUT_USEC=3600000000");
+        assertThat(nextExtension()).isBetween(1L, 3_600_000L);
+        say("READY=1");
+        Deadline.until("the extension is withdrawn", 20_000, () -> nextExtension() == 0);
+        say("STOPPING=1|EXTEND_TIMEOUT_USEC=3600000000");
+        assertThat(nextExtension()).isPositive();
+        assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        Deadline.until("the extension is withdrawn", 20_000,
+                () -> events.contains(new ToDaemon.TimeoutExtended("orders", 7, "web", 0)));
+    }
+
+    private long nextExtension() throws InterruptedException {
+        return ((ToDaemon.TimeoutExtended) events.poll(20, TimeUnit.SECONDS)).millis();
     }
 
     /// Everybody may read it, and only the guard knows what the files of its node say.

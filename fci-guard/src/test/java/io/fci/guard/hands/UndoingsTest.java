@@ -4,22 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.machine.LoopbackMachine;
 import io.fci.guard.testbed.Deadline;
+import io.fci.guard.testbed.Shell;
 import io.fci.guard.wire.Claim;
 import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.HandsReason;
 import io.fci.guard.wire.HandsRequest;
+import io.fci.guard.wire.Kept;
 import io.fci.guard.wire.Profile;
 import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.wire.ToGuard;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,9 +62,21 @@ class UndoingsTest {
     }
 
     private void start(String resource, String work, String undo) throws Exception {
-        var answer = ask(new HandsRequest.Spawn(ORDERS, resource, List.of("/bin/sh", "-c", work),
-                Map.of("WORK", this.work.toString()), Optional.empty(), Optional.empty(), new HandsRequest.Completed(
-                        undo.isEmpty() ? List.of() : List.of("/bin/sh", "-c", undo), 2_000),
+        start(ORDERS, resource, work, undo, 2_000);
+    }
+
+    private void online(String group, String resource, String undo, int undoMillis) throws Exception {
+        var claim = new Claim(1, group, 7);
+        assertThat(ask(new HandsRequest.Open(claim))).isEqualTo(DONE);
+        start(claim, resource, "true", undo, undoMillis);
+        assertThat(((HandsAnswer.Said) ask(new HandsRequest.Listen(claim, resource, 15_000))).well()).isTrue();
+    }
+
+    private void start(Claim claim, String resource, String work, String undo, int undoMillis) throws Exception {
+        var answer = ask(new HandsRequest.Spawn(claim, resource, List.of("/bin/sh", "-c", work),
+                Map.of("WORK", this.work.toString(), "OCF_RESKEY_CRM_meta_timeout", "1"), Optional.empty(),
+                Optional.empty(), new HandsRequest.Completed(
+                        undo.isEmpty() ? List.of() : List.of("/bin/sh", "-c", undo), undoMillis),
                 HandsRequest.Terms.usual()));
         assertThat(answer).isInstanceOf(HandsAnswer.Spawned.class);
     }
@@ -177,5 +195,90 @@ class UndoingsTest {
         assertThat(Files.readAllLines(work)).containsExactly("disk", "files", "no files", "no disk");
         assertThat(guard().undoAll()).isEmpty();
         assertThat(Files.readAllLines(work)).hasSize(4);
+    }
+
+    @Test
+    void aStopThatFailsOrHangsHoldsUpNoOtherAndStaysOnRecord() throws Exception {
+        online("a", "disk", "echo a >> $WORK", 60_000);
+        online("b", "disk", "echo b >> $WORK", 60_000);
+        online("b", "fails", "exit 1", 1);
+        online("c", "hangs", "sleep 1000", 1);
+        for (var guard : List.<Callable<GuardHands>>of(() -> hands, this::guard)) {
+            assertThat(guard.call().undoAll()).contains("'fails'", "'hangs'").doesNotContain("'disk'");
+            assertThat(Files.readAllLines(work)).containsExactlyInAnyOrder("a", "b");
+        }
+    }
+
+    /// Each command can finish only while the other runs.
+    @Test
+    void groupsAreCleanedUpConcurrently() throws Exception {
+        Shell.run("mkfifo", work.toString());
+        online("a", "disk", "echo > $WORK", 30_000);
+        online("b", "disk", "cat $WORK", 30_000);
+        assertThat(hands.undoAll()).isEmpty();
+    }
+
+    @Test
+    void anUnreadableRecordIsReportedAndTheOthersAreRun() throws Exception {
+        online("a", "disk", "touch $WORK", 60_000);
+        var damaged = Files.write(home.resolve("undo/2"), new byte[]{6, 0});
+        var empty = Files.createFile(home.resolve("undo/3"));
+        assertThat(guard().undoAll()).contains(damaged + " is unreadable", empty + " is unreadable");
+        assertThat(work).exists();
+        assertThat(damaged).exists();
+    }
+
+    /// Its command writes a variable to the file `work`.
+    @Test
+    void aRecordThatRelease18084d3WroteIsRun() throws Exception {
+        var written = Files.write(home.resolve("undo/3"), Base64.getMimeDecoder().decode("""
+                BgAAAAAAAAADYAAAdTAAAAAAAAAAAQADb2xkAAAAAAAAAAUABGRpc2sAAwAHL2Jpbi9zaAACLWMAJWVjaG8gJEEgPiAke0ZD
+                SV9MRUFTRV9GSUxFJS8qLyp9L3dvcmsAAQABQQAHc3RvcHBlZAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=
+                """));
+        assertThat(guard().undoAll()).isEmpty();
+        assertThat(work).hasContent("stopped");
+        assertThat(written).doesNotExist();
+    }
+
+    @Test
+    void aStopProvesNothingWhileTheStartStillRuns() throws Exception {
+        start(ORDERS, "disk", "touch $WORK; exec sleep 1000", "rm -f $WORK", 60_000);
+        Deadline.until("it has begun", 20_000, () -> Files.exists(work));
+        assertThat(guard().undoAll()).contains("'disk' still has processes");
+        assertThat(work).doesNotExist();
+        assertThat(home.resolve("undo/1")).exists();
+        undo("disk");
+        end("disk");
+    }
+
+    @Test
+    void aStopCommandIsToldItsOwnTimeout() throws Exception {
+        online("orders", "disk", "echo $FCI_TIMEOUT_MILLIS $OCF_RESKEY_CRM_meta_timeout", 60_000);
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, "10000 10000\n"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void startAndStopCommandsExtendTheirTimeouts() throws Exception {
+        var extend = "echo 600000000 > $FCI_EXTEND_TIMEOUT_FILE; ";
+        start("disk", extend + "exec sleep 1000", extend + "sleep 3.5");
+        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.TimeoutExtended.class,
+                extended -> assertThat(extended.millis()).isBetween(1L, 600_000L));
+        assertThat(ask(new HandsRequest.Undo(ORDERS, "disk", 3_000)))
+                .isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        assertThat(home.resolve("extend")).isEmptyDirectory();
+        end("disk");
+    }
+
+    @Test
+    void aNewDaemonIsToldWhichStopCommandsItOwes() throws Exception {
+        online("a", "disk", "true", 60_000);
+        online("b", "disk", "true", 60_000);
+        online("b", "plain", "", 60_000);
+        hands.keep(new ToGuard.Keep(new Claim(1, "a", 7), "disk", Optional.of("online")));
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.takeOver(new HandsRequest.TakeOver(1, 0), () -> {}, answer::complete, () -> {});
+        assertThat(((HandsAnswer.TakenOver) answer.get(20, TimeUnit.SECONDS)).kept()).extracting(Kept::memo)
+                .containsExactly("online", Kept.UNFINISHED);
     }
 }

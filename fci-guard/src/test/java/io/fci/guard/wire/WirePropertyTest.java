@@ -231,6 +231,7 @@ class WirePropertyTest {
                         Arbitraries.integers()).as(ToDaemon.Exited::new),
                 Combinators.combine(names(), counts(), names(), addresses()).as(ToDaemon.AddressLost::new),
                 Combinators.combine(names(), counts(), names()).as(ToDaemon.HandedOver::new),
+                Combinators.combine(names(), counts(), names(), counts()).as(ToDaemon.TimeoutExtended::new),
                 Combinators.combine(longs(), answers).as(ToDaemon.Reply::new), healths().map(ToDaemon.Health::new));
     }
 

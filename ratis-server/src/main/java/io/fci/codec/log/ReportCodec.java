@@ -55,7 +55,8 @@ final class ReportCodec {
             }
             case Command.Report.Checked(var well, var words) -> what.setChecked(EntryProto.Report.Checked.newBuilder()
                     .setWell(well).setWords(words));
-            case Command.Report.Stopped() -> what.setStopped(EntryProto.Report.Stopped.getDefaultInstance());
+            case Command.Report.Stopped(var extended) ->
+                what.setStopped(EntryProto.Report.Stopped.newBuilder().setExtended(extended));
             case Command.Report.Failed(var why, var cause) -> {
                 var failed = EntryProto.Report.Failed.newBuilder().setWhy(why);
                 cause.ifPresent(failed::setCause);
@@ -102,7 +103,7 @@ final class ReportCodec {
             }
             case STOPPED -> {
                 at.in("stopped").known(in.getStopped());
-                yield new Command.Report.Stopped();
+                yield new Command.Report.Stopped(in.getStopped().getExtended());
             }
             case FAILED -> {
                 var failed = in.getFailed();

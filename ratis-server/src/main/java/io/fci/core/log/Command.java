@@ -328,7 +328,8 @@ public sealed interface Command {
             return switch (report) {
                 case Report.Online(var checks) -> checks.map(_ -> Feature.HEALTH_CHECKS);
                 case Report.Checked _ -> Optional.of(Feature.HEALTH_CHECKS);
-                case Report.Stopped _,Report.Failed _,Report.Stuck _,Report.Mended _,Report.Seen _ -> Optional.empty();
+                case Report.Stopped(var extended) -> extended ? Optional.of(Feature.EXTENDED_STOPS) : Optional.empty();
+                case Report.Failed _,Report.Stuck _,Report.Mended _,Report.Seen _ -> Optional.empty();
             };
         }
     }
@@ -347,7 +348,12 @@ public sealed interface Command {
         /// @param well all are passed
         record Checked(boolean well, String words) implements Report {}
 
-        record Stopped() implements Report {}
+        /// @param extended it was given more than its stop timeout and was not killed
+        record Stopped(boolean extended) implements Report {
+            public Stopped() {
+                this(false);
+            }
+        }
 
         /// @param cause for programs, like ADDRESS_IN_USE; empty: only the sentence says it
         record Failed(String why, Optional<String> cause) implements Report {

@@ -42,7 +42,7 @@ public final class ReportRules {
             case Report.Online(var checks) -> online(turn, group, resource.checked(checks
                     .flatMap(words -> CheckRules.health(turn, true, words))), c);
             case Report.Checked checked -> CheckRules.checked(turn, group, resource, c, checked);
-            case Report.Stopped() -> {
+            case Report.Stopped _ -> {
                 stopped(turn, group, resource, c);
                 Spares.needed(turn, c.group());
             }
@@ -81,7 +81,7 @@ public final class ReportRules {
     private static boolean aboutTheEnd(ResourceState resource, Report report) {
         return switch (report) {
             case Report.Stuck stuck -> true;
-            case Report.Stopped() -> resource.phase() == Phase.STUCK;
+            case Report.Stopped _ -> resource.phase() == Phase.STUCK;
             case Report.Online online -> false;
             case Report.Checked checked -> false;
             case Report.Failed failed -> false;
@@ -149,7 +149,7 @@ public final class ReportRules {
 
     /// What took all the time that its policy allows did not end by itself.
     private static Optional<String> byForce(Turn turn, Group group, Command.ReportResource c) {
-        return Feature.ENDS_BY_FORCE.isIn(turn.state())
+        return Feature.ENDS_BY_FORCE.isIn(turn.state()) && !c.report().equals(new Report.Stopped(true))
                 ? group.spec().resource(c.resource()).filter(spec -> spec.kind() instanceof ResourceKind.Program)
                         .map(spec -> spec.policy().stopTimeoutMillis()).filter(most -> c.elapsedMillis() >= most)
                         .map(most -> "did not end within " + Times.period(most) + " and was ended by force")

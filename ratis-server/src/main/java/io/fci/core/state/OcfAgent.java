@@ -28,6 +28,9 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
     /// Agents find it in OCF_ROOT.
     public static final String ROOT = "/usr/lib/ocf";
 
+    /// The variable in which each action finds its own timeout, in milliseconds.
+    public static final String TIMEOUT = "OCF_RESKEY_CRM_meta_timeout";
+
     private static final String PARAMETER = "OCF_RESKEY_";
     private static final String REASON = "ocf-exit-reason:";
     private static final String MONITOR = "monitor";
@@ -90,13 +93,14 @@ public record OcfAgent(String agent, SortedMap<String, String> parameters, List<
         return environment;
     }
 
-    /// All its actions find the same. None of them takes an interval above 0 for what it is not, and only stops depend on their time.
+    /// The timeout is that of `validate-all` and `start`; it is replaced when `monitor` or `stop` is run. No action
+    /// misreads an interval above 0.
     @Override
     public SortedMap<String, String> told(String group, String resource, ResourcePolicy policy) {
         var told = new TreeMap<String, String>();
         told.put("OCF_RESOURCE_INSTANCE", group + "_" + resource);
         told.put(PARAMETER + "CRM_meta_interval", Long.toString(policy.checkIntervalMillis()));
-        told.put(PARAMETER + "CRM_meta_timeout", Long.toString(policy.stopTimeoutMillis()));
+        told.put(TIMEOUT, Long.toString(policy.startTimeoutMillis()));
         return told;
     }
 

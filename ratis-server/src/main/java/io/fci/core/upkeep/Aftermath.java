@@ -7,6 +7,7 @@ import io.fci.core.node.Orders.EpochKey;
 import io.fci.core.node.Step;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceKind;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,8 @@ final class Aftermath {
     ///
     /// @param elapsedMillis how long it took
     /// @param orders of now
-    record Ended(Result result, long elapsedMillis, Orders orders, long now) {}
+    /// @param knowsExtendedStops whether every node can read the report of such a stop
+    record Ended(Result result, long elapsedMillis, Orders orders, boolean knowsExtendedStops, long now) {}
 
     void of(Step step, Ended ended) {
         var key = step.owned();
@@ -81,7 +83,7 @@ final class Aftermath {
                     r.ended.ifPresent(how -> broken(s.owned(), r, how, Optional.empty(), 0, ended.now()));
                 }
             }
-            case Result.Answered _ -> throw new IllegalStateException("a start asks nothing");
+            case Result.Answered _,Result.Forced _ -> throw new IllegalStateException("a start ended with " + ended);
             case Result.Failed _ -> notStarted(s, r, ended, false);
             case Result.Refused(var consequence, _, _) -> notStarted(s, r, ended, consequence.saysNothing());
         }
@@ -104,10 +106,11 @@ final class Aftermath {
             r.enter(Phase.IDLE, ended.now());
             boolean wasStuck = r.stuckSince != 0;
             r.stuckSince = 0;
-            if (wasStuck) {
-                // What it blocked goes on.
+            boolean extended = wasExtended(s, ended);
+            if (wasStuck || extended && !r.failed && !r.toldStopped) {
+                // What it blocked goes on. A release could not carry the extension.
                 r.toldStopped = true;
-                tell(s.owned(), r, new Command.Report.Stopped(), ended.elapsedMillis(), ended.now());
+                tell(s.owned(), r, new Command.Report.Stopped(extended), ended.elapsedMillis(), ended.now());
             } else if (!r.failed && !r.toldStopped) {
                 r.toldStopped = true;
                 tellLater(s.owned(), r, new Command.Report.Stopped(), ended);
@@ -125,6 +128,13 @@ final class Aftermath {
         }
     }
 
+    /// The log takes a program that needed its whole stop timeout for killed, unless it is told otherwise.
+    private static boolean wasExtended(Step.Stop s, Ended ended) {
+        var policy = ended.orders().policy(s.owned(), s.resource().name()).orElse(s.resource().policy());
+        return ended.knowsExtendedStops() && s.resource().kind() instanceof ResourceKind.Program
+                && ended.result() instanceof Result.Done && ended.elapsedMillis() >= policy.stopTimeoutMillis();
+    }
+
     private void checked(Step.Check s, Picture.Resource r, Ended ended) {
         r.checking = false;
         var asked = r.asked;
@@ -136,7 +146,11 @@ final class Aftermath {
             case Result.Done(_, var mended) -> mended.filter(_ -> r.phase == Phase.RUNNING && !r.unwanted)
                     .ifPresent(what -> tell(s.owned(), r, new Command.Report.Mended(what), ended.elapsedMillis(),
                             ended.now()));
+            case Result.Forced _ -> throw new IllegalStateException("a check stops nothing");
             case Result.Answered(var passed, var words) -> {
+                if (passed && r.ended.isEmpty() && !(asked.orElseThrow().way() instanceof HealthCheck.Itself)) {
+                    r.excused = false;
+                }
                 var verdict = r.checkup.heard(asked.orElseThrow(), passed, words, ended.now());
                 r.checkAfter(ended.now(), interval);
                 answered(s, r, asked.orElseThrow(), verdict, ended);
@@ -182,13 +196,15 @@ final class Aftermath {
 
     /// It is asked nothing any more, or had its time to become ready.
     void await(EpochKey key, Picture.Resource r, long startTimeoutMillis, long now) {
+        r.extendedUntil.ifPresent(until -> r.since = Math.max(r.since, until - startTimeoutMillis));
         if (r.checkup.isReady()) {
             ready(key, r, now);
         } else if (now - r.since >= startTimeoutMillis) {
             broken(key, r, "it was not ready within " + (startTimeoutMillis % 1_000 == 0
                     ? startTimeoutMillis / 1_000 + " s"
-                    : startTimeoutMillis + " ms") + ": " + r.checkup.words(), Optional.of("TIMEOUT"), now - r.began,
-                    now);
+                    : startTimeoutMillis + " ms")
+                    + (r.extendedUntil.isPresent() ? " and the extra time that it asked for: " : ": ")
+                    + r.checkup.words(), Optional.of("TIMEOUT"), now - r.began, now);
         }
     }
 
@@ -207,6 +223,7 @@ final class Aftermath {
             return;
         }
         if (orders.maintains(key, r.spec.name())) {
+            r.excused = true;
             overlook(key, r, how, now);
         } else {
             broken(key, r, how, Optional.empty(), 0, now);
@@ -223,7 +240,12 @@ final class Aftermath {
     /// It failed; what is left of it is to be stopped.
     private void broken(EpochKey key, Picture.Resource r, String why, Optional<String> cause, long elapsedMillis,
             long now) {
+        boolean excused = r.excused && r.phase == Phase.RUNNING;
         r.enter(Phase.BROKEN, now);
+        if (excused) {
+            note(r.spec.name() + " of " + key + " is restarted without counting a failure: " + why, false);
+            return;
+        }
         r.failed = true;
         note(r.spec.name() + " of " + key + " failed: " + why, false);
         tell(key, r, new Command.Report.Failed(why, cause), elapsedMillis, now);

@@ -10,6 +10,7 @@ import io.fci.core.state.ResourceSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -40,6 +41,8 @@ final class Picture {
         Phase phase;
         boolean failed;
         boolean checking;
+        /// If it turns out to have stopped, that was planned or happened in maintenance, and is no failure.
+        boolean excused;
         /// It is not wanted any more although its start is still under way.
         boolean unwanted;
         /// The log was told that it is stopped.
@@ -52,7 +55,10 @@ final class Picture {
         boolean suspected;
         /// The health check that is under way.
         Optional<HealthCheck> asked = Optional.empty();
+        /// When it entered its phase. An extension of the start timeout moves that forward.
         long since;
+        /// Until when its program has asked to be waited for; empty: it has not asked.
+        OptionalLong extendedUntil = OptionalLong.empty();
         long nextCheck;
         /// What the next daemon would find.
         Optional<Memo> remembered = Optional.empty();

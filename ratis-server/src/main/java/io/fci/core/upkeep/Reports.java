@@ -84,7 +84,7 @@ final class Reports {
     }
 
     private static Optional<Command.StoppedResource> stopped(@Nullable Command command) {
-        return command instanceof Command.ReportResource report && report.report() instanceof Command.Report.Stopped
+        return command instanceof Command.ReportResource report && report.report().equals(new Command.Report.Stopped())
                 ? Optional.of(new Command.StoppedResource(report.resource(), report.attempt(), report.elapsedMillis()))
                 : Optional.empty();
     }

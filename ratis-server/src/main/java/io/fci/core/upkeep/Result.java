@@ -8,6 +8,9 @@ public sealed interface Result {
     /// @param mended what a check put back that somebody had taken, in words
     record Done(boolean doubt, Optional<String> mended) implements Result {}
 
+    /// A stop that succeeded only by killing what had not exited in time.
+    record Forced() implements Result {}
+
     /// The resource is not what it should be; `why` is a sentence for people.
     ///
     /// @param cause for programs, if the guard had one
@@ -51,7 +54,7 @@ public sealed interface Result {
     /// Whether what was to be ended has ended.
     default boolean ended() {
         return switch (this) {
-            case Done _,Answered _ -> true;
+            case Done _,Forced _,Answered _ -> true;
             case Failed _ -> false;
             case Refused(var consequence, _, _) -> consequence == Consequence.OVER;
         };
@@ -60,7 +63,7 @@ public sealed interface Result {
     /// The word for programs why it was not done.
     default Optional<String> cause() {
         return switch (this) {
-            case Done _,Answered _ -> Optional.empty();
+            case Done _,Forced _,Answered _ -> Optional.empty();
             case Failed(_, var cause) -> cause;
             case Refused(_, var word, _) -> Optional.of(word);
         };
@@ -69,7 +72,7 @@ public sealed interface Result {
     /// Why it was not done; empty when it was.
     default String why() {
         return switch (this) {
-            case Done _,Answered _ -> "";
+            case Done _,Forced _,Answered _ -> "";
             case Failed(var why, _) -> why;
             case Refused(_, _, var why) -> why;
         };

@@ -7,9 +7,12 @@ import io.fci.core.node.Orders;
 import io.fci.core.node.Orders.EpochKey;
 import io.fci.core.node.Reconcile;
 import io.fci.core.node.Step;
+import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
@@ -83,12 +86,41 @@ public final class Upkeep {
         picture.held(key).orElseThrow().resources.put(memo.spec().name(), r);
     }
 
+    /// An earlier daemon was starting or stopping the resource, and something of it is left. It is stopped like one
+    /// whose start was cancelled: before what it depends on, and without counting as a failure.
+    ///
+    /// @return what it is taken for
+    public Memo unfinished(EpochKey key, ResourceName name, State state, long now) {
+        agenda.news(key.group());
+        var memo = UnfinishedResource.memo(Orders.of(state, self, key.group()), key, name);
+        var r = new Picture.Resource(memo.spec(), memo.attempt(), now);
+        r.enter(Phase.BROKEN, now);
+        picture.held(key).orElseThrow().resources.put(name, r);
+        return memo;
+    }
+
+    /// The program that starts the resource has asked for more time.
+    ///
+    /// @param millis from now; 0: it has finished, and the health checks of a start get a start timeout of their own
+    public void timeoutExtended(EpochKey key, ResourceName resource, long millis, long now) {
+        picture.resource(key, resource).ifPresent(r -> {
+            if (millis > 0) {
+                r.extendedUntil = OptionalLong.of(now + millis);
+            } else if (r.phase == Phase.STARTING || r.phase == Phase.UNREADY) {
+                r.extendedUntil = OptionalLong.of(now);
+                r.since = now;
+                agenda.news(key.group());
+            }
+        });
+    }
+
     /// What began under that number is over.
     public void ended(long number, Result result, long elapsedMillis, State state, long now) {
         underWay.end(number).ifPresent(step -> {
             var group = step.owned().group();
             agenda.news(group);
-            aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group), now));
+            aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group),
+                    Feature.EXTENDED_STOPS.isIn(state), now));
         });
     }
 
@@ -97,6 +129,11 @@ public final class Upkeep {
         agenda.news(key.group());
         picture.resource(key, resource).filter(r -> r.attempt == attempt)
                 .ifPresent(r -> aftermath.exited(key, r, how, orders(state, key.group()), now));
+    }
+
+    /// The exit that is reported next was planned: the resource is restarted without counting a failure.
+    public void expectExit(EpochKey key, ResourceName resource, int attempt) {
+        picture.resource(key, resource).filter(r -> r.attempt == attempt).ifPresent(r -> r.excused = true);
     }
 
     /// Somebody says that it is not well. It may be old news, or its start may not be answered yet: the next check tells.
@@ -220,6 +257,10 @@ public final class Upkeep {
                 var r = held.resources.get(spec.name());
                 if (r != null) {
                     r.checkup.expect(spec.asked(), now);
+                    // No process exits when such a resource is stopped by hand: the first check after maintenance tells.
+                    r.excused |= r.phase == Phase.RUNNING && orders.maintains(order.key(), spec.name())
+                            && spec.kind() instanceof ResourceKind.Program program
+                            && program.process().readiness() instanceof Readiness.Completed;
                     if (r.phase == Phase.UNREADY && order.run()) {
                         aftermath.await(order.key(), r, spec.policy().startTimeoutMillis(), now);
                     }

@@ -85,6 +85,6 @@ public record Stopping(ResourceName resource, int signal, Moment since, long all
         long ago = Math.max(0, now - since.clusterTime());
         return resource + ": " + StopSignals.name(signal) + " " + ago / 1_000 + " s ago, " + (ago < allowedMillis
                 ? "killed in " + Times.about(allowedMillis - ago)
-                : "being killed");
+                : "being killed unless it has asked for more time");
     }
 }
