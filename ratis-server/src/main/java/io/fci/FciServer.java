@@ -15,6 +15,7 @@ import io.fci.fence.AgentDirectory;
 import io.fci.fence.FenceAgents;
 import io.fci.fence.Fencer;
 import io.fci.hands.GuardLink;
+import io.fci.hands.GuardProbes;
 import io.fci.journal.Journal;
 import io.fci.journal.Soundness;
 import io.fci.lead.Followers;
@@ -35,6 +36,7 @@ import io.fci.ocf.OcfAgentsService;
 import io.fci.output.OutputService;
 import io.fci.output.Outputs;
 import io.fci.output.Printed;
+import io.fci.probe.ProbeLoop;
 import io.fci.publish.Publishing;
 import io.fci.raft.CannotStart;
 import io.fci.raft.LeaderDuties;
@@ -99,7 +101,7 @@ public final class FciServer implements AutoCloseable {
 
     /// What nearly every part needs.
     private record Shared(Optional<Credentials> credentials, RaftJournal journal, GuardLink guard, FenceAgents agents,
-            Printed printed, Stock stock) {}
+            Printed printed, Stock stock, UnitStates units) {}
 
     /// Returns when the node serves its API and takes part in the log; the first start waits for all nodes. It takes part in
     /// running groups as soon as the cluster has a leader.
@@ -134,6 +136,8 @@ public final class FciServer implements AutoCloseable {
             leading.tell(losses::leading);
             talkToOtherNodes(shared, others);
             keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
+            keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()), shared.units(),
+                    clock, ending::because));
             keep(new Soundness(shared.journal()::state));
             var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));
             news.tell(monitor, life, losses, transfer(shared, losses), followers,
@@ -159,9 +163,10 @@ public final class FciServer implements AutoCloseable {
         var guard = keep(new GuardLink(config.run().resolve("guard.sock"), news, journal::applies,
                 clock::monotonicNanos, ending::because));
         ending.of(guard, journal);
+        var units = keep(UnitStates.ofThisMachine());
         return new Shared(credentials, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
-                new Printed(config.data(), clock), new Stock(guard, keep(UnitStates.ofThisMachine())));
+                new Printed(config.data(), clock), new Stock(guard, units), units);
     }
 
     private void serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {

@@ -63,11 +63,11 @@ final class GuardNews implements GuardEvents {
     @Override
     public void welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback,
             boolean tunnels,
-            List<String> concerns) {
+            List<String> concerns, List<String> voters) {
         LOG.info("connected to the guard, profile {}{}{}", profile.word(),
                 holds == 0 ? "" : ", which went on holding incarnation " + holds,
                 concerns.isEmpty() ? "" : "; " + String.join("; ", concerns));
-        concerned().life().welcome(guard, holds, profile.word(), tunnels, concerns);
+        concerned().life().welcome(guard, holds, profile.word(), tunnels, concerns, voters);
     }
 
     @Override

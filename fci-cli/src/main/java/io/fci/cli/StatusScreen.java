@@ -39,6 +39,8 @@ record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> groups,
                 lines.addAll(Tables.resources("  ", group));
                 group.getStatus().getObstaclesList().forEach(each -> lines.add("  " + ShortNames.of(each.getNode())
                         + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()));
+                group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
+                        + ShortNames.of(name) + ": a partitioned owner runs its stop action after the lease has expired"));
                 lines.add("  if its node is lost, another one takes over "
                         + Takeovers.words(group.getSpec().getSafety().getTakeover()));
             }
@@ -78,13 +80,27 @@ record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> groups,
                 }
             }
         }
+        header.getNoticesList().forEach(notice -> lines.add(notice.getMessage()));
         if (noneToSpare()) {
             lines.add("if another node is lost, everything stops, because no majority is left");
         }
         for (var group : groups) {
             attention(group).ifPresent(lines::add);
+            for (var warning : group.getStatus().getWarningsList()) {
+                // A blocked group has named the cause in its own line.
+                if (!group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait() || !warning.getBlocksStart()) {
+                    lines.add(warning(group, warning));
+                }
+            }
         }
         return lines;
+    }
+
+    private static String warning(Group group, GroupStatus.Warning warning) {
+        var resource = warning.getResource();
+        return ShortNames.of(group.getName()) + resource.substring(resource.lastIndexOf('/')) + ": "
+                + ShortNames.of(warning.getNode()) + " " + warning.getMessage()
+                + (warning.getBlocksStart() ? "; failover is blocked" : "");
     }
 
     /// Each node that is up is needed by everything.
@@ -105,7 +121,8 @@ record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> groups,
                             .map(s -> "; " + s.getText() + ": " + s.getCommand())
                             .collect(Collectors.joining()));
             case STATE_STARTING, STATE_STOPPING -> Optional.of(name + " is " + Words.of(status.getState())
-                    + " on " + ShortNames.of(status.getOwner()) + because(status) + awaited(status));
+                    + " on " + ShortNames.of(status.getOwner()) + because(status) + awaited(status)
+                    + (status.getProbeWait().isEmpty() ? "" : "; " + status.getProbeWait()));
             case STATE_ONLINE, STATE_PARTIALLY_ONLINE -> status.hasFailure()
                     ? Optional.of(name + " is online, but " + status.getFailure().getMessage())
                     : ended(status).isPresent()

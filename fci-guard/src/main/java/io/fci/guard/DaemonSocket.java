@@ -142,6 +142,8 @@ final class DaemonSocket {
                             answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
                     case HandsRequest.Look look -> hands.look(look,
                             answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
+                    case HandsRequest.Inspect inspect -> hands.inspect(inspect.probe(),
+                            answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
                     case HandsRequest.Need need -> hands.look(need,
                             answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
                     case HandsRequest.TakeOver takeOver -> hands.takeOver(takeOver, () -> requireNewest(line),

@@ -125,7 +125,7 @@ public final class Guard {
         var teardown = new TeardownWorker(machine, hands, report -> lease.tell(new LeaseOrder.TornDown(report)),
                 fence::fence);
         var welcome = new ToDaemon.Welcome(guard, 0, profile, Self.realTime(), settings.demoLoopback(),
-                machine.tunnels().possible(), concerns);
+                machine.tunnels().possible(), concerns, List.copyOf(settings.lease().peers().keySet()));
         var end = new OrderlyEnd(newest, permission, hands, settings.stopSeconds(), notes::say);
         var socket = new DaemonSocket(settings.run(), settings.daemonUid(), lease, hands, end, welcome, newest,
                 daemonSeen, notes::say);

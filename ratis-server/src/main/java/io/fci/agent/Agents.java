@@ -1,8 +1,10 @@
 package io.fci.agent;
 
 import io.fci.base.Clock;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.TunnelAddress;
@@ -11,8 +13,7 @@ import io.fci.hands.Hands;
 import io.fci.hands.Tunnel;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Which agent takes care of which kind of resource.
 public final class Agents {
@@ -20,8 +21,11 @@ public final class Agents {
     private final NodeName self;
     private final Surroundings surroundings;
     private final Clock clock;
+    private final Predicate<GroupName> strict;
 
-    public Agents(Hands hands, NodeName self, Surroundings surroundings, Clock clock) {
+    /// @param strict whether an escaped process fails the group's resource
+    public Agents(Hands hands, NodeName self, Surroundings surroundings, Clock clock, Predicate<GroupName> strict) {
+        this.strict = strict;
         this.clock = clock;
         this.surroundings = surroundings;
         this.hands = hands;
@@ -43,7 +47,8 @@ public final class Agents {
             }
             case ResourceKind.NetworkName name -> new NetworkNameAgent();
             case ResourceKind.Program program -> new ProcessAgent(hands, claim, resource.name().value(), program,
-                    identity(claim, spec, resource, program), spec.ips(),
+                    ResourceEnvironment.of(claim.group(), spec, resource, self, claim.epoch(),
+                            strict.test(new GroupName(claim.group()))), spec.ips(),
                     Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending);
         };
     }
@@ -55,18 +60,5 @@ public final class Agents {
             case SIX_TO_FOUR -> Tunnel.How.SIX_TO_FOUR;
         }, InetAddress.ofLiteral(TunnelAddress.ipv4(spec, kind).orElseThrow()),
                 InetAddress.ofLiteral(spec.ip(resource).orElseThrow()), kind.router().map(InetAddress::ofLiteral));
-    }
-
-    private Map<String, String> identity(GroupClaim claim, GroupSpec spec, ResourceSpec resource,
-            ResourceKind.Program program) {
-        var identity = new TreeMap<String, String>();
-        identity.putAll(program.told(claim.group(), resource.name().value(), resource.policy()));
-        identity.put("FCI_GROUP", claim.group());
-        identity.put("FCI_RESOURCE", resource.name().value());
-        identity.put("FCI_NODE", self.value());
-        identity.put("FCI_EPOCH", Long.toString(claim.epoch()));
-        identity.put("FCI_NAME", spec.networkName().map(ResourceKind.NetworkName::fqdn).orElse(""));
-        identity.put("FCI_ADDRESSES", String.join(" ", spec.ips()));
-        return identity;
     }
 }

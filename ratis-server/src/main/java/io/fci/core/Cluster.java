@@ -31,6 +31,7 @@ import io.fci.core.log.Command.ReportConcerns;
 import io.fci.core.log.Command.ReportGuard;
 import io.fci.core.log.Command.ReportLacks;
 import io.fci.core.log.Command.ReportNetworks;
+import io.fci.core.log.Command.ReportProbes;
 import io.fci.core.log.Command.ReportResource;
 import io.fci.core.log.Command.ResumeNode;
 import io.fci.core.log.Command.TakeOffline;
@@ -50,6 +51,7 @@ import io.fci.core.rules.LackRules;
 import io.fci.core.rules.LevelRules;
 import io.fci.core.rules.NodeReports;
 import io.fci.core.rules.NodeRules;
+import io.fci.core.rules.ProbeRules;
 import io.fci.core.rules.QuotaRules;
 import io.fci.core.rules.Refused;
 import io.fci.core.rules.ReleaseRules;
@@ -119,6 +121,7 @@ public final class Cluster {
             }
             var before = turn.state();
             run(turn, proposal.command());
+            ProbeRules.settle(turn, proposal.command());
             WaitingGroups.settle(turn);
             DrainRules.settle(turn);
             QuotaRules.enforce(before, turn, proposal.command());
@@ -151,6 +154,7 @@ public final class Cluster {
             case ReportGuard c -> NodeReports.guard(turn, c);
             case ReportConcerns c -> NodeReports.concerns(turn, c);
             case ReportNetworks c -> NodeReports.networks(turn, c);
+            case ReportProbes c -> ProbeRules.report(turn, c);
             case ReportLacks c -> LackRules.report(turn, c);
             case DrainNode c -> DrainRules.drain(turn, c);
             case ResumeNode c -> DrainRules.resume(turn, c);
@@ -214,6 +218,7 @@ public final class Cluster {
             case ReportGuard c -> Optional.empty();
             case ReportConcerns c -> Optional.empty();
             case ReportNetworks c -> Optional.empty();
+            case ReportProbes c -> Optional.empty();
             case ReportLacks c -> Optional.empty();
             case DrainNode c -> Optional.empty();
             case ResumeNode c -> Optional.empty();

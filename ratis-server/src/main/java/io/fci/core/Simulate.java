@@ -19,6 +19,7 @@ import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import io.fci.core.view.Failbacks;
 import io.fci.core.view.Majority;
+import io.fci.core.view.ProbeResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -203,6 +204,11 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                 switch (owned.intent()) {
                     case Intent.Stop(var next) -> apply(new Command.Released(owned.node(), owned.incarnation(),
                             group.name(), owned.epoch(), List.of()));
+                    // The probes are assumed to find what they found last.
+                    case Intent.Run() when group.probes().holdsAny() -> ProbeResults.pending(state, group)
+                            .forEach(node -> apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(),
+                                    Optional.of(new Command.ProbeResult(group.name(), state.revision(),
+                                            group.probes().findingsOf(node))))));
                     case Intent.Run() -> Dependencies.of(group.spec().resources()).startOrder().stream()
                             .filter(r -> group.resource(r).phase() != Phase.ONLINE && !group.resource(r).abandoned()
                                     && !(timePasses && group.resource(r).phase() == Phase.FAILED))

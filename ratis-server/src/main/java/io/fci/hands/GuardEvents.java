@@ -12,8 +12,10 @@ import java.util.UUID;
 public interface GuardEvents {
     /// A connection was made. `holds`: the incarnation that the guard went on holding without a daemon, which is to be offered to it again;
     /// 0: nothing of an earlier one is left on this machine, and GuardUp for `guard` may be proposed. `tunnels`: it can make IPv6 tunnels. `concerns`: sentences for the node's status.
+    ///
+    /// @param voters the nodes whose acknowledgements the guard counts
     void welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback, boolean tunnels,
-            List<String> concerns);
+            List<String> concerns, List<String> voters);
 
     /// A majority acknowledged this incarnation: the hands act for it.
     ///

@@ -6,6 +6,7 @@ import io.fci.guard.wire.Frames;
 import io.fci.guard.wire.GuardCodec;
 import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.HandsRequest;
+import io.fci.guard.wire.ProbeRequest;
 import io.fci.guard.wire.Profile;
 import io.fci.guard.wire.Standing;
 import io.fci.guard.wire.ToDaemon;
@@ -35,6 +36,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// The guard over its Unix socket. One thread connects, reads, and connects again; one sends the signs of life and one
 /// looks for those of the guard. Calls come from any thread and wait for their answer, at most as long as the guard itself may take.
@@ -253,6 +255,11 @@ public final class GuardLink implements Hands, AutoCloseable {
         } finally {
             examinations.release();
         }
+    }
+
+    /// Sends a probe, whose own duration is bounded by `limit`.
+    HandsAnswer inspect(Supplier<ProbeRequest> probe, Duration limit) throws HandsRefused {
+        return call(() -> new HandsRequest.Inspect(probe.get()), ANSWER.plus(limit));
     }
 
     @Override
@@ -492,7 +499,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                 profile = m.profile();
                 guard = Optional.of(m.guard());
                 events.welcome(m.guard(), m.holds(), m.profile(), m.realTime(), m.demoLoopback(), m.tunnels(),
-                        m.concerns());
+                        m.concerns(), m.voters());
             }
             case ToDaemon.LeaseHeld m -> events.leaseHeld(m.incarnation(), Duration.ofMillis(m.unattendedMillis()));
             case ToDaemon.LeaseLost m -> events.leaseLost(m.incarnation(), m.why());
@@ -536,7 +543,7 @@ public final class GuardLink implements Hands, AutoCloseable {
         return new Claim(claim.incarnation(), claim.group(), claim.epoch());
     }
 
-    private static HandsRequest.Spawn wire(GroupClaim claim, String resource, MainProcess process) {
+    static HandsRequest.Spawn wire(GroupClaim claim, String resource, MainProcess process) {
         return new HandsRequest.Spawn(wire(claim), resource, process.argv(), process.environment(), process.user(),
                 process.directory(), switch (process.beginning()) {
                     case Beginning.Started() -> new HandsRequest.Started();

@@ -127,7 +127,8 @@ public final class Monitor implements AutoCloseable {
         this.hands = hands;
         this.self = self;
         this.printed = printed;
-        this.residents = new Residents(new Agents(hands, self, surroundings, clock),
+        this.residents = new Residents(new Agents(hands, self, surroundings, clock,
+                name -> journal.state().group(name).filter(group -> group.meta().strict()).isPresent()),
                 (key, resource, attempt, how) -> inputs.add(new Input.ProcessEnded(key, resource, attempt, how)));
         this.clock = clock;
         this.upkeep = new Upkeep(self);

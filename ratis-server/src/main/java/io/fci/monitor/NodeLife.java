@@ -59,6 +59,7 @@ public final class NodeLife implements AutoCloseable {
     private volatile boolean open = true;
     /// Only by the loop: under this daemon.
     private boolean lived;
+    private String loggedRefusal = "";
 
     /// What this node hears of the others.
     ///
@@ -130,8 +131,9 @@ public final class NodeLife implements AutoCloseable {
     }
 
     /// @param holds the incarnation that the guard went on holding without a daemon; 0: none
-    public void welcome(UUID uuid, long holds, String profile, boolean tunnels, List<String> concerns) {
-        news.add(new News.Welcome(new Guard(uuid.toString(), profile, tunnels, concerns), holds));
+    public void welcome(UUID uuid, long holds, String profile, boolean tunnels, List<String> concerns,
+            List<String> voters) {
+        news.add(new News.Welcome(new Guard(uuid.toString(), profile, tunnels, concerns, voters), holds));
     }
 
     public void leaseLost(long incarnation) {
@@ -232,6 +234,14 @@ public final class NodeLife implements AutoCloseable {
                 var node = node(state);
                 facts.reportConcerns(state, incarnation,
                         Optional.of(NodeFacts.takesNothing(node, reach.unanswered())), now());
+                yield OwnLife.IDLE_MILLIS;
+            }
+            case Deed.RefuseLease(var incarnation, var reason) -> {
+                if (!reason.equals(loggedRefusal)) {
+                    loggedRefusal = reason;
+                    LOG.error("Member list mismatch: {}", reason);
+                }
+                facts.reportConcerns(state, incarnation, Optional.of(reason), now());
                 yield OwnLife.IDLE_MILLIS;
             }
             case Deed.End() -> {

@@ -69,7 +69,7 @@ class AgentsTest {
     private List<Peer> lastClients = List.of();
     private final Ending ending = new Ending(_ -> {});
     private final ManualClock clock = new ManualClock();
-    private final Agents agents = new Agents(hands, new NodeName("n1"), this::taken, clock);
+    private final Agents agents = new Agents(hands, new NodeName("n1"), this::taken, clock, _ -> true);
 
     @BeforeEach
     void open() throws HandsRefused {
@@ -228,7 +228,7 @@ class AgentsTest {
     void aProcessKnowsWhereItBelongs() throws Exception {
         agent(WEB).start();
         assertThat(hands.started("orders", "web").orElseThrow()).isEqualTo(new MainProcess(List.of("/bin/web"),
-                Map.of("COLOR", "red", "FCI_GROUP", "orders", "FCI_RESOURCE", "web", "FCI_NODE", "n1", "FCI_EPOCH", "7",
+                Map.of("COLOR", "red", "FCI_GROUP", "orders", "FCI_RESOURCE", "web", "FCI_NODE", "n1", "FCI_EPOCH", "7", "FCI_CONTAINMENT", "enforce",
                         "FCI_NAME", "orders.fci.test", "FCI_ADDRESSES", "10.77.0.50 2001:db8:77::5efe:a4d:32"),
                 Optional.of("web"), Optional.empty()));
     }

@@ -20,7 +20,7 @@ record Exits(Ending ending) implements GuardEvents {
     @Override
     public void welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback,
             boolean tunnels,
-            List<String> concerns) {}
+            List<String> concerns, List<String> voters) {}
 
     @Override
     public void leaseHeld(long k, Duration unattended) {}

@@ -30,6 +30,9 @@ import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.PauseState;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ProbeState;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.Requests;
@@ -95,7 +98,7 @@ final class CoreRandom {
     }
 
     Command command() {
-        return switch (random.nextInt(31)) {
+        return switch (random.nextInt(32)) {
             case 13 -> new Command.ConfigureFencing(nodeName(), some(this::device), maybeNatural());
             case 14 -> new Command.FenceNode(nodeName(), maybeNatural(), text());
             case 15 -> new Command.FenceFailed(nodeName(), natural(), natural(), nodeName(), text());
@@ -133,11 +136,23 @@ final class CoreRandom {
             case 11 -> new Command.Released(nodeName(), natural(), groupName(), natural(), some(
                     () -> new Command.StoppedResource(resourceName(), number(), natural())));
             case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text));
+            case 30 -> new Command.ReportProbes(nodeName(), natural(),
+                    maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding))));
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
             case 27 -> new Command.ReportNetworks(nodeName(), natural(), some(this::text));
             default -> new Command.ReportResource(nodeName(), natural(), groupName(), natural(), resourceName(),
                     number(), report(), natural());
         };
+    }
+
+    private ProbeFinding probeFinding() {
+        return new ProbeFinding(resourceName(), of(ProbeFinding.Kind.values()), text());
+    }
+
+    private ProbeState probes() {
+        return ProbeState.NONE.withResult(nodeName(), some(this::probeFinding))
+                .withRequests(some(this::nodeName), natural()).withStartHeld(flag())
+                .withHeldResources(new TreeSet<>(some(this::resourceName)));
     }
 
     Outcome outcome() {
@@ -180,7 +195,7 @@ final class CoreRandom {
         return new Node(new Node.Membership(nodeName(), addresses(), flag()),
                 new Node.Lease(life(), moment(), maybe(() -> new Node.Acceptor(text(), natural())),
                         maybe(this::teardown), some(this::natural)),
-                new Node.Machine(text(), some(this::text), flag()),
+                new Node.Machine(text(), some(this::text), flag(), flag()),
                 new Node.Health(some(this::text), maybe(this::text)),
                 flag() ? Fencing.NONE : fencing(),
                 new Node.Administration(flag() ? new PauseState.Open(0, 0) : paused(), maybe(this::hold)));
@@ -227,11 +242,12 @@ final class CoreRandom {
         var resources = new TreeMap<ResourceName, ResourceState>();
         some(this::resourceName).forEach(r -> resources.put(r, resourceState()));
         var versions = new Group.Versions(natural(), natural(), natural(), natural(), natural(), text());
-        return new Group(new Group.Meta(groupName(), text(), versions, labels()),
+        return new Group(new Group.Meta(groupName(), text(), versions, labels(), flag()),
                 new Group.Specified(spec(), of(Group.Desired.values()), former(), lacks()), ownership(), resources,
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
-                new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural()));
+                new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural()),
+                probes());
     }
 
     private Command.Terms terms() {
@@ -341,7 +357,7 @@ final class CoreRandom {
         return new ResourceSpec(resourceName(), some(() -> new ResourceSpec.AnyOf(some(this::resourceName))),
                 new ResourcePolicy(of(ResourcePolicy.OnFailure.values()), number(), natural(), natural(), natural(),
                         natural(), natural(), maybeNatural()),
-                kind(), some(this::check));
+                kind(), some(this::check), of(ProbeMethod.Setting.values()));
     }
 
     private HealthCheck check() {

@@ -93,6 +93,7 @@ class OwnershipPropertyTest {
             case Command.ReportConcerns c -> false;
             case Command.ReportNetworks c -> false;
             case Command.ReportLacks c -> false;
+            case Command.ReportProbes c -> false;
             case Command.ConfigureFencing c -> false;
             case Command.FenceNode c -> false;
             case Command.FenceFailed c -> false;
@@ -204,6 +205,7 @@ class OwnershipPropertyTest {
                         case Command.ReportConcerns c -> false;
                         case Command.ReportNetworks c -> false;
                         case Command.ReportLacks c -> false;
+                        case Command.ReportProbes c -> false;
                         case Command.ConfigureFencing c -> false;
                         case Command.FenceNode c -> false;
                         case Command.FenceFailed c -> false;

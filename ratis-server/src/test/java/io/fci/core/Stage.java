@@ -9,6 +9,7 @@ import io.fci.core.log.Entry;
 import io.fci.core.log.Evidence;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
+import io.fci.core.node.Orders;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Fencing;
@@ -19,6 +20,7 @@ import io.fci.core.state.Lack;
 import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
@@ -75,6 +77,10 @@ final class Stage {
             case "up-in" -> upIn(line.word(), line.words());
             case "connected" -> submit(request, connected(line.word(), line.words()));
             case "lacks" -> submit(request, lacks(line.word(), group(line.word()), line.words()));
+            case "probing" -> line.words().forEach(node -> submit(Optional.empty(),
+                    new Command.ReportProbes(new NodeName(node), last(node), Optional.empty())));
+            case "probed" -> probed(line.word(), line.words());
+            case "orders" -> orders(group(line.word()));
             case "resolve" -> transcript.append(Shown.resolved(state, group(line.word())));
             case "up-without-tunnels" -> submit(request, withoutTunnels(line.word()));
             case "back" -> submit(request, back(line.word(), Words.millis(line.word())));
@@ -226,6 +232,25 @@ final class Stage {
 
     private Command connected(String node, List<String> networks) {
         return new Command.ReportNetworks(new NodeName(node), last(node), networks);
+    }
+
+    /// probed sql a b=disk:ACTIVE: node a finds nothing, and node b finds that disk is active.
+    private void probed(String group, List<String> results) {
+        for (var result : results) {
+            var parts = result.split("[=:]");
+            submit(Optional.empty(), new Command.ReportProbes(new NodeName(parts[0]), last(parts[0]),
+                    Optional.of(new Command.ProbeResult(new GroupName(group), state.revision(), parts.length == 1
+                            ? List.of()
+                            : List.of(new ProbeFinding(new ResourceName(parts[1]), ProbeFinding.Kind.valueOf(parts[2]),
+                                    "finds " + parts[1] + " " + parts[2].toLowerCase(Locale.ROOT)))))));
+        }
+    }
+
+    private void orders(Group group) {
+        var owner = group.owner().orElseThrow().node();
+        var order = Orders.of(state, owner, group.name()).groups().getFirst();
+        transcript.append("  ").append(owner).append(" may run ").append(order.resources().keySet().stream()
+                .filter(name -> order.run() && !order.resources().get(name).down()).toList()).append('\n');
     }
 
     /// lacks b sql /usr/bin/app, or: lacks b sql, when it has all again.

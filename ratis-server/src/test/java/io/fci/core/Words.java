@@ -6,6 +6,7 @@ import io.fci.core.state.FileSystem;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.GroupSpec.Apart;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
@@ -16,7 +17,6 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceSpec.AnyOf;
 import io.fci.core.state.Takeover;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -241,6 +241,9 @@ final class Words {
             return new ResourceKind.Process(List.of("/usr/bin/notify"), new TreeMap<>(), Optional.empty(),
                     Optional.empty(), ResourceKind.Process.SIGTERM, List.of(), new Readiness.Notified(0),
                     Provision.usual());
+        }
+        if (value.equals("agent")) {
+            return new OcfAgent("heartbeat:Dummy", new TreeMap<>(), List.of(), OcfAgent.MONITOR_MILLIS, List.of(), true);
         }
         if (value.startsWith("mount")) {
             return new FileSystem("/dev/sdb1", "/srv", "ext4", "", true, value.equals("mount!"));

@@ -95,7 +95,8 @@ public final class FakeHands implements Hands {
             guard = Optional.of(uuid);
             holds = held ? adopted : 0;
         }
-        tell(listener -> listener.welcome(uuid, holds, Profile.LAN, true, false, true, List.of()));
+        tell(listener -> listener.welcome(uuid, holds, Profile.LAN, true, false, true, List.of(),
+                List.of("n1", "n2", "n3")));
         tellReach();
     }
 

@@ -67,7 +67,7 @@ class GuardLinkTest {
     private void accept() throws Exception {
         guard = server.accept();
         assertThat(receive()).isInstanceOf(ToGuard.Hello.class);
-        send(new ToDaemon.Welcome(GUARD, 0, Profile.LAN, true, false, true, List.of("a concern")));
+        send(new ToDaemon.Welcome(GUARD, 0, Profile.LAN, true, false, true, List.of("a concern"), List.of("n1")));
         assertThat(events.next()).isEqualTo("welcome lan [a concern]");
     }
 

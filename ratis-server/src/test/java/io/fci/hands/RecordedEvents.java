@@ -28,7 +28,7 @@ final class RecordedEvents implements GuardEvents {
     @Override
     public void welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback,
             boolean tunnels,
-            List<String> concerns) {
+            List<String> concerns, List<String> voters) {
         events.add("welcome " + profile.word() + " " + concerns);
     }
 

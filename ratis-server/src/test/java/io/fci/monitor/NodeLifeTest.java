@@ -28,14 +28,16 @@ import io.fci.journal.NotDecided.MaybeDone;
 import io.fci.journal.NotDecided.NotDone;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeLifeTest {
     private static final NodeLife.Surroundings ALONE = new NodeLife.Surroundings(() -> true, _ -> 0,
@@ -276,7 +278,7 @@ class NodeLifeTest {
         try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock,
                 () -> List.of("nonsense"), List::of, ALONE, why -> {})) {
             life.ready();
-            life.welcome(OTHER, 0, "lan", true, List.of());
+            life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());
             station.await("asked", () -> asked().size() == 1);
             quiet();
@@ -295,7 +297,7 @@ class NodeLifeTest {
         try (var life = new NodeLife(N1, station.journal, new FakeHands(), station.clock, List::of, List::of, before,
                 why -> {})) {
             life.ready();
-            life.welcome(OTHER, 0, "lan", true, List.of());
+            life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());
             station.await("asked", () -> asked().size() > asked);
         }
@@ -313,7 +315,7 @@ class NodeLifeTest {
             try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock, List::of, List::of,
                     ALONE, ended::complete)) {
                 life.ready();
-                life.welcome(UUID.randomUUID(), 0, "lan", true, List.of());
+                life.welcome(UUID.randomUUID(), 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
                 life.reach(true, List.of());
                 station.await("refused", () -> hands.faults().refusals("adopt") >= 1);
                 if (hears == Reason.TIMEOUT) {
@@ -321,7 +323,7 @@ class NodeLifeTest {
                 }
                 assertThat(ended.get(10, TimeUnit.SECONDS)).isInstanceOf(NodeLife.Superseded.class);
                 life.disconnected();
-                life.welcome(UUID.randomUUID(), 0, "lan", true, List.of());
+                life.welcome(UUID.randomUUID(), 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
                 life.reach(true, List.of());
                 quiet();
                 assertThat(asked()).hasSize(before + 1);
@@ -337,7 +339,7 @@ class NodeLifeTest {
             throw new IllegalStateException("the interfaces of this machine cannot be read");
         }, List::of, ALONE, died::complete)) {
             life.ready();
-            life.welcome(OTHER, 0, "lan", true, List.of());
+            life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());
             assertThat(died.get(10, TimeUnit.SECONDS)).hasMessageContaining("cannot be read");
         }
@@ -398,12 +400,28 @@ class NodeLifeTest {
 
     @Test
     void nothingIsAskedBeforeTheGuardHasSaidWhomItReaches() throws Exception {
-        station.life.welcome(GUARD, 0, "lan", true, List.of());
+        station.life.welcome(GUARD, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
         station.life.ready();
         quiet();
         assertThat(asked()).isEmpty();
         station.life.reach(true, List.of());
         station.await("asked", () -> asked().size() == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n1, n2, n4", "n1, n2, n3, n4, n5"})
+    void aGuardWithAnotherMemberListTakesNoLease(String members) {
+        station.life.welcome(GUARD, 0, "lan", true, List.of(), List.of(members.split(", ")));
+        station.life.reach(true, List.of());
+        station.life.ready();
+        station.await("a reason", () -> !station.journal.state().node(N1).orElseThrow().concerns().isEmpty());
+        assertThat(station.journal.state().node(N1).orElseThrow().concerns()).singleElement().asString()
+                .contains("lists " + members + " and the cluster's members are n1, n2, n3");
+        assertThat(asked()).isEmpty();
+        assertThat(station.hands.done()).noneMatch(action -> action.startsWith("adopt"));
+
+        station.hands.welcome(OTHER);
+        awaitAdopted();
     }
 
     /// Long enough for a repetition that must not be.

@@ -122,7 +122,7 @@ final class DaemonTwin {
     /// What the guard says.
     void hear(ToDaemon message) {
         switch (message) {
-            case ToDaemon.Welcome m -> life.welcome(m.guard(), m.holds());
+            case ToDaemon.Welcome m -> life.welcome(m.guard(), m.holds(), m.voters());
             case ToDaemon.LeaseHeld m -> monitor.leaseHeld(m.incarnation());
             case ToDaemon.LeaseLost m -> {
                 monitor.leaseLost();

@@ -61,6 +61,10 @@ final class GuardTwin {
         alive.now(LEASE, this::round);
     }
 
+    List<String> voters() {
+        return world.names().stream().map(name -> name.value()).toList();
+    }
+
     long now() {
         return host.leaseClock().now();
     }

@@ -46,10 +46,10 @@ final class LifeTwin {
         news(life::ready);
     }
 
-    void welcome(UUID uuid, long holds) {
+    void welcome(UUID uuid, long holds, List<String> voters) {
         news(() -> {
             held = holds;
-            life.welcome(new Guard(uuid.toString(), host.profile.word(), false, List.of()), holds);
+            life.welcome(new Guard(uuid.toString(), host.profile.word(), false, List.of(), voters), holds);
         });
     }
 
@@ -142,6 +142,7 @@ final class LifeTwin {
                 nap(OwnLife.AGAIN_MILLIS);
             }
             case Deed.StayOut _ -> nap(OwnLife.IDLE_MILLIS);
+            case Deed.RefuseLease refusal -> throw new IllegalStateException(refusal.reason());
             case Deed.End() -> host.replaceDaemon();
         }
     }

@@ -36,7 +36,7 @@ final class Line implements Daemon {
     public void welcome(Optional<ToDaemon.TornDown> untold, long holds) {
         welcomed = true;
         untold.ifPresent(this::send);
-        send(new ToDaemon.Welcome(guard.uuid, holds, Profile.LAN, true, false, false, List.of()));
+        send(new ToDaemon.Welcome(guard.uuid, holds, Profile.LAN, true, false, false, List.of(), guard.voters()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.HandsReason;
 import io.fci.guard.wire.HandsRequest;
 import io.fci.guard.wire.Kept;
+import io.fci.guard.wire.ProbeRequest;
 import io.fci.guard.wire.Profile;
 import io.fci.guard.wire.Steering;
 import io.fci.guard.wire.ToDaemon;
@@ -74,6 +75,7 @@ public final class GuardHands {
     private final TunnelHands tunnelHands;
     private final DaemonChange daemonChange;
     private final Needs needs;
+    private final ResourceProbes probes;
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES,
             new ArrayBlockingQueue<>(WAITING),
             Thread.ofPlatform().daemon().stackSize(HAND_STACK_BYTES).name("hand-", 0).factory());
@@ -109,6 +111,7 @@ public final class GuardHands {
         this.daemonChange = new DaemonChange(ledger, deeds, records, notes);
         this.needs = new Needs(machine.processes(), machine.addresses(), reaper,
                 new Lookout(LOOKING_FOR_NEEDS, 1, PATIENCE_NANOS));
+        this.probes = new ResourceProbes(machine, examinations, chores, leaseFiles, PATIENCE_NANOS);
         chores.every(KEEP_MILLIS, "keeper", this::keepAddresses);
         chores.every(BOUND_MILLIS, "outputs", () -> outputs.tidy(this::isHere));
         chores.every(SHORTEN_MILLIS, "words", words::shorten);
@@ -196,6 +199,11 @@ public final class GuardHands {
             needs.require(request);
             reply.accept(new HandsAnswer.Done());
         });
+    }
+
+    /// Probes a resource. Called and answered like [#perform].
+    public void inspect(ProbeRequest request, Consumer<HandsAnswer> reply) {
+        queue("a probe", reply, () -> probes.answer(request, reply));
     }
 
     private interface Question {

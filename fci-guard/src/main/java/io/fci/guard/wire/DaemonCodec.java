@@ -11,7 +11,8 @@ public final class DaemonCodec {
         switch (message) {
             case ToDaemon.Welcome m ->
                 Envelope.profile(out.tag(1).uuid(m.guard()).i64(m.holds()), m.profile()).flag(m.realTime())
-                        .flag(m.demoLoopback()).flag(m.tunnels()).list(m.concerns(), Packer::text);
+                        .flag(m.demoLoopback()).flag(m.tunnels()).list(m.concerns(), Packer::text)
+                        .list(m.voters(), Packer::text);
             case ToDaemon.LeaseHeld m -> out.tag(2).i64(m.incarnation()).i64(m.unattendedMillis());
             case ToDaemon.LeaseLost m -> out.tag(3).i64(m.incarnation()).text(m.why());
             case ToDaemon.TornDown m -> out.tag(4).i64(m.incarnation()).text(m.why())
@@ -44,7 +45,7 @@ public final class DaemonCodec {
     public static ToDaemon decode(ByteBuffer bytes) throws WireException {
         return Unpacker.whole(bytes, in -> switch (in.tag()) {
             case 1 -> new ToDaemon.Welcome(in.uuid(), in.i64(), Envelope.profile(in), in.flag(), in.flag(),
-                    in.flag(), in.list(Unpacker::text));
+                    in.flag(), in.list(Unpacker::text), in.list(Unpacker::text));
             case 2 -> new ToDaemon.LeaseHeld(in.i64(), in.i64());
             case 3 -> new ToDaemon.LeaseLost(in.i64(), in.text());
             case 4 -> new ToDaemon.TornDown(in.i64(), in.text(),

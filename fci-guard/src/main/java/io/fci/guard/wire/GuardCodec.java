@@ -75,6 +75,7 @@ public final class GuardCodec {
                 out.tag(10).bytes(r.address().getAddress()).i32(r.prefix()).text(r.interfaceName());
             case HandsRequest.Look r ->
                 out.tag(94).bytes(r.address().getAddress()).i32(r.prefix()).text(r.interfaceName());
+            case HandsRequest.Inspect r -> probe(out.tag(120), r.probe());
             case HandsRequest.Need r -> out.tag(110).text(r.kind()).text(r.name());
             case HandsRequest.Announce r ->
                 claim(out.tag(95), r.claim()).text(r.resource()).bytes(r.address().getAddress());
@@ -110,10 +111,36 @@ public final class GuardCodec {
             case 50 -> new HandsRequest.Left(claim(in));
             case 10 -> new HandsRequest.Probe(address(in), in.i32(), in.optionalText());
             case 94 -> new HandsRequest.Look(address(in), in.i32(), in.optionalText());
+            case 120 -> new HandsRequest.Inspect(probe(in));
             case 110 -> new HandsRequest.Need(in.text(), in.text());
             case 95 -> new HandsRequest.Announce(claim(in), in.text(), address(in));
             case 11 -> new HandsRequest.Fence(claim(in), in.text());
             default -> throw new WireException("request of an unknown kind");
+        };
+    }
+
+    private static void probe(Packer out, ProbeRequest request) {
+        switch (request) {
+            case ProbeRequest.FindAddress r -> out.tag(1).text(r.literal());
+            case ProbeRequest.FindMount r ->
+                out.tag(2).text(r.device()).text(r.directory()).text(r.type()).text(r.options());
+            case ProbeRequest.FindProcess r -> spawn(out.tag(3), r.program());
+            case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
+            case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
+        }
+    }
+
+    private static ProbeRequest probe(Unpacker in) throws WireException {
+        return switch (in.tag()) {
+            case 1 -> new ProbeRequest.FindAddress(in.text());
+            case 2 -> new ProbeRequest.FindMount(in.text(), in.text(), in.text(), in.text());
+            case 3 -> new ProbeRequest.FindProcess(spawn(in));
+            case 4 -> new ProbeRequest.FindUncontained(in.text(), in.text());
+            case 5 -> {
+                int limit = in.i32();
+                yield new ProbeRequest.Run(new HandsRequest.Examine(spawn(in), limit));
+            }
+            default -> throw new WireException("unknown kind of probe");
         };
     }
 

@@ -48,6 +48,9 @@ public sealed interface HandsRequest {
     /// Asks how long what runs for an ownership may still act; changes nothing.
     record Left(Claim claim) implements HandsRequest {}
 
+    /// Probes a resource.
+    record Inspect(ProbeRequest probe) implements HandsRequest {}
+
     /// What runs under the incarnation? Whatever an older daemon asked for is done or refused by then, and what no daemon called online is
     /// ended.
     ///

@@ -11,13 +11,14 @@ public sealed interface ToDaemon {
     /// `tunnels`: IPv6 tunnels can be made here. `concerns`: sentences for the node's status, about what this guard cannot do
     /// here.
     record Welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback, boolean tunnels,
-            List<String> concerns) implements ToDaemon {
+            List<String> concerns, List<String> voters) implements ToDaemon {
         public Welcome {
             concerns = List.copyOf(concerns);
+            voters = List.copyOf(voters);
         }
 
         public Welcome holding(long incarnation) {
-            return new Welcome(guard, incarnation, profile, realTime, demoLoopback, tunnels, concerns);
+            return new Welcome(guard, incarnation, profile, realTime, demoLoopback, tunnels, concerns, voters);
         }
     }
 

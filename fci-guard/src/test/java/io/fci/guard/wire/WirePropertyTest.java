@@ -203,7 +203,7 @@ class WirePropertyTest {
     Arbitrary<ToDaemon> toDaemon() {
         Arbitrary<ToDaemon> welcome = Combinators.combine(uuids(), ages(), Arbitraries.of(Profile.values()),
                 Arbitraries.of(true, false), Arbitraries.of(true, false), Arbitraries.of(true, false),
-                texts().list().ofMaxSize(4)).as(ToDaemon.Welcome::new);
+                texts().list().ofMaxSize(4), names().list().ofMaxSize(7)).as(ToDaemon.Welcome::new);
         Arbitrary<ToDaemon> torn = Combinators
                 .combine(counts(), texts(),
                         Combinators.combine(texts(), longs()).as(TeardownStep::new).list().ofMaxSize(5))

@@ -8,6 +8,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.NetworkName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
@@ -18,6 +19,7 @@ import io.fci.core.view.GroupStates.ShownResource;
 import io.fci.core.view.NameAddresses;
 import io.fci.core.view.Overlooked;
 import io.fci.core.view.Placement;
+import io.fci.core.view.ProbeResults;
 import io.fci.core.view.Stopping;
 import io.fci.core.view.Verdicts;
 import io.fci.v1.GroupStatus;
@@ -87,8 +89,24 @@ public final class GroupWriter {
         group.waiting().ifPresent(waiting -> message.setWait(WaitWriter.write(waiting)));
         group.former().keySet().forEach(name -> message.addPendingRestart(ApiNames.of(group.name(), name)));
         group.holds().maintenance().map(HoldWriter::write).ifPresent(message::setMaintenance);
+        safety(state, group, message);
         instance(state, group, summary).ifPresent(message::setInstance);
         return message.build();
+    }
+
+    private static void safety(State state, Group group, GroupStatus.Builder message) {
+        for (var report : ProbeResults.all(state, group)) {
+            var finding = report.finding();
+            message.addWarningsBuilder().setReason(finding.kind().name()).setNode(ApiNames.of(report.node()))
+                    .setResource(ApiNames.of(group.name(), finding.resource())).setMessage(finding.message())
+                    .setBlocksStart(finding.blocksStart());
+        }
+        ProbeResults.hold(state, group).ifPresent(message::setProbeWait);
+        for (var resource : group.spec().resources()) {
+            if (resource.kind() instanceof ResourceKind.Program program && program.needsStopAction()) {
+                message.addNotCoveredByLease(ApiNames.of(group.name(), resource.name()));
+            }
+        }
     }
 
     /// Possible owners that could not start it now.

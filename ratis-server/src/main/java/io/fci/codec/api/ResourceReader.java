@@ -7,11 +7,12 @@ import com.google.protobuf.Duration;
 import io.fci.core.log.Refusal;
 import io.fci.core.state.Names;
 import io.fci.core.state.Networks;
-import io.fci.core.state.ResourceKind.Announce;
+import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceKind.Announce;
 import io.fci.core.state.ResourceName;
-import io.fci.core.state.ResourcePolicy.OnFailure;
 import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourcePolicy.OnFailure;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.v1.IpAddress;
@@ -60,7 +61,24 @@ final class ResourceReader {
                 problems.or(UNREADABLE, () -> ApiNames.resource(field + ".id", resource.getId())),
                 problems.or(List.of(), () -> dependsOn(field, resource)), policy,
                 problems.or(NOTHING, () -> kind(field, resource)),
-                HealthReader.read(problems, field + ".checks", resource, policy.checkIntervalMillis()));
+                HealthReader.read(problems, field + ".checks", resource, policy.checkIntervalMillis()),
+                problems.or(ProbeMethod.Setting.AUTOMATIC, () -> probe(field + ".probe", resource)));
+    }
+
+    private static ProbeMethod.Setting probe(String field, Resource resource) {
+        return switch (resource.getProbe()) {
+            case PROBE_UNSPECIFIED -> ProbeMethod.Setting.AUTOMATIC;
+            case PROBE_SKIP -> ProbeMethod.Setting.SKIP;
+            case PROBE_CHECKS -> {
+                if (resource.getChecksList().stream().noneMatch(check -> check.hasExec())) {
+                    throw Malformed.field(field, "resource '" + resource.getId()
+                            + "' has PROBE_CHECKS but no exec check; add one that passes where the resource is active");
+                }
+                yield ProbeMethod.Setting.CHECKS;
+            }
+            case UNRECOGNIZED -> throw Malformed.field(field, "resource '" + resource.getId() + "' has the unknown probe "
+                    + resource.getProbeValue() + "; use PROBE_SKIP or PROBE_CHECKS");
+        };
     }
 
     private static List<ResourceSpec.AnyOf> dependsOn(String field, Resource resource) {

@@ -60,6 +60,11 @@ final class SpecWriter {
             clause.members().forEach(member -> written.addAnyOf(member.value()));
             message.addDependsOn(written);
         }
+        message.setProbe(switch (spec.probe()) {
+            case AUTOMATIC -> Resource.Probe.PROBE_UNSPECIFIED;
+            case SKIP -> Resource.Probe.PROBE_SKIP;
+            case CHECKS -> Resource.Probe.PROBE_CHECKS;
+        });
         spec.checks().forEach(check -> message.addChecks(HealthWriter.write(check)));
         switch (spec.kind()) {
             case ResourceKind.Address address -> message.setIpAddress(write(address));

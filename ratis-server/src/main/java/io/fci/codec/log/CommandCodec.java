@@ -36,6 +36,7 @@ final class CommandCodec {
             case Command.ReportGuard c -> out.setReportGuard(NodeCommandCodec.encode(c));
             case Command.ReportConcerns c -> out.setReportConcerns(NodeCommandCodec.encode(c));
             case Command.ReportNetworks c -> out.setReportNetworks(NodeCommandCodec.encode(c));
+            case Command.ReportProbes c -> out.setReportProbes(ProbeCodec.encode(c));
             case Command.ReportLacks c -> out.setReportLacks(LackCodec.encode(c));
             case Command.NodeLost c -> out.setNodeLost(NodeCommandCodec.encode(c));
 
@@ -90,6 +91,7 @@ final class CommandCodec {
             case REPORT_GUARD -> NodeCommandCodec.decode(in.getReportGuard(), at.in("report_guard"));
             case REPORT_CONCERNS -> NodeCommandCodec.decode(in.getReportConcerns(), at.in("report_concerns"));
             case REPORT_NETWORKS -> NodeCommandCodec.decode(in.getReportNetworks(), at.in("report_networks"));
+            case REPORT_PROBES -> ProbeCodec.decode(in.getReportProbes(), at.in("report_probes"));
             case REPORT_LACKS -> LackCodec.decode(in.getReportLacks(), at.in("report_lacks"));
             case NODE_LOST -> NodeCommandCodec.decode(in.getNodeLost(), at.in("node_lost"));
 

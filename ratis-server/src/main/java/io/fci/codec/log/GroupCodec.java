@@ -7,6 +7,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.Holds;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.proto.journal.StateProto;
@@ -21,6 +22,7 @@ final class GroupCodec {
         var out = StateProto.Group.newBuilder()
                 .setName(group.name().value())
                 .setUid(group.uid())
+                .setStrict(group.meta().strict())
                 .setVersions(StateProto.Versions.newBuilder()
                         .setGeneration(v.generation())
                         .setCreateRevision(v.createRevision())
@@ -40,6 +42,9 @@ final class GroupCodec {
         group.history().settled().ifPresent(out::setSettled);
         group.former().values().forEach(resource -> out.addFormer(SpecCodec.encode(resource)));
         group.lacks().forEach((node, lacks) -> out.addLacks(LackCodec.encode(node, lacks)));
+        if (!group.probes().equals(ProbeState.NONE)) {
+            out.setProbes(ProbeCodec.encode(group.probes()));
+        }
         if (!group.holds().equals(Holds.NONE)) {
             out.setHolds(HoldCodec.encode(group.holds()));
         }
@@ -54,7 +59,7 @@ final class GroupCodec {
         at.known(in);
         var meta = new Group.Meta(name(in, at), in.getUid(),
                 at.required("versions", in.hasVersions(), in.getVersions(), GroupCodec::decode),
-                SpecCodec.labels("labels", in.getLabelsList(), at));
+                SpecCodec.labels("labels", in.getLabelsList(), at), in.getStrict());
         var specified = new Group.Specified(at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
                 SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at),
                 at.map("former", in.getFormerList(),
@@ -70,7 +75,8 @@ final class GroupCodec {
         return new Group(meta, specified,
                 at.required("ownership", in.hasOwnership(), in.getOwnership(), GroupCodec::decode),
                 at.map("resources", in.getResourcesList(), GroupCodec::resource, GroupCodec::decode), administration,
-                history);
+                history,
+                at.optional("probes", in.hasProbes(), in.getProbes(), ProbeCodec::decode).orElse(ProbeState.NONE));
     }
 
     private static Group.Versions decode(StateProto.Versions in, At at) {

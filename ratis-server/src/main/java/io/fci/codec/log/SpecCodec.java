@@ -88,6 +88,7 @@ final class SpecCodec {
     static SpecProto.ResourceSpec encode(ResourceSpec resource) {
         var out = SpecProto.ResourceSpec.newBuilder()
                 .setName(resource.name().value())
+                .setProbe(ProbeCodec.encode(resource.probe()))
                 .setPolicy(encode(resource.policy()));
         for (var clause : resource.dependsOn()) {
             var anyOf = SpecProto.AnyOf.newBuilder();
@@ -129,7 +130,8 @@ final class SpecCodec {
                     case FILE_SYSTEM -> ServiceCodec.decode(in.getFileSystem(), at.in("file_system"));
                     case OCF -> ServiceCodec.decode(in.getOcf(), at.in("ocf"));
                     case KIND_NOT_SET -> throw at.in("kind").wrong("missing");
-                }, at.list("checks", in.getChecksList(), HealthCodec::decode));
+                }, at.list("checks", in.getChecksList(), HealthCodec::decode),
+                ProbeCodec.decode(in.getProbe(), at.in("probe")));
     }
 
     private static ResourceSpec.AnyOf decode(SpecProto.AnyOf in, At at) {

@@ -109,6 +109,7 @@ public final class StateCodec {
                 .addAllConcerns(node.concerns())
                 .addAllNetworks(node.networks())
                 .setTunnels(node.tunnels())
+                .setProbing(node.machine().probing())
                 .setSince(node.lease().since().clusterTime())
                 .setSinceWall(node.lease().since().wall())
                 .addAllLosses(node.lease().losses());
@@ -138,7 +139,7 @@ public final class StateCodec {
         var administration = new Node.Administration(PauseStateCodec.decode(in, at),
                 at.optional("maintenance", in.hasMaintenance(), in.getMaintenance(), HoldCodec::decode));
         return new Node(membership, lease,
-                new Node.Machine(in.getProfile(), in.getNetworksList(), in.getTunnels()),
+                new Node.Machine(in.getProfile(), in.getNetworksList(), in.getTunnels(), in.getProbing()),
                 new Node.Health(in.getConcernsList(), at.optional("quiet", in.hasQuiet(), in.getQuiet(), At::text)),
                 at.optional("fencing", in.hasFencing(), in.getFencing(), FencingCodec::decode).orElse(Fencing.NONE),
                 administration);

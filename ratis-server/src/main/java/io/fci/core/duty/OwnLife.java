@@ -10,6 +10,7 @@ import io.fci.core.state.Teardown;
 import io.fci.core.view.Waits;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// Keeps this node's life in the log: asks for an incarnation when the guard has none, nothing of an old one is left and a
 /// majority could acknowledge a new one; has the guard take it once the log has it, and tells the guard what the log says of all
@@ -56,9 +57,10 @@ public final class OwnLife {
     private long toldMillis;
 
     /// What a guard says of itself when it welcomes a daemon.
-    public record Guard(String uuid, String profile, boolean tunnels, List<String> concerns) {
+    public record Guard(String uuid, String profile, boolean tunnels, List<String> concerns, List<String> voters) {
         public Guard {
             concerns = List.copyOf(concerns);
+            voters = List.copyOf(voters);
         }
     }
 
@@ -111,6 +113,10 @@ public final class OwnLife {
 
         /// The node can hold no lease; the log knows that its last life is over, and should know why there is no other.
         record StayOut(long incarnation, Reach reach) implements Deed {}
+
+        /// The guard counts other voters than the log does. Its quorums need not intersect those that declare it lost, so a
+        /// lease would not prevent split-brain.
+        record RefuseLease(long incarnation, String reason) implements Deed {}
 
         /// What the guard holds now is another daemon's, and the log would take a request for a life as proof that nothing of it
         /// is left. So this one asks for nothing any more, and ends.
@@ -229,6 +235,13 @@ public final class OwnLife {
     }
 
     private Deed begin(State state, Node node, Guard by, long now) {
+        var configured = new TreeSet<>(by.voters());
+        var voters = new TreeSet<>(state.nodes().values().stream().filter(Node::voter).map(n -> n.name().value()).toList());
+        if (!configured.equals(voters)) {
+            return new Deed.RefuseLease(node.life().last(), "it takes no lease, because 'nodes' in its configuration file lists "
+                    + String.join(", ", configured) + " and the cluster's members are " + String.join(", ", voters)
+                    + "; restore the list and restart the node");
+        }
         if (unsure != 0) {
             return adopt(state, node, by, unsure);
         }

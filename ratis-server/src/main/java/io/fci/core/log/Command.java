@@ -8,6 +8,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.Teardown;
@@ -256,6 +257,23 @@ public sealed interface Command {
         @Override
         public Optional<Feature> needs() {
             return Optional.of(Feature.LACKS);
+        }
+    }
+
+    /// Replaces a node's probe findings for one group.
+    ///
+    /// @param result empty if the node only registers as one that probes
+    record ReportProbes(NodeName node, long incarnation, Optional<ProbeResult> result) implements Command {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.ACTIVITY_PROBES);
+        }
+    }
+
+    /// @param revision that the node had applied when it began to probe
+    record ProbeResult(GroupName group, long revision, List<ProbeFinding> findings) {
+        public ProbeResult {
+            findings = List.copyOf(findings);
         }
     }
 

@@ -43,7 +43,7 @@ public record Orders(List<GroupOrder> groups) {
 
     /// @param attempt the start that is wanted; one that failed before has a lower number
     /// @param abandoned to be left stopped
-    /// @param off to be left offline here: an operator keeps it so, or it is an address of a network that the node is not in
+    /// @param off to be left offline here: an operator keeps it so, its start waits for probe results, or it is an address of a network that the node is not in
     /// @param vacated the last owner had it online until it handed over
     /// @param maintained its health is not to be looked at
     /// @param restarts how many there were of late because it failed: the more, the longer it rests before the next
@@ -103,7 +103,8 @@ public record Orders(List<GroupOrder> groups) {
         var resources = new TreeMap<ResourceName, ResourceOrder>();
         group.resources()
                 .forEach((name, r) -> resources.put(name, new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
-                        group.kept().contains(name) || foreign.contains(name), here || group.holds().maintains(name),
+                        group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name),
+                        here || group.holds().maintains(name),
                         r.restarts().size())));
         return new GroupOrder(group.name(), owner.incarnation(), owner.epoch(), owner.intent() instanceof Intent.Run,
                 group.inEffect(), resources);

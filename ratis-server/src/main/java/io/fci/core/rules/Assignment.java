@@ -12,6 +12,7 @@ import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
+import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
@@ -20,7 +21,6 @@ import io.fci.core.view.GroupStates;
 import io.fci.core.view.GroupStates.GroupState;
 import io.fci.core.view.Placement;
 import io.fci.core.view.Verdicts;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -47,6 +47,7 @@ final class Assignment {
         if (Feature.FAILBACK_LASTS.isIn(turn.state())) {
             next = next.withSettled(settled(turn, group, node));
         }
+        next = ProbeRules.assigned(turn, next);
         Operations.to(turn, next, node);
         Operations.step(turn, next, Operation.Action.ASSIGN, "epoch " + epoch, Optional.of(node), 0, Optional.empty());
         if (GroupStates.of(next) == GroupState.OFFLINE) {
@@ -115,7 +116,7 @@ final class Assignment {
     }
 
     static void goOffline(Turn turn, Group group) {
-        var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty()));
+        var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty())).withProbes(ProbeState.NONE);
         turn.put(offline);
         Operations.succeed(turn, offline);
         turn.event(Severity.INFO, "GROUP_OFFLINE", offline, group.lastOwner(), "group " + group.name() + " is offline");

@@ -57,7 +57,8 @@ public final class GroupRules {
         SpecRules.check(turn.state(), c.group(), c.spec());
         var versions = new Group.Versions(1, turn.revision(), turn.revision(), turn.wall(), turn.wall(),
                 turn.principal());
-        var bare = new Group(new Group.Meta(c.group(), Long.toHexString(turn.revision()), versions, c.labels()),
+        var bare = new Group(new Group.Meta(c.group(), Long.toHexString(turn.revision()), versions, c.labels(),
+                Feature.CONTAINMENT.isIn(turn.state())),
                 new Group.Specified(c.spec(), c.desired(), Sorted.empty()), new Unowned(Optional.empty()),
                 Sorted.empty(), Group.Administration.NONE, Group.History.NONE);
         var group = Assignment.fresh(turn, bare);
@@ -99,6 +100,7 @@ public final class GroupRules {
         var versions = group.versions().next(turn.revision(), turn.wall(), turn.principal());
         var next = follow(turn, change.effect(), ResourceRules.keptOf(group.withSpec(c.spec(), c.labels(), versions)
                 .withResources(change.resources()).withFormer(change.former())));
+        next = ProbeRules.updated(turn, group, next);
         turn.put(next);
         turn.event(Severity.INFO, "GROUP_UPDATED", next, Optional.empty(), "group " + c.group() + " is at generation "
                 + versions.generation() + change.words(group));

@@ -44,7 +44,7 @@ public final class NodeRules {
         var before = node.isUp() ? lost(turn, node) : node;
         turn.put(node.joined(new Node.Lease(new Life.Up(turn.revision()), turn.moment(), Optional.of(acceptor),
                 c.teardown().or(node.lease()::teardown), before.lease().losses()),
-                new Node.Machine(c.profile(), c.networks(), c.tunnels()),
+                new Node.Machine(c.profile(), c.networks(), c.tunnels(), node.machine().probing()),
                 c.concerns()));
         c.teardown().ifPresent(teardown -> toreDown(turn, c.node(), teardown));
         turn.event(Severity.INFO, "NODE_UP", "nodes/" + c.node(), Optional.of(c.node()),
@@ -52,6 +52,7 @@ public final class NodeRules {
                         + (node.isUp() ? "; incarnation " + node.life().last() + " is over" : ""),
                 OptionalLong.empty(), "incarnation",
                 Long.toString(turn.revision()));
+        ProbeRules.joined(turn, c.node());
         // Its next life is proof that the last one is over, and that life is no longer the one to be fenced.
         FencingRules.over(turn, c.node(), new Progress.Failed(c.node() + " came back, as incarnation "
                 + turn.revision() + ", before it was confirmed to be off"));

@@ -106,7 +106,7 @@ public final class RemovalRules {
                 ? group.versions()
                 : group.versions().next(turn.revision(), turn.wall(), turn.principal());
         var next = group.withSpec(spec, group.labels(), versions).withLastOwner(group.lastOwner().filter(others))
-                .withLacks(node, List.of());
+                .withLacks(node, List.of()).withProbes(group.probes().withResult(node, List.of()));
         return switch (next.ownership()) {
             case Ownership.Unowned unowned -> next;
             case Ownership.Waiting waiting -> next.withOwnership(waiting.withNext(without(waiting.next(), node)));

@@ -14,15 +14,24 @@ import java.util.TreeSet;
 /// @param ownership who may run it
 public record Group(Meta meta, Specified specified, Ownership ownership,
         SortedMap<ResourceName, ResourceState> resources,
-        Administration administration, History history) {
+        Administration administration, History history, ProbeState probes) {
     public Group {
         resources = Sorted.copyOf(resources);
+    }
+
+    /// A group without probe results.
+    public Group(Meta meta, Specified specified, Ownership ownership, SortedMap<ResourceName, ResourceState> resources,
+            Administration administration, History history) {
+        this(meta, specified, ownership, resources, administration, history, ProbeState.NONE);
     }
 
     /// What tells it from other groups, and from itself at other times.
     ///
     /// @param uid the revision of its creation in hex; tells a re-created group from the old one
-    public record Meta(GroupName name, String uid, Versions versions, SortedMap<String, String> labels) {
+    /// @param strict the group was created with [Feature#CONTAINMENT]. In older groups an escaped process or a failed probe
+    ///        only causes a warning, so that an upgrade takes nothing down
+    public record Meta(GroupName name, String uid, Versions versions, SortedMap<String, String> labels,
+            boolean strict) {
         public Meta {
             labels = Sorted.copyOf(labels);
         }
@@ -212,7 +221,11 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withOwnership(Ownership next) {
-        return new Group(meta, specified, next, resources, administration, history);
+        return new Group(meta, specified, next, resources, administration, history, probes);
+    }
+
+    public Group withProbes(ProbeState next) {
+        return new Group(meta, specified, ownership, resources, administration, history, next);
     }
 
     public Group withDesired(Desired next) {
@@ -228,7 +241,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group named(GroupName next, Versions nextVersions) {
-        return with(new Meta(next, uid(), nextVersions, labels()));
+        return with(new Meta(next, uid(), nextVersions, labels(), meta.strict()));
     }
 
     /// A newer start of a resource is one of what is specified now; nothing else makes that take effect under an owner.
@@ -240,7 +253,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
                 still = Sorted.without(still, name);
             }
         }
-        return new Group(meta, specified.withFormer(still), ownership, next, administration, history);
+        return new Group(meta, specified.withFormer(still), ownership, next, administration, history, probes);
     }
 
     public Group withResource(ResourceName resource, ResourceState next) {
@@ -268,12 +281,12 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withSpec(GroupSpec nextSpec, SortedMap<String, String> nextLabels, Versions nextVersions) {
-        return with(new Meta(name(), uid(), nextVersions, nextLabels))
+        return with(new Meta(name(), uid(), nextVersions, nextLabels, meta.strict()))
                 .with(specified.withSpec(nextSpec));
     }
 
     public Group touched(long revision) {
-        return with(new Meta(name(), uid(), versions().touched(revision), labels()));
+        return with(new Meta(name(), uid(), versions().touched(revision), labels(), meta.strict()));
     }
 
     public Group withKept(SortedSet<ResourceName> next) {
@@ -285,18 +298,18 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     private Group with(Meta next) {
-        return new Group(next, specified, ownership, resources, administration, history);
+        return new Group(next, specified, ownership, resources, administration, history, probes);
     }
 
     private Group with(Specified next) {
-        return new Group(meta, next, ownership, resources, administration, history);
+        return new Group(meta, next, ownership, resources, administration, history, probes);
     }
 
     private Group with(Administration next) {
-        return new Group(meta, specified, ownership, resources, next, history);
+        return new Group(meta, specified, ownership, resources, next, history, probes);
     }
 
     private Group with(History next) {
-        return new Group(meta, specified, ownership, resources, administration, next);
+        return new Group(meta, specified, ownership, resources, administration, next, probes);
     }
 }

@@ -48,8 +48,9 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     /// @param networks that its interfaces were in during this life ("10.77.0.0/24"); an address can only be put on a node
     ///        that is in its network
     /// @param tunnels whether IPv6 tunnels can be made on it
-    public record Machine(String profile, List<String> networks, boolean tunnels) {
-        static final Machine UNKNOWN = new Machine("", List.of(), false);
+    /// @param probing starts wait for its probe results; set by its first report and kept across incarnations
+    public record Machine(String profile, List<String> networks, boolean tunnels, boolean probing) {
+        static final Machine UNKNOWN = new Machine("", List.of(), false, false);
 
         public Machine {
             networks = List.copyOf(networks);
@@ -144,7 +145,12 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     }
 
     public Node withNetworks(List<String> next) {
-        return new Node(membership, lease, new Machine(machine.profile(), next, machine.tunnels()), health, fencing,
+        return new Node(membership, lease, new Machine(machine.profile(), next, machine.tunnels(), machine.probing()), health, fencing,
+                administration);
+    }
+
+    public Node withProbing() {
+        return new Node(membership, lease, new Machine(machine.profile(), networks(), tunnels(), true), health, fencing,
                 administration);
     }
 

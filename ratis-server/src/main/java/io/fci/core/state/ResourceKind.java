@@ -185,6 +185,12 @@ public sealed interface ResourceKind {
             return process().readiness() instanceof Readiness.Completed;
         }
 
+        /// Whether only its stop action ends it, so that the kill at a lease expiry does not.
+        default boolean needsStopAction() {
+            var process = process();
+            return process.readiness() instanceof Readiness.Completed && !process.stopCommand().isEmpty();
+        }
+
         /// What is asked of it besides the checks that were specified, since it is of this kind.
         default List<HealthCheck> ownChecks(ResourcePolicy policy) {
             return List.of();

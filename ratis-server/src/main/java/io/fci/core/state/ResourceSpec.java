@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 ///
 /// @param checks all of them have to be passed before it counts as online, and from then on
 public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePolicy policy, ResourceKind kind,
-        List<HealthCheck> checks) {
+        List<HealthCheck> checks, ProbeMethod.Setting probe) {
     /// So often it is looked whether a process still says that it lives, within the time in which it has to.
     private static final int LOOKS = 4;
     private static final long LEAST_PAUSE = 100;
@@ -20,6 +20,11 @@ public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePol
         checks = List.copyOf(checks);
     }
 
+    public ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePolicy policy, ResourceKind kind,
+            List<HealthCheck> checks) {
+        this(name, dependsOn, policy, kind, checks, ProbeMethod.Setting.AUTOMATIC);
+    }
+
     public ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePolicy policy, ResourceKind kind) {
         this(name, dependsOn, policy, kind, List.of());
     }
@@ -28,6 +33,9 @@ public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePol
     Optional<Feature> needs() {
         if (kind instanceof OcfAgent ocf && ocf.safeWithoutFencing()) {
             return Optional.of(Feature.STORAGE_RULES);
+        }
+        if (probe != ProbeMethod.Setting.AUTOMATIC) {
+            return Optional.of(Feature.ACTIVITY_PROBES);
         }
         if (kind instanceof ResourceKind.Program program
                 && !(program instanceof ResourceKind.Process process && process.isPlain())) {
@@ -57,7 +65,7 @@ public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePol
 
     /// With what is asked of it and with its place among the others; what it is was specified by another one.
     ResourceSpec as(ResourceSpec other) {
-        return new ResourceSpec(name, dependsOn, policy, other.kind, other.checks);
+        return new ResourceSpec(name, dependsOn, policy, other.kind, other.checks, probe);
     }
 
     /// One clause of a dependency expression: at least one of these is online. All clauses of a resource must hold

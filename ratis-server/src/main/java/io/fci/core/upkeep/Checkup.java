@@ -70,7 +70,7 @@ final class Checkup {
                 .filter(check -> !(check.way() instanceof HealthCheck.Itself)).toList();
         return passed.equals(spec.checks())
                 ? spec
-                : new ResourceSpec(spec.name(), spec.dependsOn(), spec.policy(), spec.kind(), passed);
+                : new ResourceSpec(spec.name(), spec.dependsOn(), spec.policy(), spec.kind(), passed, spec.probe());
     }
 
     /// What is asked from now on. Of a check that stays what it was, all is remembered.

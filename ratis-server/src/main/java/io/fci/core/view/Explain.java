@@ -111,6 +111,10 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var clauses = new ArrayList<String>();
         group.owner().flatMap(o -> state.node(o.node())).ifPresent(node -> node.maintenance().ifPresent(
                 hold -> clauses.add(node.name() + " is in maintenance" + hold.words())));
+        if (group.owner().isPresent()) {
+            ProbeResults.hold(state, group).ifPresentOrElse(clauses::add,
+                    () -> ProbeResults.all(state, group).forEach(report -> clauses.add(report.message())));
+        }
         group.holds().maintenance().ifPresent(hold -> clauses.add("it is in maintenance" + hold.words()));
         group.holds().maintained().forEach((name, hold) -> clauses.add(name + " is in maintenance" + hold.words()));
         group.holds().locked().forEach((name, hold) -> clauses.add(name + " is locked" + hold.words()));

@@ -23,6 +23,8 @@ public record Finding(Rule rule, String words, String remedy) {
         NO_TUNNEL(true),
         /// It said that it lacks something that the group needs.
         LACKS(true),
+        /// A resource of the group is, or may be, active outside the group on one of its possible owners.
+        ACTIVE_OUTSIDE_GROUP(true),
         /// It runs a group that must not run beside this one.
         APART(true),
         /// It runs a group that should not run beside this one: other nodes come first.

@@ -44,6 +44,8 @@ public final class Verdicts {
         if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
             findings.add(new Finding(Rule.NO_TUNNEL, "cannot make IPv6 tunnels (its guard finds no /dev/net/tun)", ""));
         }
+        activity(state, group).ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
+                "must not start a second copy: " + cause, "")));
         lacks(state, node, group, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
                 spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other) ? "runs " : "gets ") + other.name()
@@ -54,6 +56,10 @@ public final class Verdicts {
             findings.add(new Finding(Rule.PREFERRED, "is number " + (rank + 1) + " of the preferred nodes", ""));
         }
         return new Verdict(node.name(), findings);
+    }
+
+    private static Optional<String> activity(State state, GroupName name) {
+        return state.group(name).flatMap(group -> ProbeResults.obstacle(state, group));
     }
 
     /// As the node said of the group as it is stored: of another specification only what that needs, too.
@@ -103,6 +109,10 @@ public final class Verdicts {
     ///
     /// @param except nodes that are out of the question anyway
     public static String obstacles(State state, GroupName group, GroupSpec spec, List<NodeName> except) {
+        var activity = activity(state, group);
+        if (activity.isPresent()) {
+            return activity.get();
+        }
         var clauses = new ArrayList<String>();
         boolean others = false;
         for (var verdict : of(state, group, spec)) {

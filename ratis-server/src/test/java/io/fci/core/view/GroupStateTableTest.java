@@ -87,7 +87,7 @@ class GroupStateTableTest {
         }
         var spec = new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT, specs, "");
         return new Group(
-                new Group.Meta(new GroupName("sql"), "1", new Group.Versions(1, 1, 1, 0, 0, ""), Sorted.empty()),
+                new Group.Meta(new GroupName("sql"), "1", new Group.Versions(1, 1, 1, 0, 0, ""), Sorted.empty(), true),
                 new Group.Specified(spec, Group.Desired.ONLINE, Sorted.empty()),
                 new Owned(new NodeName("a"), 2, 4, new Intent.Run()), states,
                 new Group.Administration(kept, Holds.NONE), Group.History.NONE).withLastOwner(new NodeName("a"));

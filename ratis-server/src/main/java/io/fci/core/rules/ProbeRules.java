@@ -1,0 +1,186 @@
+package io.fci.core.rules;
+
+import static io.fci.core.log.Refusal.Reason.STALE;
+
+import io.fci.core.log.Command;
+import io.fci.core.state.Event.Severity;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.Life;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Next;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ProbeState;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.view.ProbeResults;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Probe before start: an owner starts nothing while a possible owner may run the same resource outside the group.
+/// Standbys probe periodically, so a failover normally finds no open request and does not wait.
+public final class ProbeRules {
+    private ProbeRules() {}
+
+    public static void report(Turn turn, Command.ReportProbes c) {
+        var node = turn.state().node(c.node()).orElseThrow(() -> NodeRules.unknown(turn.state(), c.node()));
+        if (!node.life().equals(new Life.Up(c.incarnation()))) {
+            throw Refused.because(STALE, "incarnation " + c.incarnation() + " of node " + c.node() + " is not current");
+        }
+        if (!node.machine().probing()) {
+            turn.put(node.withProbing());
+        }
+        c.result().ifPresent(result -> store(turn, c.node(), result));
+    }
+
+    private static void store(Turn turn, NodeName node, Command.ProbeResult result) {
+        var group = GroupRules.find(turn, result.group(), OptionalLong.empty());
+        long required = Math.max(group.probes().requests().getOrDefault(node, group.versions().createRevision()),
+                group.owner().map(Ownership.Owned::epoch).orElse(0L));
+        if (result.revision() < required || group.desired() != Group.Desired.ONLINE) {
+            throw Refused.because(STALE, "group " + group.name() + " has changed since " + node + " probed it");
+        }
+        var before = group.probes().findingsOf(node);
+        var after = ProbeResults.toStore(group, node, result.findings());
+        var added = after.stream().filter(finding -> !before.contains(finding)).toList();
+        var probes = group.probes().withResult(node, after);
+        if (!probes.holdsAny() && added.stream().anyMatch(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE
+                && ProbeResults.runsProgram(group, finding.resource()))) {
+            // The other standbys show whether this is a second copy or shared state.
+            probes = probes.withRequests(standbys(turn, group).stream()
+                    .filter(other -> !other.equals(node) && group.probes().findingsOf(other).isEmpty()).toList(),
+                    turn.revision());
+        }
+        if (probes.equals(group.probes())) {
+            return;
+        }
+        turn.put(group.withProbes(probes));
+        for (var finding : added) {
+            turn.event(finding.blocksStart() ? Severity.ERROR : Severity.WARNING, "PROBE_FINDING", group,
+                    Optional.of(node), finding.resource() + " of " + group.name() + ": " + node + " " + finding.message(),
+                    "resource", finding.resource().value(), "kind", finding.kind().name());
+        }
+        if (after.isEmpty() && !before.isEmpty()) {
+            turn.event(Severity.INFO, "PROBE_CLEAR", group, Optional.of(node),
+                    "the probes of group " + group.name() + " pass on " + node + " again");
+        }
+        resume(turn, turn.group(group.name()));
+    }
+
+    /// Holds the start of a group that has just been assigned, unless the results on record allow it.
+    static Group assigned(Turn turn, Group group) {
+        boolean wasOffline = Operations.running(turn, group).filter(o -> o.kind() == Operation.Kind.ONLINE).isPresent();
+        if (!wasOffline && group.probes().equals(ProbeState.NONE)) {
+            return group;
+        }
+        var nodes = ProbeResults.probers(turn.state(), group);
+        boolean held = !nodes.isEmpty() && isProbed(group) && (wasOffline || group.probes().holdsAny()
+                || !ProbeResults.pending(turn.state(), group).isEmpty()
+                || !ProbeResults.blocking(turn.state(), group).isEmpty());
+        return group.withProbes(group.probes().withStartHeld(held).withRequests(held ? nodes : List.of(), turn.revision())
+                .retainFindings(finding -> finding.kind() != ProbeFinding.Kind.UNCONTAINED));
+    }
+
+    /// Requests new results after an update, and holds the programs that the update would start in a running group.
+    static Group updated(Turn turn, Group before, Group after) {
+        var changed = new TreeSet<ResourceName>();
+        Stream.concat(before.resources().keySet().stream(), after.resources().keySet().stream())
+                .filter(name -> !subject(before, name).equals(subject(after, name))).forEach(changed::add);
+        if (after.desired() != Group.Desired.ONLINE || ProbeResults.probers(turn.state(), after).isEmpty()
+                || changed.isEmpty() && before.spec().possibleNodes().equals(after.spec().possibleNodes())) {
+            return after.withProbes(after.probes().retainFindings(finding -> !changed.contains(finding.resource())));
+        }
+        var held = new TreeSet<>(after.probes().heldResources());
+        changed.stream().filter(name -> startsProbedProgram(before, after, name)).forEach(held::add);
+        held.retainAll(after.resources().keySet());
+        // An owner that is still stopping a replaced resource would report its own instance.
+        boolean ownerToo = after.probes().startHeld() || changed.stream().noneMatch(before.resources()::containsKey);
+        return after.withProbes(after.probes().retainFindings(finding -> !changed.contains(finding.resource()))
+                .withRequests(ownerToo ? ProbeResults.probers(turn.state(), after) : standbys(turn, after),
+                        turn.revision())
+                .withHeldResources(held));
+    }
+
+    private static Optional<List<Object>> subject(Group group, ResourceName name) {
+        return group.spec().resource(name).map(spec -> List.of(spec.kind(), spec.probe(),
+                spec.probe() == ProbeMethod.Setting.CHECKS ? spec.checks() : List.of()));
+    }
+
+    private static boolean startsProbedProgram(Group before, Group after, ResourceName name) {
+        return after.owner().isPresent() && after.spec().resource(name)
+                .filter(spec -> spec.kind() instanceof ResourceKind.Program && ProbeMethod.of(spec) != ProbeMethod.NONE)
+                .isPresent()
+                && (!before.resources().containsKey(name)
+                        || after.resource(name).attempt() > before.resource(name).attempt());
+    }
+
+    /// A node that has joined may have booted with a unit enabled or a disk in its fstab.
+    static void joined(Turn turn, NodeName node) {
+        if (turn.state().nodes().get(node).machine().probing()) {
+            for (var group : turn.state().groups().values()) {
+                if (group.desired() == Group.Desired.ONLINE && group.spec().mayRunOn(node)
+                        && group.spec().resources().stream().map(ProbeMethod::of).anyMatch(ProbeRules::startsAtBoot)) {
+                    turn.put(group.withProbes(group.probes().withRequests(List.of(node), turn.revision())));
+                }
+            }
+        }
+    }
+
+    private static boolean startsAtBoot(ProbeMethod method) {
+        return method == ProbeMethod.MOUNT || method == ProbeMethod.UNIT || method.runsProgram();
+    }
+
+    /// Continues the starts that waited for a node which the command has taken out of consideration.
+    public static void settle(Turn turn, Command command) {
+        if (!Feature.ACTIVITY_PROBES.isIn(turn.state()) || !turn.changed()) {
+            return;
+        }
+        var affected = switch (command) {
+            case Command.UpdateGroup update -> turn.state().group(update.group()).stream();
+            case Command.NodeLost _,Command.ReportGuard _,Command.ConfirmDown _,Command.RemoveNode _ ->
+                turn.state().groups().values().stream();
+            default -> Stream.<Group>empty();
+        };
+        affected.filter(group -> group.probes().holdsAny() || !group.probes().findings().isEmpty())
+                .forEach(group -> resume(turn, turn.group(group.name())));
+    }
+
+    private static void resume(Turn turn, Group group) {
+        if (group.ownership() instanceof Ownership.Unowned) {
+            WaitingGroups.place(turn, group);
+            return;
+        }
+        var probes = group.probes();
+        if (!probes.holdsAny() || group.owner().filter(owner -> owner.intent() instanceof Intent.Run).isEmpty()
+                || !ProbeResults.pending(turn.state(), group).isEmpty()) {
+            return;
+        }
+        var blocking = ProbeResults.blocking(turn.state(), group).stream()
+                .filter(report -> probes.holds(report.finding().resource())).toList();
+        if (blocking.isEmpty()) {
+            turn.put(group.withProbes(probes.withStartHeld(false)));
+        } else if (probes.startHeld()) {
+            // No node is eligible now, so the release that follows leaves the group blocked.
+            turn.put(GroupRules.redirect(group, new Next.Assign(Optional.empty(), Optional.empty())));
+        } else {
+            Operations.fail(turn, group, "the start is blocked because " + ProbeResults.describe(blocking));
+        }
+    }
+
+    private static boolean isProbed(Group group) {
+        return group.spec().resources().stream().anyMatch(resource -> ProbeMethod.of(resource) != ProbeMethod.NONE);
+    }
+
+    private static List<NodeName> standbys(Turn turn, Group group) {
+        var owner = group.owner().map(Ownership.Owned::node);
+        return ProbeResults.probers(turn.state(), group).stream().filter(node -> !owner.equals(Optional.of(node)))
+                .toList();
+    }
+}

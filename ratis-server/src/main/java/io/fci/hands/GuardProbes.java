@@ -1,0 +1,45 @@
+package io.fci.hands;
+
+import io.fci.guard.wire.HandsAnswer;
+import io.fci.guard.wire.HandsRequest;
+import io.fci.guard.wire.ProbeRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Read-only questions to the guard about resources. A search returns its finding as text that follows the node's name.
+public final class GuardProbes {
+    private final GuardLink link;
+
+    public GuardProbes(GuardLink link) {
+        this.link = link;
+    }
+
+    public Optional<String> findAddress(String literal) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindAddress(literal));
+    }
+
+    public Optional<String> findMount(String device, String directory, String type, String options) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindMount(device, directory, type, options));
+    }
+
+    public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindProcess(GuardLink.wire(claim, resource, program)));
+    }
+
+    public Optional<String> findUncontained(String group, String resource) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindUncontained(group, resource));
+    }
+
+    /// Runs a probe program, which the guard kills after `limit`. The claim only names the group.
+    public Examined run(GroupClaim claim, String resource, MainProcess program, Duration limit) throws HandsRefused {
+        var exit = (HandsAnswer.Examined) link.inspect(() -> new ProbeRequest.Run(new HandsRequest.Examine(
+                GuardLink.wire(claim, resource, program), Math.toIntExact(limit.toMillis()))), limit);
+        return new Examined(exit.status(), exit.signal(), exit.late(), exit.said());
+    }
+
+    private Optional<String> find(Supplier<ProbeRequest> request) throws HandsRefused {
+        var answer = (HandsAnswer.Said) link.inspect(request, Duration.ZERO);
+        return answer.well() ? Optional.empty() : Optional.of(answer.words());
+    }
+}

@@ -1,0 +1,196 @@
+package io.fci.probe;
+
+import io.fci.core.duty.ProbeSchedule.Round;
+import io.fci.core.state.FileSystem;
+import io.fci.core.state.HealthCheck;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeFinding.Kind;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.ResourceEnvironment;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceSpec;
+import io.fci.hands.Beginning;
+import io.fci.hands.Examined;
+import io.fci.hands.GroupClaim;
+import io.fci.hands.GuardProbes;
+import io.fci.hands.HandsRefused;
+import io.fci.hands.MainProcess;
+import io.fci.hands.Terms;
+import io.fci.health.HealthAnswer;
+import io.fci.systemd.UnitStates;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Probes the resources of a group on this node. Thread-safe; each probe blocks for a bounded time.
+final class ResourceProber {
+    /// Running, running promoted, and their degraded forms.
+    private static final Set<Integer> OCF_RUNNING = Set.of(0, 8, 190, 191);
+    /// Not running, or unable to run on this node: invalid arguments, not installed, not configured.
+    private static final Set<Integer> OCF_STOPPED = Set.of(7, 2, 5, 6);
+    private static final long SYSTEMCTL_MILLIS = 10_000;
+
+    private final NodeName self;
+    private final GuardProbes guard;
+    private final UnitStates units;
+
+    /// The probe could not tell whether the resource is active.
+    private static final class Inconclusive extends Exception {
+        Inconclusive(String message) {
+            super(message);
+        }
+    }
+
+    ResourceProber(NodeName self, GuardProbes guard, UnitStates units) {
+        this.self = self;
+        this.guard = guard;
+        this.units = units;
+    }
+
+    /// @throws HandsRefused if the guard is unavailable, so that the round has no result
+    List<ProbeFinding> probe(Round round) throws HandsRefused {
+        var findings = new ArrayList<ProbeFinding>();
+        for (var resource : round.activity()) {
+            try {
+                activity(round, resource)
+                        .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.ACTIVE, message)));
+            } catch (HandsRefused e) {
+                if (e.reason() == HandsRefused.Reason.UNREACHABLE || e.reason() == HandsRefused.Reason.BUSY) {
+                    throw e;
+                }
+                findings.add(unknown(resource, e));
+            } catch (Inconclusive e) {
+                findings.add(unknown(resource, e));
+            }
+        }
+        for (var resource : round.containment()) {
+            guard.findUncontained(round.group().name().value(), resource.name().value())
+                    .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.UNCONTAINED, message)));
+        }
+        return findings;
+    }
+
+    private static ProbeFinding unknown(ResourceSpec resource, Exception cause) {
+        return ProbeFinding.of(resource.name(), Kind.UNKNOWN, "cannot verify that " + resource.name()
+                + " is stopped (fix the cause, or set probe: PROBE_SKIP): " + cause.getMessage());
+    }
+
+    private Optional<String> activity(Round round, ResourceSpec resource) throws HandsRefused, Inconclusive {
+        return switch (resource.kind()) {
+            case ResourceKind.Program program when ProbeMethod.of(resource) == ProbeMethod.EXEC_CHECKS ->
+                checks(round, resource, program.process());
+            case ResourceKind.Address address -> guard.findAddress(address.ip());
+            case FileSystem system -> guard.findMount(system.device(), system.directory(),
+                    system.format(), system.options());
+            case ResourceKind.Process process -> guard.findProcess(claim(round), resource.name().value(),
+                    program(process, process.command(), process.environment()));
+            case ResourceKind.SystemdUnit service -> unit(round, resource, service);
+            case OcfAgent agent -> monitor(round, resource, agent);
+            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> Optional.empty();
+        };
+    }
+
+    private Optional<String> unit(Round round, ResourceSpec resource, ResourceKind.SystemdUnit service)
+            throws HandsRefused, Inconclusive {
+        // The test of sd_booted(3).
+        if (Files.notExists(Path.of("/run/systemd/system"))) {
+            return Optional.empty();
+        }
+        var unit = service.unit();
+        var overBus = units.runs(unit);
+        return (overBus.isPresent() ? overBus.get() : isActiveWithoutBus(round, resource, service))
+                ? Optional.of("runs " + unit + " outside of the group (systemctl stop " + unit + ")")
+                : Optional.empty();
+    }
+
+    /// Root reaches systemd through its private socket.
+    private boolean isActiveWithoutBus(Round round, ResourceSpec resource, ResourceKind.SystemdUnit service)
+            throws HandsRefused, Inconclusive {
+        var answer = run(round, resource, service.process(),
+                List.of("/bin/systemctl", "show", "--property=ActiveState", "--", service.unit()), SYSTEMCTL_MILLIS)
+                .filter(exit -> exit.status() == 0).orElseThrow(() -> new Inconclusive("systemd does not respond"));
+        return answer.said().lines().noneMatch(Set.of("ActiveState=inactive", "ActiveState=failed")::contains);
+    }
+
+    private Optional<String> monitor(Round round, ResourceSpec resource, OcfAgent agent)
+            throws HandsRefused, Inconclusive {
+        var command = List.of(agent.process().command().getFirst(), "monitor");
+        var exit = run(round, resource, agent.process(), command, agent.monitorMillis());
+        if (exit.isEmpty() || OCF_STOPPED.contains(exit.get().status())) {
+            return Optional.empty();
+        }
+        var result = agent.exit(command, exit.get().status()).words();
+        if (OCF_RUNNING.contains(exit.get().status())) {
+            return Optional.of("runs " + resource.name() + " outside of the group (" + result
+                    + "; stop it there, or set probe: PROBE_SKIP if the agent reads shared state)");
+        }
+        var output = exit.get().said();
+        throw new Inconclusive(result + (output.isBlank()
+                ? ""
+                : ": " + HealthAnswer.end(OcfAgent.reason(output.lines()).orElse(output))));
+    }
+
+    private Optional<String> checks(Round round, ResourceSpec resource, ResourceKind.Process process)
+            throws HandsRefused, Inconclusive {
+        for (var check : resource.checks()) {
+            if (check.way() instanceof HealthCheck.Exec(var command) && run(round, resource, process, command,
+                    check.timeoutMillis()).filter(exit -> exit.status() == 0).isEmpty()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of("has " + resource.name() + " active outside of the group (its exec checks pass there)");
+    }
+
+    /// @return empty if this node lacks the program, its user, directory or environment file, and so cannot run it
+    private Optional<Examined> run(Round round, ResourceSpec resource, ResourceKind.Process process,
+            List<String> command, long timeoutMillis) throws HandsRefused, Inconclusive {
+        var group = round.group();
+        var environment = new TreeMap<>(process.environment());
+        environment.putAll(ResourceEnvironment.of(group.name().value(), group.spec(), resource, self, 0, false));
+        if (resource.kind() instanceof OcfAgent) {
+            // Agents recognise a probe by this interval (ocf_is_probe).
+            environment.put("OCF_RESKEY_CRM_meta_interval", "0");
+            environment.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(timeoutMillis));
+        }
+        try {
+            var exit = guard.run(claim(round), resource.name().value(), program(process, command, environment),
+                    Duration.ofMillis(timeoutMillis));
+            if (exit.late() || exit.signal() != 0) {
+                throw new Inconclusive(command.getFirst() + (exit.late()
+                        ? " timed out after " + timeoutMillis + " ms"
+                        : " was killed by signal " + exit.signal()));
+            }
+            return Optional.of(exit);
+        } catch (HandsRefused e) {
+            if (e.facts().containsKey("lacks") && !e.facts().containsKey("silent")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static GroupClaim claim(Round round) {
+        return new GroupClaim(round.incarnation(), round.group().name().value(), round.revision());
+    }
+
+    private static MainProcess program(ResourceKind.Process process, List<String> command,
+            Map<String, String> environment) {
+        return new MainProcess(command, environment, process.user(), process.workingDirectory(),
+                process.readiness() instanceof Readiness.Forked(var pidFile)
+                        ? new Beginning.Forked(pidFile)
+                        : new Beginning.Started(),
+                new Terms(process.provision().environmentFiles(), Map.of(), OptionalInt.empty(), OptionalLong.empty(),
+                        OptionalInt.empty()));
+    }
+}
