@@ -118,7 +118,7 @@ final class BlockDevices {
         return related;
     }
 
-    private static Set<DeviceNumber> btrfsMembers(DeviceNumber device) throws IOException {
+    static Set<DeviceNumber> btrfsMembers(DeviceNumber device) throws IOException {
         for (var fileSystem : ProcessEntry.list(Path.of("/sys/fs/btrfs"))) {
             var members = numbersIn(ProcessEntry.list(fileSystem.resolve("devices")));
             if (members.contains(device)) {

@@ -25,6 +25,16 @@ record Mount(int id, int parent, DeviceNumber device, String root, String point,
         }
     }
 
+    /// The inverse of [#parse].
+    String line() {
+        return String.join(" ", Integer.toString(id), Integer.toString(parent), device.toString(), escape(root),
+                escape(point), options.text(), "-", type, escape(source), superOptions.text());
+    }
+
+    private static String escape(String field) {
+        return field.replace("\\", "\\134").replace(" ", "\\040").replace("\n", "\\012");
+    }
+
     private static String unescape(String field) {
         return field.replace("\\040", " ").replace("\\011", "\t").replace("\\012", "\n").replace("\\043", "#")
                 .replace("\\134", "\\");

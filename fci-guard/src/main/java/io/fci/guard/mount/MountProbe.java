@@ -23,7 +23,8 @@ public final class MountProbe {
         }
     }
 
-    private static Optional<String> find(MountSpec spec) throws IOException {
+    /// Where the storage is mounted.
+    static Optional<String> find(MountSpec spec) throws IOException {
         var source = Source.of(spec);
         var table = MountTable.current();
         String directory = table.canonical(spec.directory());

@@ -56,6 +56,11 @@ record MountTable(List<Mount> mounts) {
         return reached;
     }
 
+    /// The mount that is visible at `point`, if that is a mount point.
+    Optional<Mount> top(String point) {
+        return serving(point).filter(mount -> mount.point().equals(point));
+    }
+
     boolean visible(Mount mount) {
         return serving(mount.point()).filter(top -> top.id() == mount.id()).isPresent();
     }

@@ -35,6 +35,10 @@ record Share(String host, String path) {
                 .collect(Collectors.joining("/", "/", ""));
     }
 
+    boolean contains(Share other) {
+        return host.equals(other.host) && Mount.within(other.path, path);
+    }
+
     /// Whether `mount` shows this share or a part of it. DNS is queried only if the path matches and the host does not.
     boolean shownBy(Mount mount) throws UnknownHostException {
         var other = parse(mount.source(), mount.type()).filter(share -> Mount.within(share.path, path));

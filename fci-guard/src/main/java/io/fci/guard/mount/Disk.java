@@ -1,0 +1,69 @@
+package io.fci.guard.mount;
+
+import io.fci.guard.linux.StorageCalls;
+import io.fci.guard.linux.SystemCallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// A block device by its identity, which outlasts its names.
+///
+/// @param sequence the kernel's `diskseq`, which tells it from a later device with its number; empty before Linux 5.15
+record Disk(Path path, DeviceNumber number, String sequence) {
+    static Disk of(Path path, DeviceNumber number) throws IOException {
+        return new Disk(path, number, sequenceOf(number));
+    }
+
+    private static String sequenceOf(DeviceNumber number) throws IOException {
+        boolean partition = Files.exists(number.sysfs().resolve("partition"));
+        return BlockDevices.attribute(number.sysfs().resolve(partition ? "../diskseq" : "diskseq")).orElse("");
+    }
+
+    /// Whether its number now belongs to another device.
+    boolean replaced() throws IOException {
+        String now = sequenceOf(number);
+        return !now.isEmpty() && !sequence.isEmpty() && !now.equals(sequence);
+    }
+
+    /// Its device file, unless that has been removed.
+    Optional<Path> file() throws IOException {
+        return BlockDevices.number(path).filter(number::equals).map(_ -> path);
+    }
+
+    /// Whether nothing in this kernel holds it: no mount in any namespace, no detached mount, no overlay, no fsck.
+    boolean free() throws IOException {
+        if (replaced()) {
+            return true;
+        }
+        if (file().isPresent()) {
+            return opensExclusively(path);
+        }
+        var temporary = Path.of("/dev/.fci-" + number + "-" + System.nanoTime());
+        var made = Tool.run("mknod", List.of("-m", "600", temporary.toString(), "b", Integer.toString(number.major()),
+                Integer.toString(number.minor())));
+        if (made.status() != 0) {
+            throw new IOException("cannot verify that " + path + " is free: " + made.output());
+        }
+        try {
+            return opensExclusively(temporary);
+        } finally {
+            Files.delete(temporary);
+        }
+    }
+
+    private boolean opensExclusively(Path file) throws IOException {
+        try {
+            StorageCalls.openExclusively(file);
+            return true;
+        } catch (SystemCallException e) {
+            return switch (e.errno()) {
+                case StorageCalls.EBUSY -> false;
+                // The device was removed or is offline. The kernel checks for a holder before it asks the driver.
+                case StorageCalls.ENXIO, SystemCallException.ENODEV, StorageCalls.ENOMEDIUM -> true;
+                default -> throw new IOException("cannot verify that " + path + " is free: " + e.getMessage(), e);
+            };
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.fci.guard.mount;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/// Unmounts what a resource mounted. Success lets another node mount the storage, so it needs the kernel's evidence.
+///
+/// @param shareable the storage is read-only or declared safe without fencing
+/// @param patience how long to retry; shorter than the stop timeout, so that the reason reaches the operator
+record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration patience) {
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final int MAX_NAMED_USERS = 3;
+
+    void run() throws IOException {
+        boolean released = false;
+        // An earlier release may have stacked several mounts under one mark.
+        for (var record = load(); record.isPresent(); record = load()) {
+            if (store.read().flatMap(MountRecord::identity).isEmpty()) {
+                store.write(record.get());
+            }
+            // If its own mount has vanished, the storage may have been mounted again in a way that it cannot recognise.
+            released |= record.get().original(MountTable.current()).isPresent();
+            release(record.get());
+            store.remove();
+        }
+        if (!released) {
+            requireNoForeignMount();
+        }
+        if (store.hasLegacyMark()) {
+            store.removeLegacyMark();
+        }
+    }
+
+    private Optional<MountRecord> load() throws IOException {
+        return RecordRecovery.load(spec, store, MountTable.current());
+    }
+
+    /// A mount that the resource did not make is left alone, but another node must not add a second one.
+    private void requireNoForeignMount() throws IOException {
+        if (shareable || spec.bind()) {
+            return;
+        }
+        var source = Source.of(spec);
+        var table = MountTable.current();
+        if (source instanceof Source.Named || source instanceof Source.Missing
+                || StartAction.sibling(source, store, table).isPresent()) {
+            return;
+        }
+        String directory = table.canonical(spec.directory());
+        var place = MountProbe.find(spec).filter(at -> !(source instanceof Source.Network) || at.equals(directory));
+        if (place.filter(SystemDirectories::contains).isPresent()) {
+            // The node's own disk, named by mistake. It is not shared, and could never be unmounted.
+            return;
+        }
+        if (place.isPresent()) {
+            throw new IOException(spec.device() + " is mounted at " + place.get()
+                    + ", but not by this resource; unmount it by hand");
+        }
+        // A path of a multipath device, or a physical volume, is always held. Naming one is a failed start, no more.
+        if (source instanceof Source.Block block
+                && ProcessEntry.list(block.number().sysfs().resolve("holders")).isEmpty()
+                && !Disk.of(block.path(), block.number()).free()) {
+            throw new IOException(stillHeld());
+        }
+    }
+
+    void release(MountRecord record) throws IOException {
+        var table = MountTable.current();
+        var original = record.original(table);
+        var others = store.others();
+        boolean network = Share.isNetwork(spec.type());
+        boolean whole = record.exclusive() && !(network && shareable) && !sharedWith(record, others, table);
+        var copies = original.isPresent() && !network ? copiesOf(original.get(), table) : Set.<MountKey>of();
+        // If the start mounted nothing, a mount of the device elsewhere is not the resource's.
+        boolean everywhere = whole && record.identity().isPresent();
+        UnmountPass.Ownership ownership = mount -> original.map(MountKey::of).equals(Optional.of(MountKey.of(mount)))
+                || ((everywhere || record.samePlace(mount))
+                        && (copies.contains(MountKey.of(mount)) || record.sameStorage(mount)));
+        var otherGroups = others.stream().filter(other -> !other.group().equals(record.group())).toList();
+        var disk = record.disk().filter(_ -> whole);
+        var eviction = new Eviction();
+        var lastUsers = List.<MountUsers.User>of();
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (true) {
+            boolean lastAttempt = System.nanoTime() - deadline > 0;
+            var pass = new UnmountPass(ownership, otherGroups, whole);
+            try (var _ = new TimeoutExtension(disk.map(Disk::number))) {
+                pass.run();
+            }
+            boolean unmounted = pass.obstacles().isEmpty();
+            if (unmounted && disk.isPresent() && disk.get().free()) {
+                return;
+            }
+            if (pass.progressed() && !lastAttempt) {
+                continue;
+            }
+            // Without a device, the evidence is a pass that finds no mount, and no user of a lazily detached one.
+            boolean gone = unmounted && disk.isEmpty() && !pass.progressed();
+            var users = gone && original.isPresent()
+                    ? List.<MountUsers.User>of()
+                    : pass.users(record, disk.isPresent() && !disk.get().replaced()).find();
+            if (gone && users.isEmpty()) {
+                return;
+            }
+            lastUsers = users.isEmpty() ? lastUsers : users;
+            eviction.signal(users, record.directory());
+            if (lastAttempt) {
+                throw new IOException((unmounted ? stillHeld() : pass.obstacles().getFirst()) + describe(lastUsers));
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /// Resources may share a btrfs or an export. The last one to stop proves that it is free.
+    private static boolean sharedWith(MountRecord record, List<MountRecord> others, MountTable table)
+            throws IOException {
+        for (var other : others) {
+            var mount = other.bind() ? Optional.<Mount>empty() : other.original(table);
+            if (mount.isPresent() && record.sameStorage(mount.get())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private record MountKey(int id, DeviceNumber device, String point) {
+        static MountKey of(Mount mount) {
+            return new MountKey(mount.id(), mount.device(), mount.point());
+        }
+    }
+
+    /// An anonymous device number identifies a file system only while it is mounted, so this is collected beforehand.
+    private static Set<MountKey> copiesOf(Mount original, MountTable table) throws IOException {
+        var mounts = new ArrayList<>(table.mounts());
+        for (var process : ProcessEntry.withOtherMounts()) {
+            process.mounts().mounts().stream().filter(mount -> mount.device().equals(original.device()))
+                    .forEach(mounts::add);
+        }
+        return mounts.stream().filter(mount -> mount.device().equals(original.device())).map(MountKey::of)
+                .collect(Collectors.toSet());
+    }
+
+    private String stillHeld() {
+        return "the kernel still holds " + spec.device() + " (an overlay, a loop device or a lazy unmount?)";
+    }
+
+    private static String describe(List<MountUsers.User> users) {
+        return users.isEmpty()
+                ? ""
+                : users.stream().limit(MAX_NAMED_USERS).map(MountUsers.User::description)
+                        .collect(Collectors.joining("; ", " - last used by ", ""));
+    }
+}
