@@ -15,6 +15,7 @@ import org.freedesktop.dbus.exceptions.DBusException;
 import org.freedesktop.dbus.exceptions.DBusExecutionException;
 import org.freedesktop.dbus.interfaces.DBusInterface;
 import org.freedesktop.dbus.interfaces.Properties;
+import org.freedesktop.dbus.messages.DBusSignal;
 
 /// One connection to systemd, as `org.freedesktop.systemd1(5)` describes it. For one thread; signals come on another.
 final class SystemdBus implements AutoCloseable {
@@ -36,6 +37,13 @@ final class SystemdBus implements AutoCloseable {
 
         @DBusMemberName("LoadUnit")
         DBusPath loadUnit(String name);
+
+        /// Sent before and after `systemctl daemon-reload`.
+        final class Reloading extends DBusSignal {
+            public Reloading(String path, boolean active) throws DBusException {
+                super(path, active);
+            }
+        }
     }
 
     /// @param started is told of a unit that was found idle and is so no more
@@ -52,6 +60,7 @@ final class SystemdBus implements AutoCloseable {
         try {
             manager = connection.getRemoteObject(SYSTEMD, "/org/freedesktop/systemd1", Manager.class, false);
             connection.addSigHandler(Properties.PropertiesChanged.class, this::heard);
+            connection.addSigHandler(Manager.Reloading.class, _ -> forgetIdle());
             manager.subscribe();
         } catch (DBusException | DBusExecutionException e) {
             connection.disconnect();
@@ -71,6 +80,15 @@ final class SystemdBus implements AutoCloseable {
         }
     }
 
+    /// After a reload, a name may be an alias of another unit.
+    private void forgetIdle() {
+        for (var unit : idle.keySet()) {
+            if (idle.remove(unit) != null) {
+                started.accept(unit);
+            }
+        }
+    }
+
     boolean isOpen() {
         return connection.isConnected();
     }
@@ -81,6 +99,7 @@ final class SystemdBus implements AutoCloseable {
             return false;
         }
         try {
+            // The path is that of the real name, as in signals, also when the unit is an alias.
             var path = manager.loadUnit(unit).getPath();
             // Before the question, so that no signal falls between it and its answer.
             idle.put(unit, path);

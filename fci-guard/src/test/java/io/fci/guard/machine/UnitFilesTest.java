@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,59 @@ class UnitFilesTest {
         var mask = Files.createSymbolicLink(configured.resolve(PAGE), Path.of("/dev/null"));
         assertThat(lack(PAGE)).startsWith("has page.service masked").endsWith("systemctl unmask page.service");
         Files.delete(mask);
+        assertThat(lack(PAGE)).isEmpty();
+    }
+
+    private void want(String directory, Path file, String name) throws IOException {
+        Files.createSymbolicLink(Files.createDirectories(root.resolve(directory)).resolve(name), file);
+    }
+
+    @Test
+    void aGeneratedLinkNamesItsSource() throws IOException {
+        var unit = "postgresql@15-my-db.service";
+        want("run/systemd/generator/postgresql.service.wants",
+                Files.writeString(packaged.resolve("postgresql@.service"), "[Service]"), unit);
+        assertThat(lack(unit)).contains("echo manual > /etc/postgresql/15/my-db/start.conf; systemctl daemon-reload");
+        assertThat(lack("postgresql@15-main.service")).isEmpty();
+
+        want("run/systemd/generator/default.target.wants",
+                Files.writeString(packaged.resolve(PAGE), "[Unit]\nSourcePath=/etc/page.container"), PAGE);
+        assertThat(lack(PAGE)).contains("generator", "/etc/page.container");
+    }
+
+    @Test
+    void anAliasIsJudgedByItsTarget() throws IOException {
+        var file = Files.writeString(packaged.resolve("mariadb@.service"), "[Service]");
+        Files.createSymbolicLink(packaged.resolve("mysql@.service"), file.getFileName());
+        assertThat(lack("mysql@a\\x2db.service")).isEmpty();
+        want("run/systemd/system/multi-user.target.wants", file, "mariadb@a\\x2db.service");
+        assertThat(lack("mysql@a\\x2db.service")).endsWith("disable --now --runtime mariadb@a\\x2db.service");
+    }
+
+    @Test
+    void anEnabledTriggerIsFoundUnderAnyName() throws IOException {
+        Files.writeString(packaged.resolve(PAGE), "[Service]");
+        var socket = Files.writeString(packaged.resolve("page.socket"), "[Socket]");
+        assertThat(lack(PAGE)).isEmpty();
+        want("etc/systemd/system/sockets.target.wants", socket, "page.socket");
+        assertThat(lack(PAGE)).endsWith("systemctl disable --now page.socket");
+        for (var harmless : List.of("[Socket]\nAccept=true", "[Socket]\nService=other.service", "")) {
+            Files.writeString(socket, harmless);
+            assertThat(lack(PAGE)).as(harmless).isEmpty();
+        }
+        want("etc/systemd/system/timers.target.wants",
+                Files.writeString(packaged.resolve("nightly.timer"), "[Timer]\nUnit = page.service"), "nightly.timer");
+        assertThat(lack(PAGE)).endsWith("systemctl disable --now nightly.timer");
+    }
+
+    @Test
+    void aUnitWithoutALastingProcessIsRefusedUnlessADropInChangesThat() throws IOException {
+        Files.writeString(packaged.resolve(PAGE), "[Service]\nRemainAfterExit=on");
+        assertThat(lack(PAGE)).endsWith("remain_after_exit");
+        Files.writeString(packaged.resolve("page@.service"), "[Service]");
+        assertThat(lack(PAGE)).endsWith("page@INSTANCE.service");
+        Files.writeString(Files.createDirectory(configured.resolve(PAGE + ".d")).resolve("override.conf"),
+                "[Service]\nRemainAfterExit=no\n#Type=oneshot\nEnvironment=A=1 \\\n Type=oneshot");
         assertThat(lack(PAGE)).isEmpty();
     }
 
