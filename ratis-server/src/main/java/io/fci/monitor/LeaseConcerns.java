@@ -15,10 +15,13 @@ final class LeaseConcerns {
     private static final long LATELY_MILLIS = 60_000;
     /// Three renewals of the slowest profile.
     private static final long UNHEARD_MILLIS = 3_000;
+    private static final long REJOIN_MILLIS = 2 * UNHEARD_MILLIS;
     /// Guards that start say a few things that nobody can open yet.
     private static final long MANY_A_SECOND = 100;
 
     private final Map<String, Long> until = new HashMap<>();
+    /// When each silent peer was last seen down. Its silence dates from its downtime, so it gets time to answer.
+    private final Map<String, Long> lastDown = new HashMap<>();
     private Optional<LeaseHealth> last = Optional.empty();
     private long lastMillis;
     private List<String> unheard = List.of();
@@ -44,7 +47,9 @@ final class LeaseConcerns {
     List<String> sentences(String port, Predicate<String> isUp, long now) {
         until.values().removeIf(end -> end <= now);
         var sentences = new ArrayList<String>();
-        var missed = unheard.stream().filter(isUp).toList();
+        lastDown.values().removeIf(seen -> now - seen >= REJOIN_MILLIS);
+        unheard.stream().filter(isUp.negate()).forEach(peer -> lastDown.put(peer, now));
+        var missed = unheard.stream().filter(peer -> !lastDown.containsKey(peer)).toList();
         if (!missed.isEmpty()) {
             sentences.add("no lease acknowledgements from " + String.join(", ", missed) + " (UDP port " + port + ")");
         }

@@ -39,6 +39,15 @@ class LeaseConcernsTest {
     }
 
     @Test
+    void aNodeThatRejoinsGetsTimeToAcknowledge() {
+        concerns.hear(of(0, 0, 0, peer("n2", 60_000)), 0);
+        assertThat(concerns.sentences("7402", _ -> false, 0)).isEmpty();
+        assertThat(concerns.sentences("7402", _ -> true, 1_000)).isEmpty();
+        assertThat(concerns.sentences("7402", _ -> true, 6_000))
+                .containsExactly("no lease acknowledgements from n2 (UDP port 7402)");
+    }
+
+    @Test
     void whatHappenedIsSaidForAMinute() {
         concerns.hear(of(7, 7, 1_000, N2), 0);
         assertThat(concerns.sentences("7402", _ -> true, 0)).as("before anybody compared").isEmpty();

@@ -9,6 +9,7 @@ import io.fci.core.rules.TakeoverRules.Loss;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Life;
+import io.fci.core.state.GroupTable;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Progress;
@@ -137,10 +138,19 @@ public final class NodeRules {
                     Long.toString(loss.incarnation()));
         } else {
             turn.put(lost(turn, node).withLife(new Life.Down(loss.incarnation(), loss.why()), turn.moment()));
-            turn.event(Severity.ERROR, "NODE_LOST", "nodes/" + loss.node(), Optional.of(loss.node()),
-                    "node " + loss.node() + " is lost: " + loss.why(), OptionalLong.empty(), "incarnation",
-                    Long.toString(loss.incarnation()));
+            boolean planned = isPlanned(turn.state(), node, loss);
+            turn.event(planned ? Severity.INFO : Severity.ERROR, "NODE_LOST", "nodes/" + loss.node(),
+                    Optional.of(loss.node()),
+                    "node " + loss.node() + (planned ? " has left after a drain: " : " is lost: ") + loss.why(),
+                    OptionalLong.empty(), "incarnation", Long.toString(loss.incarnation()));
         }
+    }
+
+    /// The node was drained, by an operator or by its own shutdown, and reported its stop itself.
+    private static boolean isPlanned(State state, Node node, Loss loss) {
+        return Feature.PLANNED_SHUTDOWN.isIn(state) && loss.proof() == Proof.STOPPED
+                && node.pauseState().paused().isPresent()
+                && GroupTable.of(state.groups()).countOwnedBy(node.name()) == 0;
     }
 
     /// Evidence counts only from acceptors of the current set, each under its current acceptor incarnation: a guard that
