@@ -4,6 +4,7 @@ import static io.fci.acceptance.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -11,12 +12,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
-/// Debian's nginx, as its package installs it, becomes an instance on three machines under systemd.
+/// Debian's nginx, as its package installs it, becomes an instance on three machines under systemd; other units cover
+/// shutdown, package upgrades, names and timeouts.
 @Tag("agents")
 @TestInstance(Lifecycle.PER_CLASS)
 class UnitsIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String PAGE = "http://10.77.0.52/";
+    private static final String UNITS = """
+            set -e
+            cd /etc/systemd/system
+            mkdir fci.service.d
+            printf '[Service]\\nTimeoutStopSec=4s\\n' > fci.service.d/short.conf
+            printf '[Service]\\nExecStart=/bin/sleep infinity\\n' > parent.service
+            printf '[Service]\\nExecStart=/bin/sleep infinity\\nExecStopPost=/bin/true\\n' > idle@.service
+            cat > host-service.service <<'END'
+            [Service]
+            ExecStart=/bin/sleep infinity
+            ExecStop=/bin/sh -c 'echo host-service >> /var/log/stops'
+            [Install]
+            WantedBy=multi-user.target
+            END
+            cat > slow-stop@.service <<'END'
+            [Unit]
+            PartOf=parent.service
+            Before=parent.service
+            After=multi-user.target fci.service
+            RequiresMountsFor=/srv
+            [Service]
+            ExecStart=/bin/sleep infinity
+            ExecStop=/bin/sh -c 'echo %i begins >> /var/log/stops; sleep `cat /run/stop-seconds || echo 0`'
+            ExecStop=/bin/sh -ec 'mountpoint /srv; busctl list; echo %i done >> /var/log/stops'
+            END
+            cat > app.service <<'END'
+            [Service]
+            ExecStart=/bin/sh -c 'cat /etc/app-version >> /var/log/starts; exec sleep infinity'
+            END
+            ln -s app.service app-alias.service
+            echo old > /etc/app-version
+            cat > recovering@.service <<'END'
+            [Service]
+            Type=notify
+            NotifyAccess=all
+            ExecStart=/bin/sh -c 'systemd-notify EXTEND_TIMEOUT_USEC=90000000; sleep 5; systemd-notify --ready; \
+              exec su -s /bin/sh -c "exec sleep infinity" - nobody'
+            ExecStop=/bin/sleep infinity
+            TimeoutStopSec=infinity
+            END
+            systemctl daemon-reload
+            """;
 
     @AutoClose
     private DebianMachines machines;
@@ -25,7 +69,143 @@ class UnitsIT {
     void up() {
         machines = DebianMachines.up();
         machines.install();
+        machines.onAll(UNITS);
         machines.cluster();
+    }
+
+    @AfterEach
+    void deleteGroups() {
+        run("n1", "for group in $(fci get groups -o name); do fci delete $group --force; done");
+    }
+
+    @Test
+    void aRebootIsADrain() {
+        run("n3", "systemctl enable --now host-service && systemctl start parent");
+        create("shop", "n3", """
+                - id: disk
+                  process:
+                    command: [/bin/mount, -t, tmpfs, shop, /srv]
+                    stop_command: [/bin/umount, /srv]
+                    remain_after_exit: true
+                - {id: back, depends_on: [{any_of: [disk]}], systemd_unit: {unit: slow-stop@back}}
+                - {id: front, depends_on: [{any_of: [back]}], systemd_unit: {unit: slow-stop@front}}
+                """);
+        // A full run exceeds the default stop_timeout, too.
+        run("n3", "echo " + (Boolean.getBoolean("fci.full") ? 70 : 2) + " > /run/stop-seconds");
+
+        machines.reboot("n3");
+
+        assertThat(run("n3", "cat /var/log/stops").lines()).containsExactly("front begins", "front done",
+                "back begins", "back done", "host-service");
+        assertThat(run("n3", "journalctl -b -1 -o cat")).doesNotContain("ordering cycle");
+        assertThat(machines.owner("n1", "shop")).isNotEqualTo("n3");
+        machines.awaitNodes();
+        assertThat(run("n1", "fci history shop")).doesNotContain("failed", "by force");
+        assertThat(run("n1", "fci history")).contains("node n3 has left after a drain");
+    }
+
+    @Test
+    void plannedStopsUseNoRestartBudget() {
+        create("app", "n1", "- {id: unit, systemd_unit: {unit: app-alias}, policy: {max_restarts: 0}}");
+        run("n1", """
+                set -e
+                mkdir -p /tmp/app/DEBIAN && cd /tmp/app/DEBIAN
+                printf 'Package: app\\nVersion: 2\\nArchitecture: all\\nMaintainer: m\\nDescription: d\\n' > control
+                cat > postinst <<'END'
+                #!/bin/sh -e
+                systemctl stop app
+                until journalctl -u fci | grep -q 'app.* without counting a failure'; do sleep 0.5; done
+                systemctl start app
+                echo new > /etc/app-version
+                END
+                chmod 755 postinst
+                dpkg-deb -b /tmp/app
+                timeout 90 dpkg -i /tmp/app.deb
+                """);
+        awaitStarts("old new");
+        eventually("the delay is explained", LIMIT, () -> run("n1", "fci history"),
+                history -> history.contains("stopped during a package upgrade"));
+
+        run("n1", "systemctl restart app");
+        awaitStarts("old new new");
+
+        run("n1", "fci maintenance app && systemctl stop app");
+        told("app", "app-alias.service was stopped outside FCI");
+        run("n1", "fci maintenance app --off");
+        awaitStarts("old new new new");
+        assertThat(run("n1", "fci history app")).doesNotContain("failed", "exited with status");
+
+        // An exit with status 0 is a failure, and is not mistaken for a stop.
+        run("n1", "systemctl kill app");
+        told("app", "app-alias.service ended");
+    }
+
+    private void awaitStarts(String versions) {
+        eventually("app was started as " + versions, LIMIT, () -> run("n1", "xargs < /var/log/starts").strip(),
+                versions::equals);
+        assertThat(machines.owner("n1", "app")).isEqualTo("n1");
+    }
+
+    @Test
+    void aStartCanBeExtendedAndAStopIsForcedAfterItsTimeout() {
+        create("slow", "n1", """
+                - id: unit
+                  systemd_unit: {unit: 'recovering@a\\x2db'}
+                  policy: {start_timeout: 4s, stop_timeout: 2s}
+                """);
+        assertThat(run("n1", "fci history slow")).doesNotContain("failed");
+        var cgroup = eventually("su has started its command", LIMIT,
+                () -> machines.on("n1", "cat /proc/$(pgrep -u nobody -x sleep)/cgroup"), ran -> ran.code() == 0);
+        assertThat(cgroup.out()).contains("/fci.slice/recovering@");
+
+        run("n1", "fci offline slow");
+
+        assertThat(machines.on("n1", "pgrep -u nobody -x sleep").out()).isEmpty();
+        told("slow", "by force");
+    }
+
+    @Test
+    void clearContinuesPastAUnitThatSystemdDoesNotReport() {
+        run("n2", """
+                set -e
+                for unit in idle@a idle@b; do
+                  mkdir /run/systemd/system/$unit.service.d
+                  printf '[Service]\\nSlice=fci.slice\\n' > /run/systemd/system/$unit.service.d/zzz-fci.conf
+                done
+                systemctl start fci.slice
+                echo 0 > /sys/fs/cgroup/fci.slice/cgroup.freeze
+                systemctl start idle@a idle@b
+                mkdir /tmp/bin
+                printf '#!/bin/sh\\ncase $* in *idle@a*) exit 1;; esac\\nexec /bin/systemctl "$@"' > /tmp/bin/systemctl
+                chmod 755 /tmp/bin/systemctl
+                """);
+        var dropIns = "find /run/systemd/system -name zzz-fci.conf";
+
+        var cleared = machines.on("n2", "PATH=/tmp/bin:$PATH /usr/lib/fci/bin/fci-unit clear");
+
+        assertThat(cleared.code()).isEqualTo(1);
+        assertThat(cleared.err()).contains("systemd does not report the state of idle@a.service");
+        assertThat(run("n2", dropIns)).contains("idle@a").doesNotContain("idle@b");
+        assertThat(run("n2", "cat /sys/fs/cgroup/fci.slice/cgroup.events")).contains("populated 0");
+        assertThat(run("n2", "/usr/lib/fci/bin/fci-unit clear && " + dropIns)).isEmpty();
+    }
+
+    @Test
+    void debiansDatabasesAreCheckedBeforeAStart() {
+        run("n2", "echo auto > /etc/postgresql/15/main/start.conf && systemctl enable mariadb.socket");
+        run("n1", "fci create pg --unit postgresql@15-main --offline && fci create maria --unit mysql --offline");
+        told("pg", "echo manual > /etc/postgresql/15/main/start.conf");
+        told("maria", "systemctl disable --now mariadb.socket");
+    }
+
+    private void create(String group, String node, String resources) {
+        run("n1", "cat > /tmp/group.yaml <<'END'\nname: " + group + "\nspec:\n  placement: {preferred_nodes: [nodes/"
+                + node + "]}\n  resources:\n" + resources.indent(4) + "END\nfci create -f /tmp/group.yaml");
+        assertThat(machines.owner("n1", group)).isEqualTo(node);
+    }
+
+    private String run(String node, String command) {
+        return machines.on(node, command).orFail().out();
     }
 
     @Test
@@ -103,8 +283,13 @@ class UnitsIT {
     }
 
     private void told(String what) {
+        told("web", what);
+    }
+
+    private void told(String group, String what) {
         eventually("the cluster says: " + what, LIMIT,
-                () -> machines.on("n1", "fci status web; fci history web").out(), said -> said.contains(what));
+                () -> machines.on("n1", "fci status " + group + "; fci history " + group).out(),
+                said -> said.contains(what));
     }
 
     /// Number and control group of the unit's main process; empty when there is none.

@@ -16,6 +16,8 @@ final class OrderlyEnd {
     private static final long LOOK_NANOS = 10_000_000;
     /// A daemon gives a sign of life every second.
     private static final long HANGS_NANOS = 3_000_000_000L;
+    /// Only a daemon knows the stop timeouts of the resources. Without one, they all get this long.
+    private static final long UNATTENDED_NANOS = 75_000_000_000L;
 
     private final AtomicReference<DaemonLine> commanding;
     private final Permission permission;
@@ -57,8 +59,9 @@ final class OrderlyEnd {
             if (nobody || told.isPresent() && emptied.equals(told)) {
                 return;
             }
-            if (now > end) {
-                notes.accept("what runs here did not stop within " + seconds + " s and is ended by force");
+            if (now > end || now - heard > UNATTENDED_NANOS) {
+                notes.accept("what runs here did not stop within " + TimeUnit.NANOSECONDS.toSeconds(now - begun)
+                        + " s and is ended by force");
                 return;
             }
             heard = line.map(DaemonLine::heardNanos).orElse(heard);

@@ -12,7 +12,9 @@ import io.fci.hands.GroupClaim;
 import io.fci.hands.Hands;
 import io.fci.hands.Tunnel;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /// Which agent takes care of which kind of resource.
@@ -22,6 +24,7 @@ public final class Agents {
     private final Surroundings surroundings;
     private final Clock clock;
     private final Predicate<GroupName> strict;
+    private final PackageUpgrades upgrades;
 
     /// @param strict whether an escaped process fails the group's resource
     public Agents(Hands hands, NodeName self, Surroundings surroundings, Clock clock, Predicate<GroupName> strict) {
@@ -30,6 +33,7 @@ public final class Agents {
         this.surroundings = surroundings;
         this.hands = hands;
         this.self = self;
+        this.upgrades = new PackageUpgrades(Path.of("/"), clock);
     }
 
     /// @param spec of the group, for what a process is told about itself
@@ -46,11 +50,17 @@ public final class Agents {
                         claim, resource.name().value(), tunnel.address(), kind.resets(), surroundings), ending);
             }
             case ResourceKind.NetworkName name -> new NetworkNameAgent();
+            case ResourceKind.SystemdUnit unit -> new UnitAgent(hands, claim, resource, unit,
+                    environment(claim, spec, resource), spec.ips(), ending, upgrades);
             case ResourceKind.Program program -> new ProcessAgent(hands, claim, resource.name().value(), program,
-                    ResourceEnvironment.of(claim.group(), spec, resource, self, claim.epoch(),
-                            strict.test(new GroupName(claim.group()))), spec.ips(),
+                    environment(claim, spec, resource), spec.ips(),
                     Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending);
         };
+    }
+
+    private Map<String, String> environment(GroupClaim claim, GroupSpec spec, ResourceSpec resource) {
+        return ResourceEnvironment.of(claim.group(), spec, resource, self, claim.epoch(),
+                strict.test(new GroupName(claim.group())));
     }
 
     /// @param spec that was accepted: the tunnel has an address
