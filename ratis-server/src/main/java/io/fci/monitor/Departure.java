@@ -35,6 +35,8 @@ public final class Departure implements AutoCloseable {
     private static final long TELLING_MILLIS = 6_000;
     /// The rest of the time is for what has to be ended by force.
     private static final double PART_FOR_STOPPING = 0.9;
+    /// A stop that has failed is retried without end, so a shutdown that makes no progress for this long gives up.
+    private static final long STALLED_MILLIS = 60_000;
 
     private final NodeName self;
     private final Journal journal;
@@ -85,7 +87,7 @@ public final class Departure implements AutoCloseable {
     public synchronized void begin(Duration within) {
         if (!begun) {
             begun = true;
-            LOG.info("this node is shutting down; its groups have {} s to stop", within.toSeconds());
+            LOG.info("this node is shutting down; its groups have at most {} s to stop", within.toSeconds());
             Thread.ofPlatform().daemon().name("departure").start(() -> run(within));
         }
     }
@@ -94,6 +96,7 @@ public final class Departure implements AutoCloseable {
         long told = now();
         monitor.endsAt(told + (long) (within.toMillis() * PART_FOR_STOPPING));
         var stopped = OptionalLong.empty();
+        long progressed = told;
         while (open) {
             long now = now();
             if (stopped.isEmpty() && monitor.isBare()) {
@@ -103,8 +106,15 @@ public final class Departure implements AutoCloseable {
             var next = Shutdown.next(journal.state(), self, now - told, since);
             if (next == Shutdown.Next.END && (isTold() || since.orElse(TELLING_MILLIS) >= TELLING_MILLIS)) {
                 LOG.info("nothing runs here any more, and nobody needs this node");
-                emptied = true;
-                hands.emptied();
+                finish();
+                return;
+            }
+            if (stopped.isEmpty() ? monitor.isStopping() : Shutdown.isPeerStopping(journal.state(), self)) {
+                progressed = now;
+            } else if (now - progressed >= STALLED_MILLIS) {
+                LOG.warn("the shutdown made no progress for {} s; the guard kills what is left",
+                        STALLED_MILLIS / 1_000);
+                finish();
                 return;
             }
             switch (next) {
@@ -119,6 +129,11 @@ public final class Departure implements AutoCloseable {
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }
+    }
+
+    private void finish() {
+        emptied = true;
+        hands.emptied();
     }
 
     /// What was ended by force is a concern of this node, and goes on record as such.

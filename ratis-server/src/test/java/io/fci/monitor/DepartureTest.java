@@ -15,6 +15,7 @@ import io.fci.core.state.PauseState;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.view.Shutdown;
+import io.fci.hands.HandsRefused;
 import io.fci.journal.NotDecided.NotDone;
 import java.time.Duration;
 import java.util.Optional;
@@ -147,6 +148,35 @@ class DepartureTest {
         station.passUntil("the guard may end", () -> station.hands.done().contains("emptied"));
         assertThat(station.journal.state().node(N1).orElseThrow().concerns()).singleElement().asString()
                 .startsWith("web of orders did not end within").endsWith("was ended by force");
+    }
+
+    @Test
+    void aStopInProgressKeepsTheShutdownOpen() throws InterruptedException {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.hands.faults().freeze("kill");
+        station.hands.shutDown(Duration.ofDays(1));
+        station.passUntil("the stop begins", station.monitor::isStopping);
+        station.hands.faults().awaitFrozen("kill");
+        for (int step = 0; step < 10; step++) {
+            station.pass(20_000);
+        }
+        station.hands.faults().thaw("kill");
+        advanceUntilEmptied();
+        assertThat(station.hands.done()).containsSubsequence("close " + owned, "emptied");
+    }
+
+    @Test
+    void aStopThatKeepsFailingDoesNotKeepTheShutdownOpen() {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.hands.faults().refuse("kill", HandsRefused.Reason.SYSTEM);
+        station.hands.shutDown(Duration.ofDays(1));
+        station.await("the guard may end", () -> {
+            station.clock.advance(2_000);
+            return station.hands.done().contains("emptied");
+        });
+        assertThat(station.hands.done()).doesNotContain("close " + owned);
     }
 
     private PauseState pauseState(NodeName node) {

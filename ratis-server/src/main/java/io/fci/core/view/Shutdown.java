@@ -1,11 +1,13 @@
 package io.fci.core.view;
 
 import io.fci.core.state.Group;
+import io.fci.core.state.GroupTable;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState.Paused;
+import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import java.util.List;
 import java.util.OptionalLong;
@@ -60,6 +62,14 @@ public final class Shutdown {
         return isReleasing(state, self) && stopped.getAsLong() < UNDECIDED_MILLIS || isNeeded(state, self)
                 ? Next.WAIT
                 : Next.END;
+    }
+
+    /// Whether another node that is shutting down still has a resource to stop.
+    public static boolean isPeerStopping(State state, NodeName self) {
+        return others(state, self).stream().filter(Shutdown::isMarked)
+                .flatMap(node -> GroupTable.of(state.groups()).ownedBy(node.name()))
+                .flatMap(group -> group.resources().values().stream())
+                .anyMatch(resource -> resource.phase() == ResourceState.Phase.ONLINE);
     }
 
     /// Why the node is paused.
