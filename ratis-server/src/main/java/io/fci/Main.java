@@ -1,17 +1,16 @@
 package io.fci;
 
-import io.fci.base.SystemClock;
 import io.fci.config.GuardSettings;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeFile;
 import io.fci.config.NodeFileException;
-import io.fci.tls.Credentials;
-import io.fci.tls.Unusable;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 
 /// `fcid --config FILE` runs the daemon until it is told to end; `fcid --guard-settings --config FILE` checks the node file
-/// and prints what the guard needs of it; `fcid --check --config FILE` only checks, and warns of certificates that end soon;
+/// and prints what the guard needs of it; `fcid --check [--config FILE]` lists what would prevent a start;
+/// `fcid --new-id` prints a new cluster id;
 /// `fcid --stop-time --config FILE` prints after how many seconds a node that is told to end has ended at the latest;
 /// `fcid --warm-up --config FILE` serves
 /// until its input ends, so that a build can record which classes a daemon needs. Whatever is wrong is one sentence on
@@ -22,27 +21,36 @@ public final class Main {
     private static final int USAGE = 64;
     private static final int UNAVAILABLE = 69;
     private static final int CONFIG = 78;
+    private static final String DEFAULT_FILE = "/etc/fci/node.yaml";
+    private static final String SYNOPSIS = "usage: fcid [--guard-settings | --check | --stop-time | --warm-up]"
+            + " --config FILE, fcid --check, or fcid --new-id";
 
     private Main() {}
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws InterruptedException {
         var arguments = List.of(args);
+        if (arguments.equals(List.of("--new-id"))) {
+            System.out.println(UUID.randomUUID());
+            return;
+        }
+        if (arguments.equals(List.of("--check"))) {
+            check(Path.of(DEFAULT_FILE));
+            return;
+        }
         int at = arguments.indexOf("--config");
         var rest = new java.util.ArrayList<>(arguments);
         if (at < 0 || at + 1 >= arguments.size()) {
-            leave(USAGE, "usage: fcid [--guard-settings | --check | --stop-time | --warm-up] --config FILE");
+            leave(USAGE, SYNOPSIS);
         }
         rest.subList(at, at + 2).clear();
         var file = Path.of(arguments.get(at + 1)).toAbsolutePath();
-        var config = read(file);
         switch (rest.isEmpty() ? "" : rest.getFirst()) {
-            case "" -> run(config, false);
-            case "--warm-up" -> warmUp(config);
-            case "--check" -> check(file, config);
-            case "--guard-settings" -> System.out.print(GuardSettings.of(config, daemonCommand(file)));
-            case "--stop-time" -> System.out.println(config.endSeconds());
-            default -> leave(USAGE, "fcid does not know the argument '" + rest.getFirst()
-                    + "'; usage: fcid [--guard-settings | --check | --stop-time | --warm-up] --config FILE");
+            case "" -> run(read(file), false);
+            case "--warm-up" -> warmUp(read(file));
+            case "--check" -> check(file);
+            case "--guard-settings" -> System.out.print(GuardSettings.of(read(file), daemonCommand(file)));
+            case "--stop-time" -> System.out.println(read(file).endSeconds());
+            default -> leave(USAGE, "fcid does not know the argument '" + rest.getFirst() + "'; " + SYNOPSIS);
         }
     }
 
@@ -55,16 +63,15 @@ public final class Main {
         }
     }
 
-    /// What ends soon is no mistake, so it changes no exit code.
-    private static void check(Path file, NodeConfig config) {
-        try {
-            var credentials = Credentials.read(config, new SystemClock());
-            System.out.println(file + " is a valid node file of node " + config.node());
-            credentials
-                    .ifPresent(each -> each.concerns().forEach(concern -> System.err.println("warning: " + concern)));
-        } catch (Unusable e) {
-            leave(CONFIG, e.getMessage());
+    /// Warnings do not change the exit code.
+    private static void check(Path file) throws InterruptedException {
+        var report = ConfigurationCheck.of(file);
+        report.errors().forEach(error -> System.err.println("fcid: " + error));
+        report.warnings().forEach(warning -> System.err.println("warning: " + warning));
+        if (!report.errors().isEmpty()) {
+            System.exit(CONFIG);
         }
+        System.out.println(file + " is a valid node file of node " + report.config().orElseThrow().node());
     }
 
     private static List<String> daemonCommand(Path file) {

@@ -23,7 +23,7 @@ final class DnsUpdateFile {
         if (section.isEmpty()) {
             return Optional.empty();
         }
-        var given = section.get().only(NodeFile.KEYS.get("dns_update"));
+        var given = section.get();
         var expected = "the address of the name server, like '10.0.0.53'";
         var server = given.requiredText("server", expected);
         return Optional.of(new DnsUpdate(NodeFileAddress.unicast(server).orElseThrow(() -> given.wrong("server", server,

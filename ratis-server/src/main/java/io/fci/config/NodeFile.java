@@ -47,11 +47,73 @@ public final class NodeFile {
     }
 
     static NodeConfig read(Path file, String hostname) throws NodeFileException {
-        var top = Section.of(file, "", YamlText.read(file)).only(KEYS.get(""));
-        var cluster = top.requiredSection("cluster", "name and id").only(KEYS.get("cluster"));
-        var nodes = nodes(top, top.requiredSection("nodes", "the name and address of every node"));
+        var result = inspect(file, hostname);
+        if (!result.errors().isEmpty()) {
+            throw result.errors().getFirst();
+        }
+        return result.config().orElseThrow();
+    }
+
+    /// @param config present if every value could be parsed; it must not be used to start a node if there are errors
+    public record Inspected(Optional<NodeConfig> config, List<NodeFileException> errors) {}
+
+    /// Like [#read], but continues after an error.
+    ///
+    /// @throws NodeFileException if the file cannot be read as text
+    public static Inspected inspect(Path file) throws NodeFileException {
+        return inspect(file, hostname());
+    }
+
+    private static Inspected inspect(Path file, String hostname) throws NodeFileException {
+        var text = YamlText.text(file);
+        var errors = new NodeFileErrors();
+        var parsed = new ArrayList<NodeConfig>();
+        errors.check(() -> {
+            var top = Section.of(file, "", YamlText.parse(file, text));
+            checkValues(top, hostname, errors);
+            parsed.add(config(top, hostname));
+            NodeFileRules.check(top, parsed.getFirst(), errors);
+        });
+        var all = errors.all();
+        return new Inspected(parsed.stream().findFirst(),
+                all.isEmpty() ? all : YamlText.falseSpace(file, text).map(List::of).orElse(all));
+    }
+
+    private static void checkValues(Section top, String hostname, NodeFileErrors errors) {
+        top.checkKeys(KEYS.get(""), errors);
+        for (var key : top.keys()) {
+            if (KEYS.containsKey(key)) {
+                errors.check(() -> top.section(key).orElseThrow().checkKeys(KEYS.get(key), errors));
+            }
+        }
+        errors.check(() -> clusterId(cluster(top)), () -> clusterName(cluster(top)), () -> {
+            var members = members(top);
+            members.keys().forEach(name -> errors.check(() -> address(members, name)));
+        }, () -> node(top, nodes(top, members(top))));
+        errors.check(() -> top.section("tls")
+                .ifPresent(files -> KEYS.get("tls").forEach(key -> errors.check(() -> checkPem(files, key)))));
+        errors.check(() -> top.section("ports")
+                .ifPresent(ports -> KEYS.get("ports").forEach(key -> errors.check(() -> ports.number(key, 1, 65_535)))));
+        errors.check(() -> path(top, "data"), () -> path(top, "run"), () -> ports(top), () -> internalNetworks(top),
+                () -> top.flag("demo_loopback"), () -> zone(top), () -> dnsListen(top), () -> DnsUpdateFile.read(top),
+                () -> profile(top), () -> selfFence(top, hostname), () -> watchdog(top), () -> clusterKey(top),
+                () -> top.flag("insecure"), () -> top.number("daemon_uid", 1, Integer.MAX_VALUE),
+                () -> fenceAgents(top), () -> stopSeconds(top));
+    }
+
+    private static Section cluster(Section top) throws NodeFileException {
+        return top.requiredSection("cluster", "name and id");
+    }
+
+    private static Section members(Section top) throws NodeFileException {
+        return top.requiredSection("nodes", "the name and address of every node");
+    }
+
+    private static NodeConfig config(Section top, String hostname) throws NodeFileException {
+        var cluster = cluster(top);
+        var nodes = nodes(top, members(top));
         var tls = tls(top);
-        var config = new NodeConfig(
+        return new NodeConfig(
                 new NodeConfig.Identity(clusterId(cluster), clusterName(cluster), node(top, nodes), nodes),
                 new NodeConfig.Directories(path(top, "data"), path(top, "run")),
                 new NodeConfig.Network(ports(top), internalNetworks(top), top.flag("demo_loopback")),
@@ -61,8 +123,6 @@ public final class NodeFile {
                 new NodeConfig.Security(tls, clusterKey(top), top.flag("insecure")),
                 new NodeConfig.Programs(top.number("daemon_uid", 1, Integer.MAX_VALUE), fenceAgents(top),
                         stopSeconds(top)));
-        NodeFileRules.check(top, config);
-        return config;
     }
 
     private static UUID clusterId(Section cluster) throws NodeFileException {
@@ -93,21 +153,26 @@ public final class NodeFile {
         var nodes = new TreeMap<NodeName, InetAddress>();
         var byAddress = new TreeMap<String, String>();
         for (var key : section.keys()) {
-            if (!Names.isLabel(key)) {
-                throw section.refuse(key, "is not a node name: use 1 to 63 characters a-z, 0-9 and '-', beginning with"
-                        + " a letter and not ending with '-'");
-            }
-            var expected = "the address its peers reach this node at, like '10.77.0.11' or 'fd77::11'";
-            var text = section.requiredText(key, expected);
-            var address = NodeFileAddress.unicast(text).orElseThrow(() -> section.wrong(key, text, expected));
+            var address = address(section, key);
             var other = byAddress.put(address.getHostAddress(), key);
             if (other != null) {
-                throw section.wrong(key, text, "an address of its own: node '" + other + "' has the same one");
+                throw section.wrong(key, section.requiredText(key, "an address"),
+                        "an address of its own: node '" + other + "' has the same one");
             }
             nodes.put(new NodeName(key), address);
         }
         checkCount(top, nodes.size());
         return nodes;
+    }
+
+    private static InetAddress address(Section members, String name) throws NodeFileException {
+        if (!Names.isLabel(name)) {
+            throw members.refuse(name, "is not a node name: use 1 to 63 characters a-z, 0-9 and '-', beginning with"
+                    + " a letter and not ending with '-'");
+        }
+        var expected = "the address its peers reach this node at, like '10.77.0.11' or 'fd77::11'";
+        var text = members.requiredText(name, expected);
+        return NodeFileAddress.unicast(text).orElseThrow(() -> members.wrong(name, text, expected));
     }
 
     private static void checkCount(Section top, int count) throws NodeFileException {
@@ -146,7 +211,7 @@ public final class NodeFile {
         if (section.isEmpty()) {
             return Ports.DEFAULT;
         }
-        var given = section.get().only(KEYS.get("ports"));
+        var given = section.get();
         var ports = new Ports(given.number("api", 1, 65_535).orElse(Ports.DEFAULT.api()),
                 given.number("raft", 1, 65_535).orElse(Ports.DEFAULT.raft()),
                 given.number("lease", 1, 65_535).orElse(Ports.DEFAULT.lease()),
@@ -179,7 +244,7 @@ public final class NodeFile {
         if (section.isEmpty()) {
             return named;
         }
-        var given = section.get().only(KEYS.get("lease"));
+        var given = section.get();
         int renew = given.number("renew_ms", 1, 60_000).orElse(named.renewMillis());
         int lease = given.number("lease_ms", 1, 60_000).orElse(named.leaseMillis());
         int reaction = given.number("reaction_ms", 1, 60_000).orElse(named.reactionMillis());
@@ -211,7 +276,7 @@ public final class NodeFile {
         if (section.isEmpty()) {
             return Optional.empty();
         }
-        var given = section.get().only(KEYS.get("watchdog"));
+        var given = section.get();
         var expected = "whole seconds like '4s'";
         var text = given.requiredText("timeout", expected);
         if (!text.matches("[1-9][0-9]{0,3}s")) {
@@ -235,8 +300,8 @@ public final class NodeFile {
         if (section.isEmpty()) {
             return Optional.empty();
         }
-        var files = section.get().only(KEYS.get("tls"));
-        return Optional.of(new Tls(pem(files, "ca"), pem(files, "certificate"), pem(files, "key")));
+        var files = section.get();
+        return Optional.of(new Tls(path(files, "ca"), path(files, "certificate"), path(files, "key")));
     }
 
     private static List<InetAddress> dnsListen(Section top) throws NodeFileException {
@@ -268,12 +333,11 @@ public final class NodeFile {
         return top.text("cluster_key", PATH).isEmpty() ? Optional.empty() : Optional.of(path(top, "cluster_key"));
     }
 
-    private static Path pem(Section files, String key) throws NodeFileException {
+    private static void checkPem(Section files, String key) throws NodeFileException {
         var path = path(files, key);
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
             throw files.wrong(key, path.toString(), "a PEM file that this user can read");
         }
-        return path;
     }
 
     private static <E extends Enum<E>> Optional<E> word(String text, E[] values) {

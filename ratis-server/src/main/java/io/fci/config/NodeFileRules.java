@@ -12,12 +12,10 @@ final class NodeFileRules {
 
     private NodeFileRules() {}
 
-    static void check(Section top, NodeConfig config) throws NodeFileException {
-        checkDirectories(top, config);
-        checkLoopback(top, config);
-        checkEncryption(top, config);
-        checkWatchdog(top, config);
-        checkDnsListen(top, config);
+    static void check(Section top, NodeConfig config, NodeFileErrors errors) {
+        errors.check(() -> checkDirectories(top, config), () -> checkLoopback(top, config),
+                () -> checkEncryption(top, config), () -> checkWatchdog(top, config),
+                () -> checkDnsListen(top, config));
     }
 
     private static void checkDnsListen(Section top, NodeConfig config) throws NodeFileException {

@@ -47,15 +47,15 @@ final class Section {
                 (name.isEmpty() ? "the node file" : name) + " must be a list of 'key: value' lines");
     }
 
-    /// Refuses every key that is not among the known ones and names the nearest of them.
-    Section only(List<String> known) throws NodeFileException {
-        for (var entry : entries.entrySet()) {
-            if (!known.contains(entry.getKey())) {
-                throw NodeFileException.at(file, entry.getValue().line(), "unknown key '" + full(entry.getKey())
-                        + "'; did you mean '" + full(Spelling.nearest(entry.getKey(), known)) + "'?");
+    /// Reports every key that is not among the known ones and names the nearest of them.
+    void checkKeys(List<String> known, NodeFileErrors errors) {
+        entries.forEach((key, entry) -> errors.check(() -> {
+            // Top-level x- keys are a place for anchors, as in Compose files.
+            if (!known.contains(key) && !(name.isEmpty() && key.startsWith("x-"))) {
+                throw NodeFileException.at(file, entry.line(), "unknown key '" + full(key) + "'; did you mean '"
+                        + full(Spelling.nearest(key, known)) + "'?");
             }
-        }
-        return this;
+        }));
     }
 
     List<String> keys() {
@@ -110,10 +110,10 @@ final class Section {
 
     boolean flag(String key) throws NodeFileException {
         var text = text(key, "true or false").orElse("false");
-        if (!text.equals("true") && !text.equals("false")) {
+        if (!text.matches("(?i)true|false")) {
             throw wrong(key, text, "true or false");
         }
-        return text.equals("true");
+        return Boolean.parseBoolean(text);
     }
 
     OptionalInt number(String key, int min, int max) throws NodeFileException {

@@ -1,15 +1,19 @@
 package io.fci.config;
 
+import io.fci.core.state.Names;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -19,20 +23,39 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class YamlText {
     /// A node file is a screen of text; whatever is larger is another file.
     private static final int MAX_BYTES = 64 * 1024;
+    /// Each merged alias copies a mapping.
+    private static final int MAX_ALIASES = 50;
+    private static final int MAX_MESSAGE = 200;
+    /// An invisible character before any comment. Text copied from web pages often has them.
+    private static final Pattern FALSE_SPACE = Pattern.compile("[^#]*?([\\p{Zs}\\p{Cf}&&[^ ]])");
 
     private YamlText() {}
 
-    static Node read(Path file) throws NodeFileException {
-        // No aliases and no tags are needed here, and an alias can blow a small file up to gigabytes.
+    /// The likely cause of errors in a file that looks right.
+    static Optional<NodeFileException> falseSpace(Path file, String text) {
+        var lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            var found = FALSE_SPACE.matcher(lines.get(i));
+            if (found.lookingAt()) {
+                int character = found.group(1).codePointAt(0);
+                return Optional.of(NodeFileException.at(file, OptionalInt.of(i + 1), String.format(Locale.ROOT,
+                        "the line has a character that looks like a space (U+%04X, %s): retype it", character,
+                        Character.getName(character).toLowerCase(Locale.ROOT))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static Node parse(Path file, String text) throws NodeFileException {
         var settings = LoadSettings.builder()
                 .setLabel(file.toString())
                 .setSchema(new CoreSchema())
-                .setMaxAliasesForCollections(0)
+                .setMaxAliasesForCollections(MAX_ALIASES)
                 .setAllowNonScalarKeys(true)
                 .setCodePointLimit(MAX_BYTES)
                 .build();
         try {
-            return new Compose(settings).composeString(text(file))
+            return new NodeFileComposer(settings, text).getSingleNode()
                     .orElseThrow(() -> new NodeFileException(file + ": the file is empty; it must name the cluster,"
                             + " the node and its peers"));
         } catch (MarkedYamlEngineException e) {
@@ -43,7 +66,8 @@ final class YamlText {
         }
     }
 
-    private static String text(Path file) throws NodeFileException {
+    /// UTF-8, or the encoding that a byte-order mark selects.
+    static String text(Path file) throws NodeFileException {
         try {
             if (Files.isDirectory(file)) {
                 throw new NodeFileException(file + ": this is a directory, expected the node file");
@@ -57,9 +81,11 @@ final class YamlText {
                 throw new NodeFileException(file + ": the file is larger than " + MAX_BYTES
                         + " bytes, so it is not a node file");
             }
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return new YamlUnicodeReader(new ByteArrayInputStream(bytes)).readAllAsString();
         } catch (NoSuchFileException e) {
             throw new NodeFileException(file + ": there is no such file", e);
+        } catch (AccessDeniedException e) {
+            throw new NodeFileException(file + ": the file cannot be read: permission denied", e);
         } catch (CharacterCodingException e) {
             throw new NodeFileException(file + ": the file is not UTF-8 text", e);
         } catch (IOException e) {
@@ -68,6 +94,7 @@ final class YamlText {
     }
 
     private static String oneLine(String text) {
-        return text.strip().replaceAll("\\s+", " ");
+        var shown = text.length() > MAX_MESSAGE ? Names.beginning(text, MAX_MESSAGE) + "..." : text;
+        return shown.strip().replaceAll("\\s+", " ");
     }
 }

@@ -11,6 +11,7 @@ import io.fci.core.state.NodeName;
 import io.fci.guard.wire.Profile;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,6 +70,23 @@ class NodeFileTest {
 
     private static String without(String key) {
         return String.join("\n", GOOD.lines().filter(l -> !l.startsWith(key + ":")).toList()) + "\n";
+    }
+
+    @Test
+    void booleansAnchorsMergeKeysAndUtf16AreRead() throws Exception {
+        var expected = read(GOOD + "ports: {api: 1, raft: 3}\n");
+        var text = with("insecure: TRUE")
+                + "demo_loopback: False\nx-ports: &p {api: 1, raft: 2}\nports: {<<: *p, raft: 3}\n";
+        assertThat(read(text)).isEqualTo(expected);
+        assertThat(NodeFile.read(Files.writeString(file, text, StandardCharsets.UTF_16))).isEqualTo(expected);
+    }
+
+    @Test
+    void deepNestingCyclesAndNoBreakSpacesAreNamed() {
+        refused("a: " + "[".repeat(5_000), ":1: this is not YAML: nested more than 32 levels deep");
+        refused("a: &a {<<: *a}", ":1: this is not YAML: << needs a mapping that does not contain itself");
+        refused(GOOD.replace("node: ", "node:\u00A0"),
+                ":4: the line has a character that looks like a space (U+00A0, no-break space): retype it");
     }
 
     @Test
@@ -417,7 +435,7 @@ class NodeFileTest {
         assertThatThrownBy(() -> NodeFile.read(file, "h")).hasMessage(file + ": there is no such file");
         assertThatThrownBy(() -> NodeFile.read(dir, "h"))
                 .hasMessage(dir + ": this is a directory, expected the node file");
-        Files.write(file, new byte[]{(byte) 0xff, (byte) 0xfe, 0});
+        Files.write(file, new byte[]{'f', (byte) 0xfc, 'r'});
         assertThatThrownBy(() -> NodeFile.read(file, "h")).hasMessage(file + ": the file is not UTF-8 text");
         Files.writeString(file, "#".repeat(65_537));
         assertThatThrownBy(() -> NodeFile.read(file, "h"))
