@@ -80,6 +80,14 @@ public final class Fci implements Runnable {
     }
 
     static int execute(Terminal terminal, String... args) {
+        for (int i = 0; i < args.length; i++) {
+            // The JVM substitutes this character for bytes that it cannot decode.
+            if (args[i].indexOf('\uFFFD') >= 0) {
+                terminal.error("argument " + (i + 1) + " is not valid " + System.getProperty("native.encoding")
+                        + " text; set LC_ALL to an installed locale that matches its encoding");
+                return ExitCode.USAGE.number();
+            }
+        }
         int code = isBareStatus(args) ? status(terminal) : parse(terminal, args);
         terminal.out().flush();
         return code;

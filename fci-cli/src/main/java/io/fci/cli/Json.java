@@ -4,14 +4,18 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.fci.v1.Group;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /// `-o json`: the canonical JSON of the API's messages (camelCase, 64-bit numbers as strings, enums by name) with short
 /// names. Lists are objects with one key, so that more can be added beside it.
 final class Json {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer();
+    /// Legal in JSON, but the YAML parser that reads a backup accepts these only as escapes.
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\x7F-\\x9F\\x{FFFE}\\x{FFFF}]");
 
     private final StringJoiner fields = new StringJoiner(",\n", "{\n", "\n}");
 
@@ -49,7 +53,8 @@ final class Json {
 
     static String withSecrets(Message message) {
         try {
-            return PRINTER.print(ShortNames.in(message));
+            return UNPRINTABLE.matcher(PRINTER.print(ShortNames.in(message)))
+                    .replaceAll(found -> "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("only Any fields can fail, and the API has none", e);
         }

@@ -2,6 +2,7 @@ package io.fci.cli;
 
 import java.io.Console;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -23,7 +24,9 @@ record Terminal(PrintWriter out, PrintWriter err, boolean decorated, Function<St
 
     static Terminal ofProcess() {
         Console console = System.console();
-        return new Terminal(new PrintWriter(System.out, true), new PrintWriter(System.err, true),
+        // The locale's charset would silently replace what it cannot encode, also in a backup.
+        return new Terminal(new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
                 console != null && console.isTerminal(), question -> console != null && console.isTerminal()
                         ? Optional.ofNullable(console.readLine("%s", question))
                         : Optional.empty());
