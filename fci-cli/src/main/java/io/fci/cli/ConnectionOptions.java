@@ -24,6 +24,9 @@ final class ConnectionOptions {
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Its key, PKCS#8.")
     private Path key;
 
+    @Option(names = "--plaintext", description = "Connect without TLS, even if certificates are installed.")
+    private boolean plaintext;
+
     @Option(names = "--tls-dir", paramLabel = "DIR", hidden = true)
     private Path directory = Path.of(System.getenv().getOrDefault("FCI_TLS_DIR", ""));
 
@@ -40,17 +43,23 @@ final class ConnectionOptions {
         var asked = given.isEmpty() ? own.map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400")) : given;
         var builder = FciClient.builder().endpoints(asked.toArray(String[]::new)).budget(budget);
         if (ca != null || certificate != null || key != null) {
+            if (plaintext) {
+                throw new IllegalArgumentException("give either --plaintext or the --tls options");
+            }
             if (ca == null || certificate == null || key == null) {
                 throw new IllegalArgumentException("give --tls-ca, --tls-cert and --tls-key together");
             }
             return builder.tls(ca, certificate, key).build();
         }
+        if (plaintext) {
+            return builder.plaintext().build();
+        }
         if (!directory.toString().isEmpty()) {
             return builder.tls(Tls.fromDirectory(directory)).build();
         }
-        if (own.flatMap(OwnCluster::tls).isPresent()) {
-            return builder.tls(Tls.fromDirectory(own.get().tls().get())).build();
-        }
-        return builder.plaintext().build();
+        var installed = given.isEmpty()
+                ? own.flatMap(OwnCluster::tls)
+                : OwnCluster.installedCertificates(CONFIGURATION);
+        return installed.map(Tls::fromDirectory).map(builder::tls).orElseGet(builder::plaintext).build();
     }
 }

@@ -43,7 +43,8 @@ enum ExitCode {
             case DeniedException denied -> DENIED;
             case WaitTimedOutException waiting -> WAIT_TIMED_OUT;
             case OperationFailedException failed -> OPERATION_FAILED;
-            case LimitException limit -> OTHER;
+            // An oversized object is a wrong request; other limits depend on the state of the cluster.
+            case LimitException limit -> limit.metadata().containsKey("size") ? USAGE : OTHER;
             case ServerException bug -> OTHER;
         };
     }

@@ -1,22 +1,23 @@
 package io.fci.cli;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /// The cluster that this machine is a node of, as its node file tells: whoever types a command there names no endpoint.
 ///
 /// @param endpoints of all nodes, that of this machine first
 /// @param tls where the client's certificate lies, if the nodes ask for one
 record OwnCluster(List<String> endpoints, Optional<Path> tls) {
-    private static final int API_PORT = 7400;
+    private static final String API_PORT = "7400";
+    private static final String CLIENT = "client";
 
     /// Empty: there is no node file that this user can read.
     ///
@@ -27,27 +28,52 @@ record OwnCluster(List<String> endpoints, Optional<Path> tls) {
             return Optional.empty();
         }
         try {
-            var loaded = new Load(LoadSettings.builder().setLabel(file.toString()).build())
-                    .loadFromString(Files.readString(file));
-            if (loaded instanceof Map<?, ?> top && top.get("nodes") instanceof Map<?, ?> nodes) {
-                boolean secured = top.containsKey("tls");
-                return Optional.of(new OwnCluster(endpoints(nodes, top.get("node"), port(top)),
-                        secured ? Optional.of(directory.resolve("client")) : Optional.empty()));
+            var top = entries(BoundedYaml.parse(BoundedYaml.text(file)).orElse(null));
+            var nodes = entries(top.get("nodes"));
+            if (nodes.isEmpty()) {
+                throw new IllegalArgumentException("names no nodes");
             }
-            throw new IllegalArgumentException(file + " names no nodes: give --endpoint");
-        } catch (IOException | YamlEngineException e) {
-            throw new IllegalArgumentException(file + " cannot be read: " + e.getMessage() + "; give --endpoint", e);
+            var port = scalar(entries(top.get("ports")).get("api")).orElse(API_PORT);
+            return Optional.of(new OwnCluster(endpoints(nodes, scalar(top.get("node")).orElse(""), port),
+                    top.containsKey("tls") ? Optional.of(directory.resolve(CLIENT)) : Optional.empty()));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " " + e.getMessage() + "; give --endpoint", e);
         }
     }
 
-    private static int port(Map<?, ?> top) {
-        return top.get("ports") instanceof Map<?, ?> ports && ports.get("api") instanceof Integer api ? api : API_PORT;
+    /// The certificate directory for a command that names its endpoints. Empty if this machine is not a node, has no
+    /// such directory, or belongs to a cluster without TLS.
+    static Optional<Path> installedCertificates(Path directory) {
+        var client = directory.resolve(CLIENT);
+        if (!Files.isDirectory(client) || !Files.exists(directory.resolve("node.yaml"))) {
+            return Optional.empty();
+        }
+        try {
+            return in(directory).map(OwnCluster::tls).orElse(Optional.of(client));
+        } catch (IllegalArgumentException e) {
+            // Naming an endpoint is the remedy for a broken node file, so it must not depend on that file.
+            return Optional.of(client);
+        }
     }
 
-    private static List<String> endpoints(Map<?, ?> nodes, Object own, int port) {
+    private static Map<String, Node> entries(Node node) {
+        var entries = new LinkedHashMap<String, Node>();
+        if (node instanceof MappingNode mapping) {
+            mapping.getValue().forEach(
+                    entry -> scalar(entry.getKeyNode()).ifPresent(key -> entries.put(key, entry.getValueNode())));
+        }
+        return entries;
+    }
+
+    private static Optional<String> scalar(Node node) {
+        return node instanceof ScalarNode scalar ? Optional.of(scalar.getValue()) : Optional.empty();
+    }
+
+    private static List<String> endpoints(Map<String, Node> nodes, String own, String port) {
         var endpoints = new ArrayList<String>();
         nodes.forEach((name, address) -> {
-            var text = address.toString();
+            var text = scalar(address).filter(value -> !value.isEmpty()).orElseThrow(
+                    () -> new IllegalArgumentException("has no address for node " + BoundedYaml.excerpt(name)));
             endpoints.add(name.equals(own) ? 0 : endpoints.size(),
                     (text.indexOf(':') < 0 ? text : "[" + text + "]") + ":" + port);
         });

@@ -1,5 +1,7 @@
 package io.fci.cli;
 
+import static io.fci.cli.BoundedYaml.excerpt;
+
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -7,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -20,25 +23,33 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class TypedYaml {
     /// More than any group has; an alias can make a small file endless.
     private static final int MOST_VALUES = 100_000;
+    private static final int MAX_CHARACTERS = 2 << 20;
+    private static final int MAX_NUMBER_CHARACTERS = 64;
+    private static final String ROOT = "the file";
 
     private int values;
+    private int characters;
 
     private TypedYaml() {}
 
     /// @return maps, lists and texts; a null where a field is given without a value
     /// @throws IllegalArgumentException that continues "FILE ..."
     static Map<String, Object> read(Node root, Descriptor type) {
-        return new TypedYaml().message(root, type, "the file");
+        return new TypedYaml().message(root, type, ROOT);
     }
 
     private Map<String, Object> message(Node node, Descriptor type, String path) {
         var fields = new LinkedHashMap<String, Object>();
         for (var entry : mapping(node, path)) {
             var key = text(entry.getKeyNode(), path);
+            if (path.equals(ROOT) && key.startsWith("x-")) {
+                // A place for anchors, as in Compose files.
+                continue;
+            }
             var field = type.getFields().stream()
                     .filter(each -> each.getName().equals(key) || each.getJsonName().equals(key))
                     .findFirst()
-                    .orElseThrow(() -> wrong(entry.getKeyNode(), path + " has no field '" + key + "'; it has "
+                    .orElseThrow(() -> wrong(entry.getKeyNode(), path + " has no field '" + excerpt(key) + "'; it has "
                             + type.getFields().stream().map(FieldDescriptor::getName)
                                     .collect(Collectors.joining(", "))));
             if (fields.containsKey(field.getJsonName())) {
@@ -56,8 +67,8 @@ final class TypedYaml {
             for (var entry : mapping(node, name)) {
                 var key = text(entry.getKeyNode(), name);
                 if (map.put(key, given(entry.getValueNode(), field.getMessageType().findFieldByName("value"),
-                        name + "." + key)) != null) {
-                    throw wrong(entry.getKeyNode(), name + "." + key + " is given twice; keep one");
+                        name + "." + excerpt(key))) != null) {
+                    throw wrong(entry.getKeyNode(), name + "." + excerpt(key) + " is given twice; keep one");
                 }
             }
             return map;
@@ -93,10 +104,10 @@ final class TypedYaml {
                     : message(node, field.getMessageType(), path);
             case BOOLEAN -> {
                 var text = text(node, path);
-                if (!text.equals("true") && !text.equals("false")) {
-                    throw wrong(node, path + " is '" + text + "'; write true or false");
+                if (!text.matches("(?i)true|false")) {
+                    throw wrong(node, path + " is '" + excerpt(text) + "'; write true or false");
                 }
-                yield text;
+                yield text.toLowerCase(Locale.ROOT);
             }
             case INT, LONG -> number(node, path);
             case ENUM -> choice(node, field, path);
@@ -104,28 +115,31 @@ final class TypedYaml {
         };
     }
 
-    private static String number(Node node, String path) {
+    private String number(Node node, String path) {
         var text = text(node, path);
+        if (text.length() > MAX_NUMBER_CHARACTERS) {
+            throw wrong(node, path + " has " + text.length() + " characters; write a whole number");
+        }
         try {
             return Long.toString(new BigDecimal(text).longValueExact());
         } catch (ArithmeticException | NumberFormatException e) {
-            throw wrong(node, path + " is '" + text + "'; write a whole number");
+            throw wrong(node, path + " is '" + excerpt(text) + "'; write a whole number");
         }
     }
 
-    private static String choice(Node node, FieldDescriptor field, String path) {
+    private String choice(Node node, FieldDescriptor field, String path) {
         var text = text(node, path);
         var values = field.getEnumType().getValues();
         if (values.stream().noneMatch(value -> text.equals(value.getName())
                 || text.equals(Integer.toString(value.getNumber())))) {
             throw wrong(node,
-                    path + " is '" + text + "'; write " + values.stream().filter(value -> value.getNumber() != 0)
+                    path + " is '" + excerpt(text) + "'; write " + values.stream().filter(value -> value.getNumber() != 0)
                             .map(EnumValueDescriptor::getName).collect(Collectors.joining(" or ")));
         }
         return text;
     }
 
-    private static Object duration(Node node, FieldDescriptor field, String path) {
+    private Object duration(Node node, FieldDescriptor field, String path) {
         var text = text(node, path);
         if (field.getMessageType().getName().equals("Duration") && !text.matches("-?[0-9.]+s")) {
             try {
@@ -134,7 +148,7 @@ final class TypedYaml {
                         + (typed.toMillisPart() == 0 ? "" : String.format(".%03d", typed.toMillisPart()))
                         + "s";
             } catch (IllegalArgumentException e) {
-                throw wrong(node, path + ": " + e.getMessage());
+                throw wrong(node, path + ": " + excerpt(e.getMessage()));
             }
         }
         return text;
@@ -147,8 +161,15 @@ final class TypedYaml {
         throw wrong(node, path + " has to have lines like 'key: value'");
     }
 
-    private static String text(Node node, String path) {
+    private String text(Node node, String path) {
         if (node instanceof ScalarNode scalar) {
+            characters += scalar.getValue().length();
+            if (characters > MAX_CHARACTERS) {
+                throw wrong(node, "the values have more than " + MAX_CHARACTERS + " characters; no group is that large");
+            }
+            if (scalar.getValue().codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+                throw wrong(node, path + " has half of a surrogate pair, which is not a character");
+            }
             return scalar.getValue();
         }
         throw wrong(node, path + " has to be a single value");

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.util.JsonFormat;
 import io.fci.v1.Group;
 import io.fci.v1.ObjectMeta;
+import io.fci.v1.Process;
+import io.fci.v1.Resource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,6 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +28,56 @@ class GroupFileTest {
 
     private Path file(String text) throws IOException {
         return Files.writeString(directory.resolve("group"), text);
+    }
+
+    @Test
+    void anchorsMergeKeysAndBooleansInAnyCaseAreRead() throws IOException {
+        var spec = GroupFile.read(file("""
+                x-first: &first {user: app, forking: TRUE, environment: {FLAG: TRUE}}
+                x-second: &second {user: other, sd_notify: True, command: [/bin/cat]}
+                spec:
+                  resources:
+                    - process: &merged {sd_notify: FALSE, <<: [*first, *second]}
+                """ + "    - process: {<<: *merged}\n".repeat(99))).getSpec();
+
+        assertThat(spec.getResourcesList()).hasSize(100).extracting(Resource::getProcess)
+                .containsOnly(Process.newBuilder().setUser("app").setForking(true).putEnvironment("FLAG", "TRUE")
+                        .addCommand("/bin/cat").build());
+        assertThat(refusal("labels: {<<: {a: b}, c: d, c: e}")).contains("given twice");
+    }
+
+    @Test
+    @Tag("thorough")
+    void excessiveInputGetsOneShortLineAndExitCode2() throws IOException {
+        var large = "x".repeat(900_000);
+        var keys = IntStream.range(0, 5_000).mapToObj(i -> "k" + i + ": v").collect(Collectors.joining(", "));
+        var files = new ArrayList<>(List.of(Path.of("/dev/zero")));
+        for (var text : List.of("name: " + "[".repeat(5_000), "{\"a\":".repeat(5_000), "- ".repeat(5_000),
+                "name: &a " + large + "\nspec: {resources: [" + "{id: *a}, ".repeat(2_000) + "]}",
+                "x-a: &a {" + keys + "}\nx-b: [" + "{<<: *a}, ".repeat(5_000) + "]", "labels: &a {<<: *a}",
+                "labels: {<<: text}", "name: [" + "a,".repeat(400_000) + "]", "name: *" + large, "? " + large,
+                "spec: {priority: " + "9".repeat(900_000) + "}", "spec: {desired_state: " + large + "}",
+                "spec: {failover: {period: " + large + "}}", "meta: {create_time: " + large + "}",
+                "spec: {priority: \"a\\nb\"}", "name: \"\\ud800\"")) {
+            files.add(Files.writeString(directory.resolve("group" + files.size()), text));
+        }
+        try (var cluster = new FakeCluster()) {
+            for (var file : files) {
+                var out = new StringWriter();
+                assertThat(fci(cluster, out, "validate-group", "-f", file.toString())).as("%s", file).isEqualTo(2);
+                assertThat(out.toString()).contains(file.toString()).hasLineCount(1).hasSizeLessThan(450);
+            }
+        }
+    }
+
+    @Test
+    void aBackupRestoresEveryCharacter() throws IOException {
+        var text = new StringBuilder("\u2028\uFEFF\uFFFF😀");
+        IntStream.range(1, 0x200).forEach(text::appendCodePoint);
+        var group = Group.newBuilder().setName("orders");
+        group.getSpecBuilder().addResourcesBuilder().getProcessBuilder().putEnvironment("A", text.toString());
+
+        assertThat(GroupFile.read(file(Json.withSecrets(group.build())))).isEqualTo(group.build());
     }
 
     @Test

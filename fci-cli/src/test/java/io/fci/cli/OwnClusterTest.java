@@ -19,6 +19,18 @@ class OwnClusterTest {
     }
 
     @Test
+    void explicitEndpointsUseTheInstalledCertificatesUnlessTheClusterHasNoTls() throws IOException {
+        cluster("nodes: {<<: {n1: 10.0.0.1}}\ntls: {ca: /ca.pem}\n");
+        assertThat(OwnCluster.installedCertificates(directory)).isEmpty();
+        var client = Files.createDirectory(directory.resolve("client"));
+        assertThat(OwnCluster.installedCertificates(directory)).contains(client);
+        Files.writeString(directory.resolve("node.yaml"), "[".repeat(5_000));
+        assertThat(OwnCluster.installedCertificates(directory)).contains(client);
+        cluster("nodes: {n1: 10.0.0.1}\n");
+        assertThat(OwnCluster.installedCertificates(directory)).isEmpty();
+    }
+
+    @Test
     void aMachineThatIsNoNodeHasNone() {
         assertThat(OwnCluster.in(directory)).isEmpty();
     }

@@ -31,7 +31,7 @@ final class SizeLimits {
                 ? Optional.empty()
                 : Optional.of(Refusal.of(Refusal.Reason.LIMIT_EXCEEDED, subject + " has " + size.bytes()
                         + " bytes; the limit is " + MAX_OBJECT_BYTES + ". Move long values into files on the nodes",
-                        "limit", Integer.toString(MAX_OBJECT_BYTES)));
+                        "limit", Integer.toString(MAX_OBJECT_BYTES), "size", Long.toString(size.bytes())));
     }
 
     /// Runs `work` unless the group is too large, or too many large groups are being processed.
