@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "create", customSynopsis = {"fci create NAME [OPTION]...", "       fci create -f FILE [OPTION]...",
         ""}, description = {"Creates a failover cluster instance and brings it online.", "",
                 "  fci create orders --ip 10.77.0.50/24 --name orders.fci.test \\",
-                "    --process '/usr/bin/python3 -m http.server 8080' --check http:8080/",
+                "    --user nobody --check http:8080/ --process \\",
+                "  '/usr/bin/python3 -m http.server 8080 --directory /usr/share/common-licenses'",
                 ""}, mixinStandardHelpOptions = true, sortOptions = false)
 final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;

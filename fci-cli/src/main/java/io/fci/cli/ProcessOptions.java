@@ -18,7 +18,7 @@ final class ProcessOptions {
     @Option(names = "--process", paramLabel = "'COMMAND'", description = "A command to keep running, split into words as a shell does (but not run by one); may be given again.")
     private List<String> processes = new ArrayList<>();
 
-    @Option(names = "--unit", paramLabel = "UNIT", description = "A service of systemd to keep running, like nginx.service; may be given again. Of the other options here only --check and --stop-timeout are for it.")
+    @Option(names = "--unit", paramLabel = "UNIT", description = "A service of systemd to keep running, like nginx or nginx.service; may be given again. Of the other options here only --check, --start-timeout and --stop-timeout are for it.")
     private List<String> units = new ArrayList<>();
 
     @Option(names = "--ocf", paramLabel = "'AGENT NAME=VALUE...'", converter = OcfConverter.class, description = "What an OCF resource agent manages, like 'heartbeat:Dummy state=/run/dummy'; may be given again.")
@@ -26,6 +26,9 @@ final class ProcessOptions {
 
     @Option(names = "--skip-validation", description = "With --ocf: the agents' validate-all is not called before a start.")
     private boolean skipValidation;
+
+    @Option(names = "--safe-without-fencing", description = "With --ocf: two nodes cannot write to the storage at once, so a storage agent needs no fencing.")
+    private boolean safeWithoutFencing;
 
     @Option(names = "--check", paramLabel = "CHECK", converter = CheckConverter.class, description = "The processes are online when they pass it, and have failed when they do not any more: tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE] or exec:COMMAND; may be given again.")
     private List<HealthCheck> checks = new ArrayList<>();
@@ -63,11 +66,14 @@ final class ProcessOptions {
     @Option(names = "--stop-signal", paramLabel = "SIGNAL", description = "Signal that asks the processes to end, like SIGQUIT. Default: SIGTERM.")
     private String stopSignal = "";
 
+    @Option(names = "--start-timeout", paramLabel = "TIME", converter = Waiting.Time.class, description = "How long a start may take, like 15m. Allow for the crash recovery of a database. Default: 60s.")
+    private Duration startTimeout;
+
     @Option(names = "--stop-timeout", paramLabel = "TIME", converter = Waiting.Time.class, description = "How long they may take to end before they are killed, like 5m. Default: 60s.")
     private Duration stopTimeout;
 
     boolean isGiven() {
-        return !processes.isEmpty() || !units.isEmpty() || !agents.isEmpty() || isExpected();
+        return !processes.isEmpty() || !units.isEmpty() || !agents.isEmpty() || isExpected() || startTimeout != null;
     }
 
     private boolean isExpected() {
@@ -89,7 +95,7 @@ final class ProcessOptions {
                 SystemdUnit.newBuilder().setUnit(unit)))),
                 agents.stream().map(agent -> resource(Resource.newBuilder().setOcf(
                         agent.toBuilder().addAllEnvironmentFiles(environmentFiles)
-                                .setSkipValidation(skipValidation)))));
+                                .setSkipValidation(skipValidation).setSafeWithoutFencing(safeWithoutFencing)))));
         return Stream.concat(managed,
                 processes.stream().map(process -> resource(ShellWords.split(process), limits))).toList();
     }
@@ -108,6 +114,9 @@ final class ProcessOptions {
 
     private Resource resource(Resource.Builder resource) {
         resource.addAllChecks(checks);
+        if (startTimeout != null) {
+            resource.getPolicyBuilder().setStartTimeout(protobuf(startTimeout));
+        }
         if (stopTimeout != null) {
             resource.getPolicyBuilder().setStopTimeout(protobuf(stopTimeout));
         }

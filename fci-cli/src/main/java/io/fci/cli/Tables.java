@@ -108,9 +108,21 @@ final class Tables {
             table.row(ShortNames.of(group.getName()), Words.of(status), ShortNames.of(status.getOwner()),
                     owned ? Long.toString(status.getOwnerEpoch()) : "", since(status),
                     standby.isEmpty() ? "none" : standby,
-                    String.join(",", status.getInstance().getAddressesList()), lastChange(status));
+                    String.join(",", addresses(group)), lastChange(status));
         }
         return table.lines();
+    }
+
+    /// Those that its network name resolves to or, without a name, all that are specified.
+    private static List<String> addresses(Group group) {
+        if (group.getStatus().hasInstance()) {
+            return group.getStatus().getInstance().getAddressesList();
+        }
+        return group.getSpec().getResourcesList().stream()
+                .map(each -> each.hasIpAddress()
+                        ? each.getIpAddress().getAddress()
+                        : each.getIpv6TunnelAddress().getAddress())
+                .filter(address -> !address.isEmpty()).map(address -> address.split("/", 2)[0]).toList();
     }
 
     static List<String> resources(String indent, Group group) {

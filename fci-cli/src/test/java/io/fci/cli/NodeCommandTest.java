@@ -204,6 +204,20 @@ class NodeCommandTest {
     }
 
     @Test
+    void timeoutsAndTheAddressDependencyApplyToEveryKindOfService() {
+        assertThat(fci(NOBODY, "create", "sql", "--ip", "10.77.0.50/24", "--process", "/bin/cat", "--unit", "mariadb",
+                "--ocf", "heartbeat:Dummy", "--start-timeout", "15m", "--stop-timeout", "5m")).isZero();
+
+        var group = asked(CreateGroupRequest.class).getFirst().getGroup();
+        assertThat(group.getSpec().getResourcesList().subList(1, 4)).allSatisfy(service -> {
+            assertThat(service.getPolicy().getStartTimeout().getSeconds()).isEqualTo(900);
+            assertThat(service.getPolicy().getStopTimeout().getSeconds()).isEqualTo(300);
+            assertThat(service.getDependsOn(0).getAnyOfList()).containsExactly("ip");
+        });
+        assertThat(Tables.groups("", List.of(group)).getLast()).contains(" 10.77.0.50 ");
+    }
+
+    @Test
     void aGroupIsCreatedWithOtherNames() {
         assertThat(fci(NOBODY, "create", "sql", "--ip", "10.77.0.50/24", "--name", "sql.fci.test", "--alias",
                 "db.fci.test",

@@ -3,6 +3,7 @@ package io.fci.client;
 import io.fci.v1.DependencyClause;
 import io.fci.v1.FailbackPolicy;
 import io.fci.v1.Group;
+import io.fci.v1.GroupSpec;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.IpAddress;
 import io.fci.v1.Ipv6TunnelAddress;
@@ -15,17 +16,22 @@ import java.util.List;
 import java.util.Optional;
 
 /// Builds the classic failover cluster instance: addresses, a network name that depends on all of them, and what clients
-/// use, which depends on the name. Anything beyond it is done to the message that [#toGroup] returns.
+/// use, which depends on the name or, without one, on all addresses. Anything beyond it
+/// is done to the message that [#toGroup] returns.
 ///
 /// ```java
 /// fci.groups().create(FailoverInstance.named("orders")
 ///         .address("10.77.0.50/24").networkName("orders.fci.test")
-///         .process("/usr/bin/python3", "-m", "http.server", "8080").toGroup());
+///         .process(io.fci.v1.Process.newBuilder().setUser("nobody").addAllCommand(List.of("/usr/bin/python3",
+///                 "-m", "http.server", "8080", "--directory", "/usr/share/common-licenses")).build())
+///         .toGroup());
 /// ```
 ///
 /// Not called Instance, because that is the message that tells where an instance is reached.
 public final class FailoverInstance {
     private static final String NAME = "name";
+    /// The server's limit for one resource.
+    private static final int MAX_DEPENDENCIES = 64;
 
     private final Group.Builder group;
     private final List<Resource> addresses = new ArrayList<>();
@@ -89,7 +95,8 @@ public final class FailoverInstance {
         return resource(Resource.newBuilder().setProcess(process).build());
     }
 
-    /// Something that clients use. Depends on the network name unless it says what it depends on, and gets a name if it has none.
+    /// Something that clients use. Depends on the network name (without one, on all addresses) unless it says what it
+    /// depends on, and gets a name if it has none.
     public FailoverInstance resource(Resource resource) {
         clients.add(resource.getId().isEmpty()
                 ? resource.toBuilder().setId(numbered(kind(resource), clients)).build()
@@ -156,10 +163,26 @@ public final class FailoverInstance {
             spec.addResources(resource);
         });
         for (var client : clients) {
-            var free = client.getDependsOnCount() == 0 && fqdn.isPresent();
-            spec.addResources(free ? client.toBuilder().addDependsOn(on(NAME)).build() : client);
+            var resource = client.toBuilder();
+            if (client.getDependsOnCount() == 0 && client.getDependencyExpression().isEmpty()) {
+                resource.addAllDependsOn(fqdn.isPresent() ? List.of(on(NAME)) : onAllAddresses(spec));
+            }
+            spec.addResources(resource);
         }
         return result.build();
+    }
+
+    /// Addresses beyond the limit are required indirectly: the last address is made to depend on them.
+    private List<DependencyClause> onAllAddresses(GroupSpec.Builder spec) {
+        var all = addresses.stream().map(address -> on(address.getId())).toList();
+        int surplus = Math.max(0, all.size() - MAX_DEPENDENCIES);
+        for (var clause : all.subList(0, surplus)) {
+            var last = spec.getResourcesBuilder(all.size() - 1);
+            if (!last.getDependsOnList().contains(clause)) {
+                last.addDependsOn(clause);
+            }
+        }
+        return all.subList(surplus, all.size());
     }
 
     private static String kind(Resource resource) {

@@ -6,9 +6,31 @@ import io.fci.v1.DependencyClause;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.Resource;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FailoverInstanceTest {
+    @Test
+    void withoutANameServicesDependOnAllAddressesUnlessTheySayOtherwise() {
+        var spec = FailoverInstance.named("orders").address("10.77.0.50/24").address("fd77::50/64").process("/bin/a")
+                .resource(Resource.newBuilder().setDependencyExpression("[ip] or [ip6]").build()).toGroup().getSpec();
+
+        assertThat(spec.getResources(2).getDependsOnList()).extracting(c -> c.getAnyOf(0)).containsExactly("ip", "ip6");
+        assertThat(spec.getResources(3).getDependsOnList()).isEmpty();
+    }
+
+    @Test
+    void addressesBeyondTheDependencyLimitAreRequiredIndirectly() {
+        var instance = FailoverInstance.named("orders").process("/bin/a").process("/bin/b");
+        IntStream.rangeClosed(1, 66).forEach(i -> instance.address("10.77.0." + i + "/24"));
+        var spec = instance.toGroup().getSpec();
+
+        assertThat(spec.getResources(66).getDependsOnList()).extracting(c -> c.getAnyOf(0)).hasSize(64)
+                .startsWith("ip-3").endsWith("ip-66");
+        assertThat(spec.getResources(65).getDependsOnList()).extracting(c -> c.getAnyOf(0))
+                .containsExactly("ip", "ip-2");
+    }
+
     @Test
     void theNameDependsOnAllAddressesAndClientsDependOnTheName() {
         var group = FailoverInstance.named("orders")
