@@ -2,53 +2,40 @@ package io.fci.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.fci.proto.journal.ClientsProto;
-import io.fci.proto.journal.ForwardProto;
-import io.fci.proto.journal.SightProto;
-import io.fci.proto.journal.StateProto;
-import io.fci.v1.ConfigProto;
-import io.fci.v1.ErrorsProto;
-import io.fci.v1.HistoryProto;
-import io.fci.v1.HoldProto;
-import io.fci.v1.InstanceProto;
 import io.fci.v1.NodeProto;
-import io.fci.v1.WatchProto;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Member;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// What programs, scripts and nodes of the first release rely on is there for ever: a line of these files may get company, but never go.
+/// What programs, scripts and nodes of any release rely on is there for ever: a line of these files may get company, but never go.
 /// With `-Dsurface.update=true` what is new is added to them; do that when a release has it.
 class SurfaceTest {
     private static final Path FILES = Path.of("src/test/resources/surface");
 
     @Test
-    void everyMessageOfTheApiAndBetweenNodesIsAsItWas() throws IOException {
+    void everyMessageOfTheApiAndBetweenNodesIsAsItWas() throws Exception {
         var lines = new TreeSet<String>();
-        var seen = new HashSet<String>();
-        var files = new ArrayDeque<FileDescriptor>(List.of(ConfigProto.getDescriptor(), ErrorsProto.getDescriptor(),
-                HistoryProto.getDescriptor(), HoldProto.getDescriptor(), InstanceProto.getDescriptor(),
-                NodeProto.getDescriptor(), WatchProto.getDescriptor(), ClientsProto.getDescriptor(),
-                ForwardProto.getDescriptor(), SightProto.getDescriptor(), StateProto.getDescriptor()));
-        while (!files.isEmpty()) {
-            var file = files.remove();
-            if (file.getPackage().startsWith("fci.") && seen.add(file.getName())) {
-                files.addAll(file.getDependencies());
+        for (var file : protoFiles()) {
+            if (file.getPackage().startsWith("fci.")) {
                 file.getMessageTypes().forEach(type -> add(lines, type));
                 file.getEnumTypes().forEach(type -> add(lines, type));
                 file.getServices().forEach(service -> service.getMethods().forEach(method -> lines.add("rpc "
@@ -57,6 +44,40 @@ class SurfaceTest {
             }
         }
         compare("messages.txt", lines);
+    }
+
+    /// Every file that the build compiled; protoc lists each after its imports.
+    private static Collection<FileDescriptor> protoFiles() throws Exception {
+        var files = new TreeMap<String, FileDescriptor>();
+        try (var in = NodeProto.class.getResourceAsStream("/fci/v1/descriptors.pb")) {
+            for (var file : FileDescriptorSet.parseFrom(in).getFileList()) {
+                files.put(file.getName(), FileDescriptor.buildFrom(file,
+                        file.getDependencyList().stream().map(files::get).toArray(FileDescriptor[]::new)));
+            }
+        }
+        return files.values();
+    }
+
+    @Test
+    void everyPublicMemberOfTheClientLibraryRemains() throws Exception {
+        var lines = new TreeSet<String>();
+        try (var sources = Files.newDirectoryStream(Path.of("../fci-client/src/main/java/io/fci/client"), "[A-Z]*.java")) {
+            for (var source : sources) {
+                add(lines, Class.forName("io.fci.client." + source.getFileName().toString().replace(".java", "")));
+            }
+        }
+        compare("client.txt", lines);
+    }
+
+    private static void add(SortedSet<String> lines, Class<?> type) {
+        if (Modifier.isPublic(type.getModifiers())) {
+            Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                    .forEach(parent -> lines.add(type.getName() + " extends " + parent.getName()));
+            Stream.<Member[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods(), type.getDeclaredFields())
+                    .flatMap(Stream::of).filter(member -> Modifier.isPublic(member.getModifiers()))
+                    .forEach(member -> lines.add(member.toString().replaceAll("(public|final|synchronized) ", "")));
+            Stream.of(type.getDeclaredClasses()).forEach(nested -> add(lines, nested));
+        }
     }
 
     private static void add(SortedSet<String> lines, Descriptor type) {

@@ -175,6 +175,16 @@ class GoldenTest {
         assertThat(digest(entries)).isEqualTo("838aa215c26895e27313c9627c5a5ab52b374228b97c8b83818862bfcd3e35ac");
     }
 
+    /// Recorded by commit 18084d3, at feature level 2.
+    @Test
+    void theLogAndSnapshotOfTheSecondReleaseAreUnchanged() throws IOException {
+        assertThat(digest(log("second-release")))
+                .isEqualTo("1317654f8e4b9c2256173c054caf18968a53893fb9b5d3c392a897dcd990b000");
+        var snapshot = SnapshotFile.read(GOLDEN.resolve("second-release.snapshot"), 7, 4_711);
+        assertThat(StateDigest.of(snapshot.state()).hex())
+                .isEqualTo("036df7ebc8c5b2227929f4ab93cbac0a5361a0f266a6e65f0cf72c4307e4db51");
+    }
+
     private static List<Entry> log(String name) throws IOException {
         var entries = new ArrayList<Entry>();
         try (var in = new DataInputStream(Files.newInputStream(GOLDEN.resolve(name + ".log")))) {
