@@ -95,6 +95,11 @@ final class Assignment {
             group.resources().forEach((name, r) -> next.put(name, doubtful.contains(name)
                     ? ResourceState.fresh(turn.now(), turn.wall())
                     : r.handedOver(turn.now(), turn.wall())));
+            if (Feature.RETRY_ON_OTHER_NODE.isIn(turn.state()) && Operations.running(turn, group)
+                    .filter(operation -> operation.cause() == Cause.RESOURCE_FAILED).isPresent()) {
+                // The backoff follows a resource that fails on node after node.
+                next.replaceAll((name, r) -> r.rested(group.resource(name).past().restMillis()));
+            }
             assign(turn, group, group.withResources(next), choice.get());
         } else {
             block(turn, group);

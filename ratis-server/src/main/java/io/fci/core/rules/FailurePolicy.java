@@ -139,7 +139,9 @@ public final class FailurePolicy {
         if (!group.spec().startsByItself()) {
             abandon(turn, group, resource, c, why, "its priority is 0, so only persons start it elsewhere");
         } else if (budget.isSpent()) {
-            abandon(turn, group, resource, c, why, "failed over " + budget.used().size() + " of " + budget.limit()
+            // Retries on other nodes are on record too, but are not part of the budget.
+            int used = Feature.RETRY_ON_OTHER_NODE.isIn(turn.state()) ? budget.limit() : budget.used().size();
+            abandon(turn, group, resource, c, why, "failed over " + used + " of " + budget.limit()
                     + " times within " + Times.period(policy.periodMillis()));
         } else if (target.isEmpty()) {
             abandon(turn, group, resource, c, why,

@@ -4,9 +4,11 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy.OnFailure;
 import io.fci.core.state.ResourcePolicy.Retry;
@@ -17,6 +19,8 @@ import io.fci.core.view.FailoverBudget;
 import io.fci.core.view.GroupStates;
 import io.fci.core.view.GroupStates.GroupState;
 import io.fci.core.view.Placement;
+import io.fci.core.view.RetryTarget;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,11 +39,31 @@ final class Retries {
                     if (now.resource(name).past().cutOff().isPresent()) {
                         Severed.decide(turn, now, name);
                     } else {
-                        retry(turn, now, name, "its retry period is over");
+                        RetryTarget.of(turn.state(), now, name, turn.now()).ifPresentOrElse(
+                                target -> retryOn(turn, now, name, target),
+                                () -> retry(turn, now, name, "its retry period is over"));
                     }
                 }
             }
         }
+    }
+
+    private static void retryOn(Turn turn, Group group, ResourceName name, NodeName target) {
+        var owned = group.owner().orElseThrow();
+        var budget = FailoverBudget.of(turn.state(), group, turn.now());
+        var failovers = new ArrayList<>(budget.used());
+        failovers.add(turn.now());
+        if (failovers.size() > RetryTarget.maxRecorded(budget)) {
+            failovers.removeFirst();
+        }
+        var cause = name + " is still failed on " + owned.node() + " after its retry period";
+        var next = Operations.begin(turn, group.withFailovers(failovers), Kind.FAILOVER, Cause.RESOURCE_FAILED, cause,
+                OptionalLong.empty());
+        Operations.to(turn, next, target);
+        turn.put(GroupRules.redirect(next, new Next.Assign(Optional.of(target), Optional.of(owned.node()))));
+        turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()), "group " + group.name()
+                + " fails over from " + owned.node() + " to " + target + " because " + cause, "epoch",
+                Long.toString(owned.epoch()));
     }
 
     /// A group that can be reached again on its node: what was given up may have failed for no other reason, and would else wait

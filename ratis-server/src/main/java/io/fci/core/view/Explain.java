@@ -1,5 +1,6 @@
 package io.fci.core.view;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -207,6 +208,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 .filter(OptionalLong::isPresent).mapToLong(OptionalLong::getAsLong).min();
         return retry.isPresent()
                 ? "what was given up is tried again in " + Times.about(Math.max(0, retry.getAsLong() - now))
+                        + group.resources().keySet().stream()
+                                .flatMap(name -> RetryTarget.of(state, group, name, retry.getAsLong()).stream())
+                                .findFirst().map(node -> ", on " + node).orElse("")
                 : "nothing before somebody brings it online again or clears its failures";
     }
 
@@ -243,8 +247,10 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var budget = FailoverBudget.of(state, group, now);
         return budget.resets().isEmpty()
                 ? ""
-                : "; a failure does not move it again for " + Times.about(budget.resets().getAsLong() - now)
-                        + ", as it failed over " + budget.used().size() + " of " + budget.limit() + " times within "
+                : (Feature.RETRY_ON_OTHER_NODE.isIn(state)
+                        ? "; a failure does not move it at once for "
+                        : "; a failure does not move it again for ") + Times.about(budget.resets().getAsLong() - now)
+                        + ", as it failed over " + budget.limit() + " of " + budget.limit() + " times within "
                         + Times.period(budget.periodMillis());
     }
 }
