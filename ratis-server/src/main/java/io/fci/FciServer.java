@@ -2,6 +2,7 @@ package io.fci;
 
 import io.fci.base.Clock;
 import io.fci.base.SystemClock;
+import io.fci.clients.ClientNetworks;
 import io.fci.clients.ClientsService;
 import io.fci.clients.Remembered;
 import io.fci.clients.Telling;
@@ -115,7 +116,7 @@ public final class FciServer implements AutoCloseable {
                     Credentials.forPeers(shared.credentials()));
             var neighbours = new Neighbours(shared.guard(),
                     new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
-                    new Remembered());
+                    new Remembered(), clientNetworks(shared));
             serveApi(shared, news, neighbours);
             var dns = answerNames(shared);
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
@@ -127,11 +128,12 @@ public final class FciServer implements AutoCloseable {
                     ending::because));
             var losses = keep(new Losses(config.node(), shared.journal(), shared.journal(), shared.guard(), clock,
                     shared.journal().answer()));
-            var life = keepLife(shared, losses, () -> Stream.of(dns.concerns(),
+            var life = keepLife(shared, losses, neighbours.networks(), () -> Stream.of(dns.concerns(),
                     publishing.map(Publishing::concerns).orElse(List.of()),
                     shared.credentials().map(Credentials::concerns).orElse(List.of()), monitor.notable(),
-                    monitor.overlooked(),
+                    monitor.overlooked(), neighbours.networks().concerns(),
                     followers.concerns(), rivals.concerns()).flatMap(List::stream).toList());
+            neighbours.networks().start(life::network, ending::because);
             var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
             leading.tell(losses::leading);
             talkToOtherNodes(shared, others);
@@ -180,6 +182,7 @@ public final class FciServer implements AutoCloseable {
                 List.of(journal.forwardService(),
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
+                        neighbours.networks().service(),
                         new SightService(clusterId, shared.guard()),
                         new NeedsService(clusterId, shared.stock()),
                         new OutputService(clusterId, shared.printed()),
@@ -199,12 +202,17 @@ public final class FciServer implements AutoCloseable {
                         ending::because)));
     }
 
-    private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns) {
+    private ClientNetworks clientNetworks(Shared shared) {
+        return keep(new ClientNetworks(config.node(), config.address(), config.clusterId().toString(),
+                shared.journal()::state, shared.guard(), Credentials.forPeers(shared.credentials())));
+    }
+
+    private NodeLife keepLife(Shared shared, Losses losses, ClientNetworks networks, Supplier<List<String>> concerns) {
         var settling = new Settling();
         var interfaces = new Interfaces(config.demoLoopback());
         return keep(new NodeLife(config.node(), shared.journal(), shared.guard(), clock,
                 () -> Interfaces.forGroups(
-                        settling.with(interfaces.working(), clock.monotonicNanos()),
+                        networks.reachable(settling.with(interfaces.working(), clock.monotonicNanos())),
                         config.network().internal(), config.address()),
                 concerns, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis()),

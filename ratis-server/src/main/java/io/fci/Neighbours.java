@@ -1,6 +1,7 @@
 package io.fci;
 
 import io.fci.agent.Surroundings;
+import io.fci.clients.ClientNetworks;
 import io.fci.clients.Remembered;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Networks;
@@ -19,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
-record Neighbours(Hands hands, MemberMachines members, Remembered clients) implements AddressProbe, Surroundings {
+record Neighbours(Hands hands, MemberMachines members, Remembered clients,
+        ClientNetworks networks) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override
@@ -58,6 +60,11 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients) imple
     @Override
     public void unfollowClients(InetAddress address) {
         clients.unfollow(address);
+    }
+
+    @Override
+    public Optional<String> isolation(ResourceKind.Address address) {
+        return networks.isolation(address);
     }
 
     @Override

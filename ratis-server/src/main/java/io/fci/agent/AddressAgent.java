@@ -47,9 +47,20 @@ final class AddressAgent implements Agent {
 
     @Override
     public void start() throws AgentFailed, HandsRefused, InterruptedException {
+        requireNetwork();
         take(care.start());
         answerProbes();
         connections.endLast();
+    }
+
+    /// Placement ignores a node's networks for an address on a named interface, so only a failure moves its group.
+    private void requireNetwork() throws AgentFailed {
+        if (!care.nodeTellsOfIt()) {
+            var isolation = surroundings.isolation(kind);
+            if (isolation.isPresent()) {
+                throw new AgentFailed(isolation.get(), Optional.of(Reason.NO_INTERFACE));
+            }
+        }
     }
 
     private void answerProbes() throws AgentFailed {
@@ -83,6 +94,7 @@ final class AddressAgent implements Agent {
     @Override
     public void check() throws AgentFailed, HandsRefused, InterruptedException {
         take(care.check());
+        requireNetwork();
         if (resumed) {
             answerProbes();
             resumed = false;

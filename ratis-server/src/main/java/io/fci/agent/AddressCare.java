@@ -161,7 +161,7 @@ public final class AddressCare {
 
     /// Of networks that it is cut off from, a node tells. Then the group goes where it can be reached, and where there is no such place
     /// it stays until the network is back: to start anew here would only use up its budgets. Of an interface by its name nobody knows.
-    private boolean nodeTellsOfIt() {
+    boolean nodeTellsOfIt() {
         return kind.iface().isEmpty() || kind.ifaceNetwork().isPresent();
     }
 

@@ -5,6 +5,7 @@ import io.fci.hands.HandsRefused;
 import io.fci.hands.Peer;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// What other nodes have said that matters to an address, as far as this node has heard.
@@ -20,6 +21,11 @@ public interface Surroundings {
     default void followClients(InetAddress address, List<Peer> known, Predicate<List<Peer>> receiver) {}
 
     default void unfollowClients(InetAddress address) {}
+
+    /// Why clients cannot reach the address on this node although its link is up; empty if nothing suggests that.
+    default Optional<String> isolation(ResourceKind.Address address) {
+        return Optional.empty();
+    }
 
     /// The sentence about an address that somebody else has: it names the member of the cluster that it is, and how to remove it there. May
     /// ask them, for a bounded time.

@@ -10,6 +10,7 @@ import io.fci.guard.wire.HandsReason;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +57,9 @@ final class AddressSearch {
             return new HandsAnswer.Seen(Optional.of(link.mac()), Optional.empty());
         }
         var remembered = netlink.neighbour(link.index(), address).map(Link::mac);
+        // A host with arp_ignore=2 or a strict rp_filter answers only a sender in its own network.
         var asker = here.own().stream().filter(local -> local.linkIndex() == link.index())
+                .sorted(Comparator.comparing(local -> !local.networkHas(address)))
                 .map(LocalAddress::address).filter(local -> local.getClass() == address.getClass()).findFirst();
         return new HandsAnswer.Seen(link.speaksArp() && asker.isPresent()
                 ? wire(link, address).holder(link.hardwareAddress(), hardware(netlink.links()), address, asker.get(),
