@@ -149,14 +149,10 @@ class ClientNetworkIT {
             lab.heal(node);
         });
         keepsRoutes(node -> {
-            eventually("the routes are recorded", LIMIT,
-                    () -> lab.onNode(node, "test", "-s", run(node) + "/routes").code(), code -> code == 0);
-            lab.onNode(node, "sh", "-c", "kill -KILL $(cat " + run(node) + "/guard.pid)").orFail();
+            eventually("the routes are recorded", LIMIT, () -> lab.nodeFile(node).resolveSibling("run/routes"),
+                    Files::exists);
+            ProcessHandle.of(Places.guard(node)).orElseThrow().destroyForcibly();
         });
-    }
-
-    private String run(String node) {
-        return on(node, "sed -n 's/^run: *//p' " + lab.nodeFile(node)).strip();
     }
 
     private void keepsRoutes(Consumer<String> fault) {

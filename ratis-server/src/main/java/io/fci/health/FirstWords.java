@@ -1,10 +1,12 @@
 package io.fci.health;
 
+import io.fci.journal.Journal.Subscription;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -16,7 +18,7 @@ final class FirstWords implements HttpResponse.BodySubscriber<String> {
 
     private final CompletableFuture<String> words = new CompletableFuture<>();
     private final ByteArrayOutputStream read = new ByteArrayOutputStream();
-    private Flow.@Nullable Subscription subscription;
+    private volatile Flow.@Nullable Subscription subscription;
 
     @Override
     public CompletionStage<String> getBody() {
@@ -26,7 +28,11 @@ final class FirstWords implements HttpResponse.BodySubscriber<String> {
     @Override
     public void onSubscribe(Flow.Subscription begun) {
         subscription = begun;
-        begun.request(1);
+        if (words.isDone()) {
+            begun.cancel();
+        } else {
+            begun.request(1);
+        }
     }
 
     @Override
@@ -38,9 +44,15 @@ final class FirstWords implements HttpResponse.BodySubscriber<String> {
         }
         if (subscription != null && read.size() < ENOUGH) {
             subscription.request(1);
-        } else if (subscription != null) {
-            subscription.cancel();
-            onComplete();
+        } else {
+            stop();
+        }
+    }
+
+    /// Settles for what has been read, and closes the connection. Safe for use by any thread.
+    void stop() {
+        if (words.complete(soFar())) {
+            Optional.ofNullable(subscription).ifPresent(Flow.Subscription::cancel);
         }
     }
 
@@ -51,6 +63,11 @@ final class FirstWords implements HttpResponse.BodySubscriber<String> {
 
     @Override
     public void onComplete() {
-        words.complete(read.toString(StandardCharsets.UTF_8));
+        words.complete(soFar());
+    }
+
+    /// Safe for use by any thread.
+    String soFar() {
+        return read.toString(StandardCharsets.UTF_8);
     }
 }

@@ -3,6 +3,7 @@ package io.fci.health;
 import io.fci.core.state.HealthCheck;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
@@ -21,7 +22,14 @@ final class GrpcProbe {
     static HealthAnswer ask(HealthCheck.Grpc check, InetSocketAddress at, long timeoutMillis,
             UnaryOperator<String> discreet) throws InterruptedException {
         var asked = "grpc " + HealthProbes.words(at) + (check.service().isEmpty() ? "" : " " + check.service());
-        var channel = NettyChannelBuilder.forAddress(at, credentials(check.tls())).build();
+        var builder = NettyChannelBuilder.forAddress(at, credentials(check.tls()));
+        ManagedChannel channel;
+        try {
+            check.host().ifPresent(builder::overrideAuthority);
+            channel = builder.build();
+        } catch (IllegalArgumentException e) {
+            return HealthAnswer.no(asked, HealthProbes.why(e));
+        }
         try {
             var status = HealthGrpc.newBlockingStub(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
                     .check(HealthCheckRequest.newBuilder().setService(check.service()).build()).getStatus();

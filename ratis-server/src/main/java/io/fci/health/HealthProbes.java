@@ -2,9 +2,10 @@ package io.fci.health;
 
 import io.fci.core.state.HealthCheck;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.function.UnaryOperator;
 /// Asks what listens on this node. Blocks for no longer than the check allows; an interrupt ends it soon.
 public final class HealthProbes {
     private static final InetAddress SELF = InetAddress.ofLiteral("127.0.0.1");
+    private static final int DISCARD_PORT = 9;
 
     private HealthProbes() {}
 
@@ -53,11 +55,12 @@ public final class HealthProbes {
         return new InetSocketAddress(address, port.number());
     }
 
-    /// Nobody can listen at an address that is elsewhere.
+    /// The kernel chooses a destination as its own source only if it is local. Connecting a UDP socket sends nothing.
+    /// A bind would prove nothing: with `ip_nonlocal_bind` it succeeds for any address.
     private static boolean isHere(InetAddress address) {
-        try (var socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(address, 0));
-            return true;
+        try (var socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(address, DISCARD_PORT));
+            return address.isLoopbackAddress() || socket.getLocalAddress().equals(address);
         } catch (IOException e) {
             return false;
         }
@@ -72,6 +75,9 @@ public final class HealthProbes {
     }
 
     static String why(Throwable e) {
+        if (e instanceof ConnectException && e.getMessage() == null) {
+            return "Connection refused"; // The HTTP client drops the message.
+        }
         return e.getMessage() == null ? e.getClass().getSimpleName() : HealthAnswer.line(e.getMessage());
     }
 }

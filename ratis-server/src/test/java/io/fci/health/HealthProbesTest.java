@@ -1,6 +1,7 @@
 package io.fci.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -18,6 +19,8 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyFactory;
@@ -28,11 +31,17 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +119,87 @@ class HealthProbesTest {
                     .passed()).isTrue();
         } finally {
             server.stop(0);
+        }
+    }
+
+    @Test
+    void aRefusedHttpConnectionIsCalledThat() throws Exception {
+        try (var notListening = new Socket()) {
+            notListening.bind(ANY);
+            assertThat(ask(http(notListening.getLocalPort(), false, "/"), TIMEOUT).words())
+                    .endsWith("/: Connection refused");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void theStatusCountsWhileTheBodyStaysOpen() throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor(); var server = new ServerSocket()) {
+            server.bind(ANY);
+            var answer = threads.submit(() -> ask(http(server.getLocalPort(), false, "/"), 600_000));
+            try (var connection = server.accept()) {
+                connection.setSoTimeout(30_000);
+                assertThat(connection.getInputStream().read()).isEqualTo('G');
+                connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nok"
+                        .getBytes(StandardCharsets.US_ASCII));
+                assertThat(connection.getInputStream().readAllBytes()).as("the probe hangs up").isNotEmpty();
+                assertThat(answer.get().passed()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void theHostIsTheTlsServerName() throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var server = tls(ended()).getServerSocketFactory().createServerSocket()) {
+            server.bind(ANY);
+            var port = port(server.getLocalPort());
+            var checks = Map.of(
+                    "a.example.net",
+                    new HealthCheck.Http(port, true, "/", Optional.of("a.example.net:8443"), List.of()),
+                    "b.example.net", new HealthCheck.Http(port, true, "/", Optional.of("b.example.net"), List.of()),
+                    "c.example.net", new HealthCheck.Grpc(port, true, "", Optional.of("c.example.net")));
+            for (var name : new TreeSet<>(checks.keySet())) {
+                var answer = threads.submit(() -> ask(checks.get(name), 60_000));
+                try (var connection = (SSLSocket) server.accept()) {
+                    connection.setHandshakeApplicationProtocolSelector((_, offered) -> offered.getFirst());
+                    assertThat(((ExtendedSSLSession) connection.getSession()).getRequestedServerNames())
+                            .containsExactly(new SNIHostName(name));
+                    connection.getInputStream().read();
+                    connection.getOutputStream().write("HTTP/1.1 204 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                    assertThat(answer.get().passed()).isEqualTo(checks.get(name) instanceof HealthCheck.Http);
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void nonlocalBindDoesNotMakeAnAddressLocal() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root (network namespaces)");
+        var process = new ProcessBuilder("unshare", "--net", "sh", "-ec", """
+                sysctl -qw net.ipv4.ip_nonlocal_bind=1 net.ipv6.ip_nonlocal_bind=1
+                ip link set lo up
+                ip link add eth0 up type veth peer name other
+                ip link set other up
+                ip address add 10.77.0.11/24 dev eth0
+                ip address add 10.77.0.51/32 dev eth0
+                ip address add fd77::11/64 dev eth0 nodad
+                ip address add fd77::51/128 dev eth0 nodad preferred_lft 0
+                exec "$@"
+                """, "-", ProcessHandle.current().info().command().orElseThrow(), "-cp",
+                System.getProperty("java.class.path"), InNamespace.class.getName()).redirectErrorStream(true).start();
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("port 80 of 10.77.0.51:", "port 80 of fd77:0:0:0:0:0:0:51:");
+    }
+
+    static final class InNamespace {
+        public static void main(String[] args) throws InterruptedException {
+            var check = check(new HealthCheck.Tcp(new HealthCheck.Port(80, Optional.empty())), TIMEOUT);
+            for (var addresses : List.of(List.of("10.77.0.50", "10.77.0.51"), List.of("fd77::50", "fd77::51"))) {
+                System.out.println(HealthProbes.ask(check, addresses, said -> said).words());
+            }
         }
     }
 

@@ -85,7 +85,8 @@ final class HealthReader {
             case GRPC -> new HealthCheck.Grpc(
                     port(field + ".grpc", check.getGrpc().getPort(), check.getGrpc().getAddress()),
                     check.getGrpc().getTls(),
-                    Texts.line(field + ".grpc.service", "service", check.getGrpc().getService(), MOST_TEXT));
+                    Texts.line(field + ".grpc.service", "service", check.getGrpc().getService(), MOST_TEXT),
+                    host(field + ".grpc.host", check.getGrpc().getHost()));
             case EXEC ->
                 new HealthCheck.Exec(ProcessReader.command(field + ".exec.command", check.getExec().getCommandList()));
             case WAY_NOT_SET ->

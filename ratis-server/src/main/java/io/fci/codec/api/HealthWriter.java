@@ -1,7 +1,7 @@
 package io.fci.codec.api;
 
-import io.fci.core.state.HealthReport;
 import io.fci.core.state.HealthCheck;
+import io.fci.core.state.HealthReport;
 
 /// Health checks as they are specified, and what they said.
 final class HealthWriter {
@@ -19,8 +19,9 @@ final class HealthWriter {
             case HealthCheck.Http(var port, var tls, var path, var host, var statuses) -> message.getHttpBuilder()
                     .setPort(port.number()).setAddress(port.address().orElse("")).setTls(tls).setPath(path)
                     .setHost(host.orElse("")).addAllExpectedStatus(statuses);
-            case HealthCheck.Grpc(var port, var tls, var service) -> message.getGrpcBuilder().setPort(port.number())
-                    .setAddress(port.address().orElse("")).setTls(tls).setService(service);
+            case HealthCheck.Grpc(var port, var tls, var service, var host) -> message.getGrpcBuilder()
+                    .setPort(port.number()).setAddress(port.address().orElse("")).setTls(tls).setService(service)
+                    .setHost(host.orElse(""));
             case HealthCheck.Itself _ -> throw new IllegalArgumentException("it follows from the process");
             case HealthCheck.Exec(var command) -> message.getExecBuilder().addAllCommand(command);
         }

@@ -1,7 +1,7 @@
 package io.fci.codec.log;
 
-import io.fci.core.state.HealthReport;
 import io.fci.core.state.HealthCheck;
+import io.fci.core.state.HealthReport;
 import io.fci.proto.journal.SpecProto;
 import io.fci.proto.journal.StateProto;
 
@@ -23,8 +23,10 @@ final class HealthCodec {
                 host.ifPresent(http::setHost);
                 out.setHttp(http);
             }
-            case HealthCheck.Grpc(var port, var tls, var service) -> out.setGrpc(SpecProto.HealthCheck.Grpc.newBuilder()
-                    .setPort(encode(port)).setTls(tls).setService(service));
+            case HealthCheck.Grpc(var port, var tls, var service, var host) -> {
+                var grpc = out.getGrpcBuilder().setPort(encode(port)).setTls(tls).setService(service);
+                host.ifPresent(grpc::setHost);
+            }
             case HealthCheck.Itself _ -> throw new IllegalArgumentException("it follows from the process");
             case HealthCheck.Exec(var command) ->
                 out.setExec(SpecProto.HealthCheck.Exec.newBuilder().addAllCommand(command));
@@ -61,7 +63,7 @@ final class HealthCodec {
     private static HealthCheck.Way grpc(SpecProto.HealthCheck.Grpc in, At at) {
         at.known(in);
         return new HealthCheck.Grpc(at.required("port", in.hasPort(), in.getPort(), HealthCodec::decode), in.getTls(),
-                in.getService());
+                in.getService(), at.optional("host", in.hasHost(), in.getHost(), At::text));
     }
 
     private static SpecProto.HealthCheck.Port encode(HealthCheck.Port port) {

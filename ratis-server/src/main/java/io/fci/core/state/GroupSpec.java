@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /// A group as configured. What it should be (online or offline) is [Group#desired], which operators change on its own.
 ///
@@ -88,7 +89,9 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     public Optional<Feature> needs() {
-        return resources.stream().flatMap(resource -> resource.needs().stream())
+        var ofChecks = resources.stream().flatMap(resource -> resource.checks().stream())
+                .filter(HealthCheck::hasGrpcHost).map(_ -> Feature.GRPC_CHECK_HOST);
+        return Stream.concat(resources.stream().flatMap(resource -> resource.needs().stream()), ofChecks)
                 .max(Comparator.comparingInt(Feature::level));
     }
 

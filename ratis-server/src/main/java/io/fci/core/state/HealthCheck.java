@@ -21,6 +21,11 @@ public record HealthCheck(Way way, long intervalMillis, long timeoutMillis, int 
         };
     }
 
+    /// Whether it needs [Feature#GRPC_CHECK_HOST].
+    boolean hasGrpcHost() {
+        return way instanceof Grpc grpc && grpc.host().isPresent();
+    }
+
     /// How it is asked.
     public sealed interface Way {
         /// What is asked, as sentences begin: "port 8080".
@@ -68,7 +73,12 @@ public record HealthCheck(Way way, long intervalMillis, long timeoutMillis, int 
     /// Passed by SERVING of `grpc.health.v1`.
     ///
     /// @param service empty: the server as a whole
-    public record Grpc(Port port, boolean tls, String service) implements Way {
+    /// @param host authority and TLS server name, if not the address
+    public record Grpc(Port port, boolean tls, String service, Optional<String> host) implements Way {
+        public Grpc(Port port, boolean tls, String service) {
+            this(port, tls, service, Optional.empty());
+        }
+
         @Override
         public String words() {
             return "grpc " + port + (service.isEmpty() ? "" : " " + service);
