@@ -10,13 +10,22 @@ def reason(skip):
     return text.split("\n")[0].split("Assumption failed: ")[-1]
 
 
+def report_failure(case: xml.Element) -> bool:
+    problems = case.findall("failure") + case.findall("error")
+    for problem in problems:
+        print(f"FAILED {case.get('classname')}.{case.get('name')}")
+        for line in (problem.text or "").strip().splitlines()[:12]:
+            print(f"    {line[:300]}")
+    return bool(problems)
+
+
 def main(maven_status, require_all):
     run = failed = skipped = 0
     for kind in ("surefire", "failsafe"):
         for report in sorted(glob.glob(f"*/target/{kind}-reports/TEST-*.xml")):
             for case in xml.parse(report).getroot().iter("testcase"):
                 run += 1
-                failed += case.find("failure") is not None or case.find("error") is not None
+                failed += report_failure(case)
                 skip = case.find("skipped")
                 if skip is not None:
                     skipped += 1

@@ -12,37 +12,36 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A cluster of the first release is upgraded node by node while it works, and each node, of whichever release, tells the same story.
-/// The command line is that of the first release throughout, and so are the programs.
+/// A cluster of an earlier release is upgraded node by node while it works, and each node, of whichever release, tells the same story.
+/// The command line is that of the earlier release throughout, and so are the programs.
 @Tag("upgrade")
-@TestInstance(Lifecycle.PER_CLASS)
 class UpgradeIT {
-    private static final Path OLD = Path.of(System.getProperty("fci.release", ""));
+    private static final Path RELEASES = Path.of(System.getProperty("fci.root"), "target/release");
+    private static final boolean FULL = Boolean.getBoolean("fci.full");
     private static final Path NEW = Path.of(System.getProperty("fci.root"));
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @AutoClose
     private Lab lab;
     private Instance orders;
+    private Path old;
     private int programs;
 
-    @BeforeAll
-    void up() {
-        lab = Lab.up(Plan.PATIENT.withPrograms(OLD.resolve("dist")));
-        orders = Instance.create(lab, "orders", 50);
-    }
-
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"6eb0f17", "18084d3"})
     @Timeout(1_200)
-    void aClusterIsUpgradedNodeByNodeAndBackAsLongAsOneNodeIsOld() throws IOException {
-        work("n3");
+    void aClusterIsUpgradedNodeByNodeAndBackAsLongAsOneNodeIsOld(String release) {
+        old = RELEASES.resolve(release);
+        lab = Lab.up(Plan.PATIENT.withPrograms(old.resolve("dist")));
+        orders = Instance.create(lab, "orders", 50);
+        if (FULL) {
+            work("n3");
+        }
         install("n3", NEW);
         work("n3");
         lab.kill(orders.online().owner());
@@ -51,21 +50,28 @@ class UpgradeIT {
         agree("a failover between two releases");
         assertThat(raised()).isFalse();
 
-        install("n3", OLD);
-        work("n3");
+        install("n3", old);
+        if (FULL) {
+            work("n3");
+        }
 
         install("n1", NEW);
         install("n2", NEW);
-        work("n1");
+        if (FULL) {
+            work("n1");
+        }
         assertThat(raised()).as("new rules with an old node").isFalse();
         install("n3", NEW);
         eventually("new rules apply", SOON, this::raised, done -> done);
         work("n2");
         assertThat(orders.diary().overlaps()).isEmpty();
+        assertThat(containment(orders)).as("a group from before the upgrade").isEqualTo("FCI_CONTAINMENT=warn");
+        assertThat(containment(Instance.create(lab, "later", 51))).isEqualTo("FCI_CONTAINMENT=enforce");
 
         // Whoever goes back too late must not go on by rules that the others have left.
-        install("n2", OLD, false);
-        eventually("the old release does not follow", SOON, () -> said("n2"), text -> text.contains("unknown field"));
+        install("n2", old, false);
+        eventually("the old release does not follow", SOON, () -> said("n2"), text -> text.contains("unknown field")
+                || text.contains("needs a newer release"));
         lab.await("the others do without it", SOON, seen -> !seen.node("n2").up() && seen.online("orders"));
         install("n2", NEW);
         agree("a node that was too old for a while");
@@ -82,13 +88,13 @@ class UpgradeIT {
         lab.fci("maintenance", "orders").orFail();
         lab.fci("maintenance", "orders", "--off").orFail();
         assertThat(lab.fci("node", "fencing", node, "--set", "cloud", "--agent", "fence_cloud", "--param",
-                "token_file=/run/token").code()).as("what the first release refuses").isEqualTo(raised() ? 0 : 2);
-        program(OLD, OLD);
-        program(OLD, NEW);
+                "token_file=/run/token").code()).as("what the first release refuses").isEqualTo(raised() || !old.endsWith("6eb0f17") ? 0 : 2);
+        program(old, old);
+        program(old, NEW);
         agree("work with " + node);
     }
 
-    /// A program that was compiled against the first release writes and reads at every node.
+    /// A program that was compiled against the earlier release writes and reads at every node.
     ///
     /// @param library whose client library it finds when it runs
     private void program(Path compiled, Path library) {
@@ -124,8 +130,14 @@ class UpgradeIT {
         return told;
     }
 
+    private String containment(Instance instance) {
+        var process = instance.answers();
+        return lab.onNode(process.node(), "grep", "-ao", "FCI_CONTAINMENT=[a-z]*", "/proc/" + process.pid() + "/environ")
+                .orFail().out().strip();
+    }
+
     private boolean raised() {
-        return lab.fci("history", "-o", "json").orFail().out().contains("LEVEL_RAISED");
+        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 3");
     }
 
     private void install(String node, Path release) {

@@ -1,0 +1,38 @@
+package io.fci.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A node whose `nodes` list was edited would count quorums that need not intersect those of the cluster.
+@Tag("long")
+class MemberListIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @Test
+    void aNodeWithAnEditedListTakesNoLeaseUntilTheListIsRestored() throws IOException {
+        var plan = Plan.of(List.of("n1", "n2", "n3", "n4", "n5"), "10.77.0", "fci.test", false).withProfile("relaxed");
+        try (var lab = Lab.up(plan)) {
+            Instance.create(lab, "orders", 50);
+            lab.shutDown("n1");
+            var original = Files.readString(lab.nodeFile("n1"));
+            Files.writeString(lab.nodeFile("n1"), original.replaceAll("(?m)^  n[45]:.*\n", ""));
+            lab.tryToStart("n1");
+
+            var seen = lab.await("n1 explains its refusal", TIMEOUT, status -> status.node("n1").concerns().stream()
+                    .anyMatch(text -> text.contains("lists n1, n2, n3 and the cluster's members are n1, n2, n3, n4, n5")));
+            assertThat(seen.node("n1").up()).isFalse();
+            assertThat(lab.fci("move", "orders", "n1").code()).isNotZero();
+
+            lab.shutDown("n1");
+            Files.writeString(lab.nodeFile("n1"), original);
+            lab.start("n1");
+            lab.await("n1 is up", TIMEOUT, status -> status.node("n1").up());
+        }
+    }
+}

@@ -1,0 +1,37 @@
+# shellcheck shell=bash disable=SC2034
+# Sourced after packages.sh, in the repository's root. Prerequisites of the end-to-end suites, and their short form.
+
+# Every later version must stay compatible with these commits.
+releases=(6eb0f17 18084d3)
+
+# The short form lists what it omits, so that a new class runs in CI by default.
+short_omits=(KernelsIT SafetyIT QueriesPerSecondIT)
+short_options=("-Dit.test=*IT$(printf ',!%s' "${short_omits[@]}")" -Dagents.faults=2)
+
+need_suites() {
+  need ip:iproute2 nft:nftables jq:jq dig:bind9-dnsutils curl:curl socat:socat ping:iputils-ping named:bind9 \
+    nginx:nginx-light redis-server:redis-server keepalived:keepalived ocf-tester:resource-agents psql:postgresql-client \
+    mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod || return
+  # The server's programs are not on the path.
+  ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql
+}
+
+need_full_suites() {
+  need dnsperf:dnsperf faketime:faketime
+}
+
+# Builds each release in target/release/COMMIT, once.
+build_releases() {
+  local commit tree
+  for commit in "${releases[@]}"; do
+    tree=target/release/$commit
+    [ ! -e "$tree/built" ] || continue
+    git cat-file -e "$commit^{commit}" 2> /dev/null \
+      || { echo "this clone lacks the release $commit; run: git fetch --unshallow" >&2 && return 1; }
+    rm -rf "$tree" && mkdir -p "$tree" && git archive "$commit" | tar x -C "$tree" || return
+    # Only the acceptance module has test programs that the upgrade test runs.
+    rm -rf "$tree"/{fci-*,ratis-server}/src/test
+    (cd "$tree" && mvn -q verify -DskipTests -DskipITs -Dformatter.skip) || return
+    touch "$tree/built"
+  done
+}
