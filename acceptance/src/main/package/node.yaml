@@ -1,6 +1,6 @@
 # A node of a cluster of three. Copy it to /etc/fci/node.yaml on each machine, change what is marked, check it with
-# "fcid --check --config /etc/fci/node.yaml" and start the node with "systemctl enable --now fci".
-cluster: {name: prod, id: 8f0b6d0e-5a52-4a4e-9a1e-0c6f6a1f8a51}   # change: the same on all nodes; uuidgen makes an id
+# "fcid --check" and start the node with "systemctl enable --now fci".
+cluster: {name: prod, id: 8f0b6d0e-5a52-4a4e-9a1e-0c6f6a1f8a51}   # change: the same on all nodes; fcid --new-id makes an id
 node: n1                                                          # change: the name of this machine, one of those below
 nodes: {n1: 10.0.0.11, n2: 10.0.0.12, n3: 10.0.0.13}              # change: the same on all nodes
 data: /var/lib/fci
