@@ -26,6 +26,15 @@ class UnitsIT {
             printf '[Service]\\nTimeoutStopSec=4s\\n' > fci.service.d/short.conf
             printf '[Service]\\nExecStart=/bin/sleep infinity\\n' > parent.service
             printf '[Service]\\nExecStart=/bin/sleep infinity\\nExecStopPost=/bin/true\\n' > idle@.service
+            printf '[Unit]\\nDefaultDependencies=no\\n[Service]\\nExecStart=/bin/sleep infinity\\n' > early.service
+            cat > box.service <<'END'
+            [Service]
+            Type=notify
+            NotifyAccess=all
+            ExecStart=podman run --rm --replace --name box --sdnotify=conmon -v /var/log:/log localhost/busybox \
+              sh -c 'trap "echo box >> /log/stops; exit 0" TERM; sleep 9999 & wait'
+            ExecStop=podman stop --ignore box
+            END
             cat > host-service.service <<'END'
             [Service]
             ExecStart=/bin/sleep infinity
@@ -87,8 +96,10 @@ class UnitsIT {
                     command: [/bin/mount, -t, tmpfs, shop, /srv]
                     stop_command: [/bin/umount, /srv]
                     remain_after_exit: true
-                - {id: back, depends_on: [{any_of: [disk]}], systemd_unit: {unit: slow-stop@back}}
+                - {id: box, depends_on: [{any_of: [disk]}], systemd_unit: {unit: box}}
+                - {id: back, depends_on: [{any_of: [box]}], systemd_unit: {unit: slow-stop@back}}
                 - {id: front, depends_on: [{any_of: [back]}], systemd_unit: {unit: slow-stop@front}}
+                - {id: early, systemd_unit: {unit: early}}
                 """);
         // A full run exceeds the default stop_timeout, too.
         run("n3", "echo " + (Boolean.getBoolean("fci.full") ? 70 : 2) + " > /run/stop-seconds");
@@ -96,7 +107,7 @@ class UnitsIT {
         machines.reboot("n3");
 
         assertThat(run("n3", "cat /var/log/stops").lines()).containsExactly("front begins", "front done",
-                "back begins", "back done", "host-service");
+                "back begins", "back done", "box", "host-service");
         assertThat(run("n3", "journalctl -b -1 -o cat")).doesNotContain("ordering cycle");
         assertThat(machines.owner("n1", "shop")).isNotEqualTo("n3");
         machines.awaitNodes();
