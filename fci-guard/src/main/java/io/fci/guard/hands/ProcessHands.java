@@ -1,5 +1,6 @@
 package io.fci.guard.hands;
 
+import io.fci.guard.containment.EscapePolicy;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.Descriptor;
@@ -14,8 +15,11 @@ import io.fci.guard.tunnel.Carrier;
 import io.fci.guard.wire.HandsReason;
 import io.fci.guard.wire.HandsRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Starts, signals and kills processes of resources. Called by the threads of the hands, several at a time.
@@ -33,6 +38,7 @@ final class ProcessHands {
     /// Said by a service manager alone.
     private static final Set<String> OF_SERVICES = Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID");
     private static final int NOBODY = 65_534;
+    private static final int KILL = 9;
     private static final long KILL_NANOS = 5_000_000_000L;
 
     private final Processes processes;
@@ -60,6 +66,7 @@ final class ProcessHands {
             deeds.requireFree(of, open, request.resource());
             check.now();
             var command = processes.joining(of, request.resource(), argv);
+            processes.supervise(of, request.resource(), policy(of, open, request, output));
             processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
             check.now();
             open.secrets().put(request.resource(), SecretValues.in(given));
@@ -67,6 +74,43 @@ final class ProcessHands {
             open.started(request.resource(), as.apply(child), child.pid());
             return child;
         }
+    }
+
+    private EscapePolicy policy(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, Path output) {
+        var kind = EscapePolicy.Kind.PROCESS;
+        if (request.beginning() instanceof HandsRequest.Attending) {
+            kind = EscapePolicy.Kind.UNIT;
+        } else if (request.beginning() instanceof HandsRequest.Completed how && !how.undo().isEmpty()) {
+            kind = EscapePolicy.Kind.WITH_STOP_ACTION;
+        }
+        var resource = request.resource();
+        return new EscapePolicy(kind, kind == EscapePolicy.Kind.UNIT ? request.argv() : List.of(),
+                "enforce".equals(request.env().get("FCI_CONTAINMENT")),
+                reason -> fail(of, open, resource, output, reason));
+    }
+
+    /// The daemon takes the reason of a failure from the output, where OCF's prefix marks it for any type.
+    private void fail(GroupEpoch of, Ledger.Open open, String resource, Path output, String reason) {
+        try {
+            try {
+                // Otherwise the program would go on printing, also about the death of what it has started. The exit
+                // is reported only after this method has returned (afterEscapeCheck).
+                processes.interrupt(of, resource);
+                Files.writeString(output, "\nocf-exit-reason:" + reason + "\n", StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
+            } finally {
+                deeds.kill(of, open, resource);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Holds back the exit of a program that has just asked a service manager to start something, until it is known
+    /// whether that fails the resource. Does not block.
+    Consumer<Child.Ending> afterEscapeCheck(GroupEpoch of, String resource, Consumer<Child.Ending> ended) {
+        return ending -> processes.whenExamined(of, resource,
+                failed -> ended.accept(failed ? new Child.Ending(0, KILL) : ending));
     }
 
     /// Starts the guard's own program for a tunnel, without any rights. Within the lock of the epoch, when it is free.
@@ -112,17 +156,36 @@ final class ProcessHands {
                 }
             }
             if (BootClock.now() > end) {
-                throw new RefusedException(HandsReason.NOT_STOPPED, "processes of resource '" + resource + "' of " + of
-                        + " are still there 5 s after they were killed", Map.of("what", resource));
+                throw notKilled(of, resource);
             }
             LockSupport.parkNanos(1_000_000);
         }
     }
 
-    /// Kills the program that starts or attends a resource, before its stop command runs.
+    /// Kills the program that starts or attends a resource, before its stop command runs. Its containers keep
+    /// running, so that the stop command can shut them down gracefully.
     void interrupt(GroupEpoch of, Ledger.Open open, String resource, Check check)
             throws IOException, RefusedException {
-        kill(of, open, resource, check);
+        long end = BootClock.now() + KILL_NANOS;
+        check.now();
+        while (true) {
+            var main = open.mains().get(resource);
+            if (processes.interrupt(of, resource) && main == null) {
+                return;
+            }
+            if (main != null) {
+                main.signal(KILL);
+            }
+            if (BootClock.now() > end) {
+                throw notKilled(of, resource);
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    private static RefusedException notKilled(GroupEpoch of, String resource) {
+        return new RefusedException(HandsReason.NOT_STOPPED, "processes of resource '" + resource + "' of " + of
+                + " are still there 5 s after they were killed", Map.of("what", resource));
     }
 
     boolean lackedMemory(GroupEpoch of, String resource) {

@@ -1,5 +1,7 @@
 package io.fci.guard.machine;
 
+import io.fci.guard.containment.Containment;
+import io.fci.guard.containment.EscapePolicy;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Places are cgroups (version 2). One write to the root's `cgroup.kill` ends everything of every group, whatever forked,
@@ -17,6 +21,7 @@ final class CgroupProcesses extends PlaceTree {
     /// Opened once: at the instant of loss there is nothing left to do but the write.
     private final FileOutputStream killSwitch;
     private final Optional<UnitSlice> units;
+    private final Optional<Containment> containment;
 
     CgroupProcesses(Path root) throws IOException {
         this(root, Optional.empty());
@@ -24,7 +29,13 @@ final class CgroupProcesses extends PlaceTree {
 
     /// @param units where processes of these groups are, too
     CgroupProcesses(Path root, Optional<UnitSlice> units) throws IOException {
+        this(root, units, Optional.empty());
+    }
+
+    /// @param containment follows the processes that leave these cgroups
+    CgroupProcesses(Path root, Optional<UnitSlice> units, Optional<Containment> containment) throws IOException {
         super(root);
+        this.containment = containment;
         this.units = units;
         Files.createDirectories(root);
         killSwitch = new FileOutputStream(root.resolve("cgroup.kill").toFile());
@@ -39,11 +50,26 @@ final class CgroupProcesses extends PlaceTree {
             // node fence itself.
         }
         units.ifPresent(UnitSlice::end);
+        killEscaped(root());
     }
 
     @Override
     public boolean anyRunning() throws IOException {
-        return super.anyRunning() || units.isPresent() && running(units.get().path());
+        // The slice is read twice for the same reason as a place in running().
+        return unitsRunning() || super.anyRunning() || unitsRunning();
+    }
+
+    @Override
+    public void removeAll() throws IOException {
+        super.removeAll();
+        if (containment.isPresent()) {
+            // Also the places that the launcher has removed.
+            containment.get().retire(root());
+        }
+    }
+
+    private boolean unitsRunning() throws IOException {
+        return units.isPresent() && isPopulated(units.get().path());
     }
 
     @Override
@@ -59,7 +85,51 @@ final class CgroupProcesses extends PlaceTree {
     }
 
     @Override
+    public void supervise(GroupEpoch of, String resource, EscapePolicy policy) {
+        if (containment.isPresent()) {
+            containment.get().supervise(place(of, resource), of.group(), resource, policy);
+        }
+    }
+
+    @Override
+    public Optional<String> uncontained(String group, String resource) {
+        return containment.flatMap(it -> it.uncontained(group, resource));
+    }
+
+    @Override
+    public void whenExamined(GroupEpoch of, String resource, Consumer<Boolean> then) {
+        if (containment.isPresent()) {
+            containment.get().whenExamined(place(of, resource), then);
+        } else {
+            then.accept(false);
+        }
+    }
+
+    @Override
+    public boolean interrupt(GroupEpoch of, String resource) throws IOException {
+        killInside(place(of, resource));
+        return !isPopulated(place(of, resource));
+    }
+
+    @Override
+    public Set<Integer> members(GroupEpoch of, String resource) throws IOException {
+        var members = new TreeSet<>(super.members(of, resource));
+        if (containment.isPresent()) {
+            members.addAll(containment.get().members(place(of, resource)));
+            // Those that were moved back meanwhile.
+            members.addAll(super.members(of, resource));
+        }
+        return members;
+    }
+
+    /// Nothing can leave an empty place, so that is read first; the search may move a process back, so also last.
+    @Override
     boolean running(Path place) throws IOException {
+        return isPopulated(place)
+                || (containment.isPresent() && (containment.get().isRunning(place) || isPopulated(place)));
+    }
+
+    private static boolean isPopulated(Path place) throws IOException {
         try {
             return Files.readString(place.resolve("cgroup.events")).contains("populated 1");
         } catch (IOException e) {
@@ -73,6 +143,18 @@ final class CgroupProcesses extends PlaceTree {
 
     @Override
     void kill(Path place) throws IOException {
+        // First, so that no process is moved back after the kill.
+        killEscaped(place);
+        killInside(place);
+    }
+
+    private void killEscaped(Path place) {
+        if (containment.isPresent()) {
+            containment.get().kill(place);
+        }
+    }
+
+    private static void killInside(Path place) throws IOException {
         try (var kill = new FileOutputStream(place.resolve("cgroup.kill").toFile())) {
             kill.write(ONE);
         } catch (IOException e) {
@@ -119,12 +201,16 @@ final class CgroupProcesses extends PlaceTree {
             removeLeaf(place.resolve(below));
         }
         Files.deleteIfExists(place);
+        if (containment.isPresent()) {
+            containment.get().retire(place);
+        }
     }
 
     /// A privileged guard may be exempt from the kernel's out-of-memory killer; its children are not. dash's `exit` in
     /// front of `exec` is what keeps a process out that could not join.
     @Override
-    String joinScript() {
-        return "echo 0 > \"$0/cgroup.procs\" || exit 125; { echo 0 > /proc/self/oom_score_adj; } 2>/dev/null; exec \"$@\"";
+    String joinScript(Path place) {
+        return "echo 0 > \"$0/cgroup.procs\" || exit 125; { echo 0 > /proc/self/oom_score_adj; } 2>/dev/null; "
+                + (containment.isPresent() ? containment.get().markingScript(place) : "") + "exec \"$@\"";
     }
 }

@@ -1,8 +1,10 @@
 package io.fci.guard.machine;
 
+import io.fci.guard.containment.Containment;
 import io.fci.guard.linux.RouteNetlink;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,23 +32,27 @@ public record KernelMachine(Processes processes, Processes daemon, Processes und
             tables = new GateTables(nft, netlink, KernelAddresses.marked(netlink), GateTimes.upTo(leaseNanos),
                     notes);
         } catch (IOException e) {
-            return in(cgroup, units, files, netlink, notes, Optional.empty(), new NoGate(),
+            return in(cgroup, units, run, files, netlink, notes, Optional.empty(), new NoGate(),
                     List.of("no kernel gate: " + e.getMessage()
                             + "; a node whose guard is frozen past its lease answers"
                             + " under its addresses until the kernel removes them, seconds later"));
         }
-        return in(cgroup, units, files, netlink, notes, Optional.of(tables), new KernelGate(tables, notes),
+        return in(cgroup, units, run, files, netlink, notes, Optional.of(tables), new KernelGate(tables, notes),
                 tables.concerns());
     }
 
-    private static KernelMachine in(Path cgroup, Optional<Path> units, AddressFiles files, RouteNetlink netlink,
-            Consumer<String> notes,
+    private static KernelMachine in(Path cgroup, Optional<Path> units, Path run, AddressFiles files,
+            RouteNetlink netlink, Consumer<String> notes,
             Optional<GateTables> tables, Gate gate,
             List<String> concerns) throws IOException {
-        return new KernelMachine(new CgroupProcesses(cgroup, units.map(UnitSlice::new)),
+        var undoing = cgroup.resolveSibling(cgroup.getFileName() + ".undoing");
+        var containment = Containment.start(cgroup, undoing, units, run, notes);
+        var all = new ArrayList<>(concerns);
+        all.addAll(containment.concerns());
+        return new KernelMachine(new CgroupProcesses(cgroup, units.map(UnitSlice::new), Optional.of(containment)),
                 new CgroupProcesses(cgroup.resolveSibling(cgroup.getFileName() + ".daemon")),
-                new CgroupProcesses(cgroup.resolveSibling(cgroup.getFileName() + ".undoing")),
+                new CgroupProcesses(undoing, Optional.empty(), Optional.of(containment)),
                 new KernelAddresses(netlink, tables, files),
-                new KernelTunnels(netlink, notes), gate, concerns);
+                new KernelTunnels(netlink, notes), gate, List.copyOf(all));
     }
 }

@@ -49,7 +49,7 @@ abstract class PlaceTree implements Processes {
     abstract void removeLeaf(Path place) throws IOException;
 
     /// The shell's part: joins the place given as `$0`, or fails; then becomes the rest.
-    abstract String joinScript();
+    abstract String joinScript(Path place);
 
     @Override
     public boolean anyRunning() throws IOException {
@@ -57,7 +57,7 @@ abstract class PlaceTree implements Processes {
     }
 
     @Override
-    public final void removeAll() throws IOException {
+    public void removeAll() throws IOException {
         for (var of : open()) {
             for (var resource : resources(of)) {
                 remove(of, resource);
@@ -124,7 +124,7 @@ abstract class PlaceTree implements Processes {
     }
 
     @Override
-    public final Set<Integer> members(GroupEpoch of, String resource) throws IOException {
+    public Set<Integer> members(GroupEpoch of, String resource) throws IOException {
         var place = place(of, resource);
         var members = new TreeSet<>(membersOf(place));
         for (var below : directories(place)) {
@@ -167,7 +167,7 @@ abstract class PlaceTree implements Processes {
         if (!Files.isDirectory(place)) {
             Files.createDirectory(place);
         }
-        var command = new ArrayList<>(List.of("/bin/sh", "-c", joinScript(), place.toString()));
+        var command = new ArrayList<>(List.of("/bin/sh", "-c", joinScript(place), place.toString()));
         command.addAll(argv);
         return command;
     }
@@ -209,7 +209,7 @@ abstract class PlaceTree implements Processes {
         return root.resolve(of.directory());
     }
 
-    private Path place(GroupEpoch of, String resource) {
+    final Path place(GroupEpoch of, String resource) {
         return place(of).resolve(resource);
     }
 

@@ -1,9 +1,11 @@
 package io.fci.guard.machine;
 
+import io.fci.guard.containment.EscapePolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Places, and how a process gets into one.
 public interface Processes extends Places {
@@ -44,5 +46,21 @@ public interface Processes extends Places {
     /// Does not block.
     default Optional<String> uncontained(String group, String resource) {
         return Optional.empty();
+    }
+
+    /// Sets the reaction to escapes of a resource that is about to start. Only cgroups can detect them.
+    default void supervise(GroupEpoch of, String resource, EscapePolicy policy) {}
+
+    /// Calls `then` once it is known whether the resource was failed for an escape, normally at once.
+    default void whenExamined(GroupEpoch of, String resource, Consumer<Boolean> then) {
+        then.accept(false);
+    }
+
+    /// Kills the processes in the resource's own place, but not its containers and scopes.
+    ///
+    /// @return whether that place is empty
+    default boolean interrupt(GroupEpoch of, String resource) throws IOException {
+        kill(of, resource);
+        return !running(of, resource);
     }
 }

@@ -115,7 +115,7 @@ final class SessionProcesses extends PlaceTree {
     }
 
     @Override
-    String joinScript() {
+    String joinScript(Path place) {
         return "read -r me < /proc/self/stat && echo \"$me\" > \"$0/$$\" || exit 125; exec \"$@\"";
     }
 

@@ -1,0 +1,119 @@
+package io.fci.guard.containment;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Operations on cgroups that their managers may remove at any moment. A removed cgroup is empty.
+final class Cgroups {
+    private Cgroups() {}
+
+    /// The top of the hierarchy as this process sees it.
+    static Path mountOf(Path cgroup) {
+        var top = cgroup;
+        while (top.getParent() != null && Files.exists(top.resolveSibling("cgroup.procs"))) {
+            top = top.getParent();
+        }
+        return top;
+    }
+
+    static String name(Path cgroup) {
+        return cgroup.getFileName().toString();
+    }
+
+    /// Tells a cgroup from a later one with the same path; 0 if there is none.
+    static long id(Path cgroup) throws IOException {
+        try {
+            return (long) Files.getAttribute(cgroup, "unix:ino");
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+    }
+
+    static List<Path> children(Path cgroup) throws IOException {
+        var children = new ArrayList<Path>();
+        try {
+            // Most cgroups are leaves; the link count saves a stat of each of their files.
+            if ((int) Files.getAttribute(cgroup, "unix:nlink") != 2) {
+                try (var entries = Files.newDirectoryStream(cgroup, Files::isDirectory)) {
+                    entries.forEach(children::add);
+                }
+            }
+        } catch (IOException e) {
+            rethrowUnlessRemoved(cgroup, e);
+        } catch (DirectoryIteratorException e) {
+            rethrowUnlessRemoved(cgroup, e.getCause());
+        }
+        return children;
+    }
+
+    /// A process outside this pid namespace is listed as 0.
+    static List<Integer> processes(Path cgroup) throws IOException {
+        var pids = new ArrayList<Integer>();
+        try {
+            for (var line : read(cgroup, "cgroup.procs").split("\n", -1)) {
+                if (!line.isEmpty()) {
+                    pids.add(Integer.valueOf(line));
+                }
+            }
+        } catch (IOException e) {
+            // The processes of a threaded cgroup are listed by an ancestor.
+            if (!read(cgroup, "cgroup.type").startsWith("threaded")) {
+                throw e;
+            }
+        }
+        return pids;
+    }
+
+    static List<Integer> processesBelow(Path cgroup) throws IOException {
+        var pids = processes(cgroup);
+        for (var child : children(cgroup)) {
+            pids.addAll(processesBelow(child));
+        }
+        return pids;
+    }
+
+    static boolean isPopulated(Path cgroup) throws IOException {
+        return read(cgroup, "cgroup.events").contains("populated 1");
+    }
+
+    static void kill(Path cgroup) throws IOException {
+        try {
+            Files.writeString(cgroup.resolve("cgroup.kill"), "1", StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            rethrowUnlessRemoved(cgroup, e);
+        }
+    }
+
+    /// False if the process or the cgroup is gone, or if the kernel refuses.
+    static boolean move(int pid, Path cgroup) {
+        try {
+            Files.writeString(cgroup.resolve("cgroup.procs"), Integer.toString(pid), StandardOpenOption.WRITE);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static String read(Path cgroup, String file) throws IOException {
+        try {
+            return Files.readString(cgroup.resolve(file));
+        } catch (IOException e) {
+            rethrowUnlessRemoved(cgroup, e);
+            return "";
+        }
+    }
+
+    private static void rethrowUnlessRemoved(Path cgroup, IOException e) throws IOException {
+        // During the removal the files still exist but return ENODEV, for which Java has no exception type.
+        boolean removed = e instanceof NoSuchFileException || String.valueOf(e.getMessage()).endsWith("No such device");
+        if (!removed && Files.exists(cgroup.resolve("cgroup.procs"))) {
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package io.fci.guard.containment;
+
+import io.fci.guard.linux.BootClock;
+import io.fci.guard.linux.Descriptor;
+import io.fci.guard.linux.Wakeup;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Extends "kill this cgroup" and "is it empty" to what has escaped from it. A `place` is the cgroup of a resource or
+/// an ancestor of such cgroups. Starting and killing take no lock; the queries first process all pending kernel events.
+public final class Containment implements AutoCloseable {
+    /// Finds what causes no event: a process cloned directly into a populated cgroup.
+    private static final int SWEEP_MILLIS = 60_000;
+    private static final int RETRY_MILLIS = 1_000;
+    private static final long MAX_REST_NANOS = 50_000_000;
+    private static final int WORKERS = 4;
+
+    private final Path root;
+    private final Path stopCommands;
+    private final Markers markers;
+    private final AdoptedCgroups adopted;
+    private final CgroupWatch watch;
+    private final Recapture recapture;
+    private final Delegations delegations;
+    private final Consumer<String> notes;
+    private final Wakeup wakeup = new Wakeup();
+    private final List<String> concerns = new ArrayList<>();
+    private final Set<Path> changed = new LinkedHashSet<>();
+    private final Map<String, Origin> byResource = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    private Containment(Path root, Path stopCommands, Optional<Path> units, Path run, Consumer<String> notes)
+            throws IOException {
+        var mount = Cgroups.mountOf(root);
+        var worker = Executors.newFixedThreadPool(WORKERS, Thread.ofPlatform().daemon().name("managers-", 0).factory());
+        this.root = root;
+        this.stopCommands = stopCommands;
+        this.notes = notes;
+        this.markers = new Markers(root, units.isPresent());
+        this.adopted = new AdoptedCgroups(run, markers.retired);
+        this.watch = new CgroupWatch(mount, this::isOfResources, notes);
+        this.recapture = new Recapture(mount, units, markers, adopted, worker, notes);
+        this.delegations = new Delegations(new Managers(run), units, worker, this::inspectUnit, notes);
+        for (var inherited : adopted.all()) {
+            changed.add(inherited.cgroup());
+            if (Managers.manages(Cgroups.name(inherited.cgroup()))) {
+                delegations.inherit(Cgroups.name(inherited.cgroup()), markers.retired);
+            }
+        }
+    }
+
+    /// Starts watching, and kills what has escaped from an earlier guard of this node.
+    ///
+    /// @param root the cgroup of this node's groups
+    /// @param stopCommands the cgroup of their stop commands
+    /// @param units the slice of their systemd units; present if the node runs as the machine's service
+    public static Containment start(Path root, Path stopCommands, Optional<Path> units, Path run,
+            Consumer<String> notes) throws IOException {
+        var containment = new Containment(root, stopCommands, units, run, notes);
+        var trees = new ArrayList<>(List.of(root, stopCommands));
+        units.ifPresent(trees::add);
+        try {
+            new RequestWatch(containment.markers, containment.delegations, trees, notes).start();
+        } catch (IOException e) {
+            containment.concerns.add("services that resources start through systemd or Docker are not detected: "
+                    + e.getMessage() + "; raise the fs.inotify limits and restart the node");
+        }
+        Thread.ofPlatform().daemon().name("cgroup-watch").start(containment::run);
+        return containment;
+    }
+
+    /// What does not work on this machine, for the node's status.
+    public List<String> concerns() {
+        return List.copyOf(concerns);
+    }
+
+    /// The cgroups of resources, also those of other nodes on this machine: every health check would cause events.
+    private boolean isOfResources(Path cgroup) {
+        if (cgroup.startsWith(root)) {
+            return cgroup.getNameCount() > root.getNameCount() + 1;
+        }
+        var parent = cgroup.getParent();
+        return parent.equals(stopCommands) || new File(parent + ".daemon").exists();
+    }
+
+    /// Shell builtins that mark a program which is about to start in this cgroup.
+    public String markingScript(Path cgroup) {
+        var origin = markers.register(cgroup);
+        origin.killed = false;
+        return Markers.script(origin);
+    }
+
+    public void supervise(Path cgroup, String group, String resource, EscapePolicy policy) {
+        var origin = markers.register(cgroup);
+        origin.policy = Optional.of(policy);
+        origin.failed = false;
+        byResource.put(group + "/" + resource, origin);
+    }
+
+    public Optional<String> uncontained(String group, String resource) {
+        var origin = byResource.get(group + "/" + resource);
+        return origin == null ? Optional.empty() : origin.problems.values().stream().min(String::compareTo);
+    }
+
+    /// Calls `then` when the resource's requests to service managers have been examined, normally at once. The
+    /// argument tells whether the resource was failed for one.
+    public void whenExamined(Path cgroup, Consumer<Boolean> then) {
+        var origin = markers.at(cgroup).orElse(markers.retired);
+        if (origin.examined.isDone()) {
+            then.accept(origin.failed);
+        } else {
+            var _ = origin.examined.thenRun(() -> then.accept(origin.failed)).exceptionally(e -> {
+                notes.accept("cannot report the exit of a program in " + cgroup + ": " + e);
+                return null;
+            });
+        }
+    }
+
+    /// Kills what has escaped from the place, including what is found later. Safe for the lease thread.
+    public void kill(Path place) {
+        boolean wake = false;
+        for (var origin : markers.below(place)) {
+            wake |= !origin.killed && (!origin.problems.isEmpty() || delegations.anyOf(origin.cgroup));
+            origin.killed = true;
+        }
+        for (var each : adopted.all()) {
+            try {
+                if (each.origin().cgroup.startsWith(place)) {
+                    each.kill();
+                }
+            } catch (IOException e) {
+                // The place counts as running until the cgroup is empty, so the caller kills again.
+                notes.accept("cannot kill " + each.cgroup() + ": " + e);
+            }
+        }
+        if (wake) {
+            wakeup.wake();
+        }
+    }
+
+    /// Whether something that has escaped from the place may be alive. May move processes back into the place.
+    public boolean isRunning(Path place) throws IOException {
+        var origins = markers.below(place);
+        boolean wholeNode = place.equals(root);
+        if (origins.isEmpty() && !wholeNode) {
+            return false;
+        }
+        for (var origin : origins) {
+            if (!origin.examined.isDone()) {
+                return true;
+            }
+        }
+        // The teardown has a deadline and needs only the kernel's word; a unit that is restarted is killed again.
+        return hasProcesses(place) || (!wholeNode && delegations.anyOf(place));
+    }
+
+    private synchronized boolean hasProcesses(Path place) throws IOException {
+        settle();
+        for (var each : adopted.all()) {
+            if (each.origin().cgroup.startsWith(place) && Cgroups.isPopulated(each.cgroup())) {
+                return true;
+            }
+        }
+        return recapture.anyRemaining(place);
+    }
+
+    /// The processes in the cgroups that were adopted for this one. May move processes back into it.
+    public synchronized Set<Integer> members(Path cgroup) throws IOException {
+        settle();
+        var members = new HashSet<Integer>();
+        for (var each : adopted.all()) {
+            if (each.origin().cgroup.equals(cgroup)) {
+                members.addAll(Cgroups.processesBelow(each.cgroup()));
+            }
+        }
+        return members;
+    }
+
+    /// The cgroup was removed. Any process that still turns up with its marker is killed.
+    public void retire(Path cgroup) {
+        for (var origin : markers.below(cgroup)) {
+            markers.retire(origin);
+            byResource.values().remove(origin);
+        }
+    }
+
+    /// Stops watching cgroups.
+    @Override
+    public synchronized void close() {
+        closed = true;
+        wakeup.wake();
+    }
+
+    private synchronized void inspectUnit(String unit) {
+        watch.all().stream().filter(cgroup -> cgroup.endsWith(unit)).forEach(changed::add);
+        wakeup.wake();
+    }
+
+    /// Inspects every cgroup that has changed.
+    ///
+    /// @return whether something must be inspected again even without an event
+    private synchronized boolean settle() throws IOException {
+        if (closed) {
+            return false;
+        }
+        watch.collect(changed);
+        changed.addAll(recapture.unfinished());
+        IOException failure = null;
+        for (var cgroup : List.copyOf(changed)) {
+            try {
+                inspect(cgroup);
+                changed.remove(cgroup);
+            } catch (IOException e) {
+                // One unreadable cgroup must not hide the others.
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return watch.needsPolling() || !recapture.unfinished().isEmpty();
+    }
+
+    private synchronized void inspect(Path cgroup) throws IOException {
+        var covering = adopted.covering(cgroup);
+        if (covering.isPresent()) {
+            review(covering.get());
+        }
+        var requester = delegations.originOf(Cgroups.name(cgroup));
+        if (requester.isPresent() && recapture.isSystemUnit(cgroup) && adopted.covering(cgroup).isEmpty()) {
+            adopted.adopt(cgroup, requester.get());
+        }
+        recapture.inspect(cgroup);
+    }
+
+    private void review(AdoptedCgroups.Adopted scope) throws IOException {
+        var name = Cgroups.name(scope.cgroup());
+        if (!scope.exists()) {
+            adopted.release(scope);
+            delegations.review(name);
+        } else if (delegations.originOf(name).isEmpty() && recapture.mustRelease(scope)) {
+            adopted.release(scope);
+            for (var cgroup : watch.all()) {
+                if (cgroup.startsWith(scope.cgroup())) {
+                    recapture.inspect(cgroup);
+                }
+            }
+        } else if (scope.origin().killed) {
+            scope.kill();
+        }
+    }
+
+    private void run() {
+        var descriptors = new ArrayList<>(List.of(wakeup.descriptor()));
+        watch.descriptor().ifPresent(descriptors::add);
+        long swept = BootClock.now();
+        boolean failing = false;
+        while (!closed) {
+            try {
+                long begun = BootClock.now();
+                wakeup.reset();
+                boolean stopping = delegations.stopKilled();
+                boolean retry = settle() || stopping;
+                // This thread has real-time priority: a storm of events must not occupy a CPU.
+                LockSupport.parkNanos(Math.min(2 * (BootClock.now() - begun), MAX_REST_NANOS));
+                if (begun - swept >= SWEEP_MILLIS * 1_000_000L) {
+                    swept = begun;
+                    sweep();
+                }
+                failing = false;
+                Descriptor.readable(descriptors, retry ? RETRY_MILLIS : SWEEP_MILLIS);
+            } catch (IOException | RuntimeException e) {
+                if (!failing) {
+                    notes.accept("the search for escaped processes failed, will retry: " + e);
+                }
+                failing = true;
+                LockSupport.parkNanos(MAX_REST_NANOS);
+            }
+        }
+    }
+
+    /// Takes the lock for one cgroup at a time, so that a stop does not wait for the whole sweep.
+    private void sweep() throws IOException {
+        List<Path> all;
+        synchronized (this) {
+            all = watch.all();
+        }
+        for (var cgroup : all) {
+            inspect(cgroup);
+        }
+        delegations.reviewAll();
+    }
+}

@@ -1,0 +1,185 @@
+package io.fci.guard.containment;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// Services and containers that a manager runs at the request of a resource. They are not its descendants and carry no
+/// marker. No method blocks: the managers are called on worker threads.
+final class Delegations {
+    /// Each holds a command line of at most 64 KiB.
+    private static final int MAX_PENDING = 128;
+
+    private final Managers managers;
+    private final Optional<String> slice;
+    private final Executor worker;
+    private final Consumer<String> found;
+    private final Consumer<String> notes;
+    private final Map<String, Delegation> byUnit = new ConcurrentHashMap<>();
+    private final Set<String> pending = ConcurrentHashMap.newKeySet();
+
+    private static final class Delegation {
+        final Origin origin;
+        final int client;
+        final AtomicBoolean busy = new AtomicBoolean();
+        volatile boolean stopping;
+        volatile boolean warned;
+
+        Delegation(Origin origin, int client) {
+            this.origin = origin;
+            this.client = client;
+        }
+    }
+
+    /// @param units the slice that the lease covers
+    /// @param found receives each unit that turns out to belong to a resource
+    Delegations(Managers managers, Optional<Path> units, Executor worker, Consumer<String> found,
+            Consumer<String> notes) {
+        this.managers = managers;
+        this.slice = units.map(Cgroups::name);
+        this.worker = worker;
+        this.found = found;
+        this.notes = notes;
+    }
+
+    Optional<Origin> originOf(String unit) {
+        var delegation = byUnit.get(unit);
+        return delegation == null ? Optional.empty() : Optional.of(delegation.origin);
+    }
+
+    boolean anyOf(Path place) {
+        for (var delegation : byUnit.values()) {
+            if (delegation.origin.cgroup.startsWith(place)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// A unit that an earlier guard had found.
+    void inherit(String unit, Origin retired) {
+        byUnit.put(unit, new Delegation(retired, 0));
+    }
+
+    /// Determines whether the request has started the unit. Called by one thread.
+    void examine(String unit, Origin origin, int client, Request request) {
+        var key = unit + " " + client;
+        if (isUsedUp(client, request)) {
+            return;
+        }
+        if (pending.size() >= MAX_PENDING) {
+            unknown(unit, origin, "too many units start at once");
+        } else if (pending.add(key)) {
+            origin.examine(() -> {
+                try {
+                    attribute(unit, origin, client, request);
+                } catch (IOException e) {
+                    unknown(unit, origin, e.toString());
+                } finally {
+                    pending.remove(key);
+                }
+            }, worker, error -> unknown(unit, origin, error.toString()));
+        }
+    }
+
+    private boolean isUsedUp(int client, Request request) {
+        for (var delegation : byUnit.values()) {
+            if (delegation.client == client) {
+                return request.startsOnlyOne();
+            }
+        }
+        return false;
+    }
+
+    private void unknown(String unit, Origin origin, String why) {
+        notes.accept("cannot tell whether " + origin.cgroup + " has started " + unit + ": " + why);
+        origin.problems.put("", "may run a service outside the lease; see the node's log, then restart the resource");
+    }
+
+    private void attribute(String unit, Origin origin, int client, Request request) throws IOException {
+        if (isUsedUp(client, request)) {
+            return;
+        }
+        var described = managers.describe(unit);
+        boolean covered = slice.equals(Optional.of(described.slice()));
+        boolean requested = switch (request.client()) {
+            case SYSTEMD_RUN -> described.isTransient() && request.runs(described.command());
+            // Stopping a one-shot unit could undo configuration of the host, such as its firewall.
+            case SYSTEMCTL -> !covered && !described.isOneShot() && described.names().stream().anyMatch(request::names);
+            case DOCKER, COMPOSE -> managers.container(unit).filter(request::names).isPresent();
+        };
+        if (!requested) {
+            return;
+        }
+        byUnit.put(unit, new Delegation(origin, client));
+        found.accept(unit);
+        // Podman runs the health checks of its containers through timers.
+        if (!covered && !request.setsTimer() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
+            var problem = request.problem(unit);
+            notes.accept(origin.cgroup + " " + problem);
+            origin.problems.put(unit, problem);
+            origin.enforce(problem);
+        }
+        review(unit);
+    }
+
+    /// Stops the units of killed origins.
+    ///
+    /// @return whether there are any
+    boolean stopKilled() {
+        boolean any = false;
+        for (var entry : byUnit.entrySet()) {
+            if (entry.getValue().stopping || entry.getValue().origin.killed) {
+                review(entry.getKey());
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    void reviewAll() {
+        byUnit.keySet().forEach(this::review);
+    }
+
+    /// Stops the unit if its origin was killed, and forgets it once it is inactive.
+    void review(String unit) {
+        var delegation = byUnit.get(unit);
+        if (delegation == null) {
+            return;
+        }
+        if (delegation.origin.killed) {
+            // The next check or stop command revives the origin, but not this unit.
+            delegation.stopping = true;
+        }
+        if (delegation.busy.compareAndSet(false, true)) {
+            worker.execute(() -> review(unit, delegation));
+        }
+    }
+
+    private void review(String unit, Delegation delegation) {
+        try {
+            boolean active = delegation.stopping || managers.isActive(unit);
+            // The origin may have been killed during that query.
+            if (delegation.stopping || delegation.origin.killed) {
+                managers.stop(unit);
+                active = managers.isActive(unit);
+            }
+            if (!active && byUnit.remove(unit, delegation)) {
+                delegation.origin.problems.remove(unit);
+            }
+        } catch (IOException e) {
+            if (!delegation.warned) {
+                notes.accept("cannot query or stop " + unit + ", will retry: " + e.getMessage());
+            }
+            delegation.warned = true;
+        } finally {
+            delegation.busy.set(false);
+        }
+    }
+}

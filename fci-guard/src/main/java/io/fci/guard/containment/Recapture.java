@@ -1,0 +1,213 @@
+package io.fci.guard.containment;
+
+import io.fci.guard.linux.Child;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// Deals with the marked processes in a foreign cgroup. A scope or container that holds nothing else is adopted, which
+/// keeps its limits and device rules. From any other cgroup the processes are moved back. Not thread-safe.
+final class Recapture {
+    private static final int KILL = 9;
+    private static final int MAX_PASSES = 8;
+    private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
+
+    private final Path mount;
+    private final Optional<Path> units;
+    private final Markers markers;
+    private final AdoptedCgroups adopted;
+    private final Executor worker;
+    private final Consumer<String> notes;
+    /// Foreign cgroups that may still hold processes of these origins.
+    private final Map<Path, Set<Origin>> remaining = new HashMap<>();
+
+    Recapture(Path mount, Optional<Path> units, Markers markers, AdoptedCgroups adopted, Executor worker,
+            Consumer<String> notes) {
+        this.mount = mount;
+        this.units = units;
+        this.markers = markers;
+        this.adopted = adopted;
+        this.worker = worker;
+        this.notes = notes;
+    }
+
+    /// Cgroups that need another inspection even if they do not change.
+    Set<Path> unfinished() {
+        return remaining.keySet();
+    }
+
+    boolean anyRemaining(Path place) {
+        for (var origins : remaining.values()) {
+            for (var origin : origins) {
+                if (origin.cgroup.startsWith(place)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    void inspect(Path cgroup) throws IOException {
+        var found = new HashSet<Origin>();
+        // A process may fork between the listing and its own move or exit, so only a pass without either is proof.
+        boolean again = true;
+        for (int pass = 0; again && pass < MAX_PASSES; pass++) {
+            found.clear();
+            again = !isUnitOfGroup(cgroup) && adopted.covering(cgroup).isEmpty() && pass(cgroup, found);
+        }
+        for (var origin : remaining.getOrDefault(cgroup, Set.of())) {
+            if (!found.contains(origin)) {
+                origin.problems.remove(cgroup.toString());
+            }
+        }
+        if (found.isEmpty()) {
+            remaining.remove(cgroup);
+        } else {
+            remaining.put(cgroup, found);
+        }
+    }
+
+    /// @return whether the listing may be out of date
+    private boolean pass(Path cgroup, Set<Origin> found) throws IOException {
+        boolean again = false;
+        for (int pid : Cgroups.processes(cgroup)) {
+            var match = pid == 0 ? Optional.<Markers.Match>empty() : markers.identify(pid);
+            if (match.isEmpty()) {
+                again |= pid != 0 && !Proc.exists(pid);
+            } else if (!SharedServices.includesProcess(pid)) {
+                var origin = match.get().origin();
+                var scope = scopeOf(cgroup, match.get().exact());
+                if (scope.isPresent() && holdsOnly(Cgroups.processesBelow(scope.get()), origin)) {
+                    adopted.adopt(scope.get(), origin);
+                    return true;
+                }
+                if (match.get().exact() || !Proc.isInOtherNamespace(pid, "pid")) {
+                    found.add(origin);
+                    again |= capture(pid, cgroup, origin);
+                }
+            }
+        }
+        return again;
+    }
+
+    private boolean isUnitOfGroup(Path cgroup) {
+        return units.isPresent() && cgroup.startsWith(units.get()) && !cgroup.equals(units.get())
+                && cgroup.getName(units.get().getNameCount()).toString().endsWith(".service");
+    }
+
+    /// The scope or container that the cgroup is part of. A login session must not be emptied either: su would hang
+    /// waiting for logind, and logind would remove the user's shared memory.
+    private Optional<Path> scopeOf(Path cgroup, boolean exact) {
+        var path = mount;
+        for (var part : mount.relativize(cgroup)) {
+            var name = part.toString();
+            path = path.resolve(part);
+            if (name.endsWith(".scope") || CONTAINER_ID.matcher(name).find()) {
+                return Optional.of(path);
+            }
+            if (!exact && !name.endsWith(".slice") && !name.startsWith("user@") && !name.equals("libpod_parent")) {
+                // Possibly the hierarchy of a nested machine.
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// False for the equally named unit of a user's manager or of a nested machine.
+    boolean isSystemUnit(Path cgroup) {
+        for (int i = mount.getNameCount(); i < cgroup.getNameCount() - 1; i++) {
+            if (!cgroup.getName(i).toString().endsWith(".slice")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Whether the scope is empty or an unrelated process has joined it. What enters a container (`podman exec`) is
+    /// part of the container.
+    boolean mustRelease(AdoptedCgroups.Adopted scope) throws IOException {
+        return !Cgroups.isPopulated(scope.cgroup()) || (!CONTAINER_ID.matcher(Cgroups.name(scope.cgroup())).find()
+                && !holdsOnly(Cgroups.processesBelow(scope.cgroup()), scope.origin()));
+    }
+
+    private boolean holdsOnly(List<Integer> pids, Origin origin) {
+        var members = new HashSet<>(pids);
+        for (int pid : pids) {
+            // A process whose parent is a member is judged by that parent.
+            if (pid == 0 || (!isOf(pid, origin) && !members.contains(Proc.parent(pid)) && Proc.exists(pid))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isOf(int pid, Origin origin) {
+        var match = markers.identify(pid);
+        return match.isPresent() && match.get().origin().equals(origin);
+    }
+
+    /// @return whether the process has left the cgroup
+    private boolean capture(int pid, Path cgroup, Origin origin) throws IOException {
+        var held = Child.strange(pid);
+        if (held.isEmpty()) {
+            return true;
+        }
+        try (var process = held.get()) {
+            // The pid may have been reused before the pidfd was opened.
+            if (!isOf(pid, origin)) {
+                return true;
+            }
+            boolean moved = !origin.killed && moveBack(pid, origin);
+            if (origin.killed) {
+                return !process.signal(KILL);
+            }
+            if (moved || process.ended().readable(0)) {
+                return true;
+            }
+        }
+        var problem = "runs process " + pid + " (" + Proc.name(pid) + ") outside the lease, and the kernel refuses"
+                + " to move it back; configure the program to stay in its cgroup";
+        if (origin.problems.putIfAbsent(cgroup.toString(), problem) == null) {
+            notes.accept(origin.cgroup + " " + problem);
+            origin.examine(() -> origin.enforce(problem), worker,
+                    error -> notes.accept("cannot fail the resource in " + origin.cgroup + ": " + error));
+        }
+        return false;
+    }
+
+    private boolean moveBack(int pid, Origin origin) throws IOException {
+        if (origin.is(EscapePolicy.Kind.UNIT) && units.isPresent()) {
+            // In its unit the process gets systemd's orderly stop.
+            for (var unit : Cgroups.children(units.get())) {
+                if (isUnitOfGroup(unit) && isUnitOf(unit, origin) && moveInto(pid, unit)) {
+                    return true;
+                }
+            }
+        }
+        return moveInto(pid, origin.cgroup);
+    }
+
+    /// The unit is empty if its only process has escaped, and its name differs if the resource uses an alias.
+    private boolean isUnitOf(Path unit, Origin origin) throws IOException {
+        return origin.policy.orElseThrow().arguments().contains(Cgroups.name(unit))
+                || Cgroups.processesBelow(unit).stream().limit(1).anyMatch(pid -> isOf(pid, origin));
+    }
+
+    /// A cgroup that passes controllers to its children takes no processes itself.
+    private static boolean moveInto(int pid, Path cgroup) {
+        if (Cgroups.move(pid, cgroup)) {
+            return true;
+        }
+        var leaf = cgroup.resolve("fci.returned");
+        return Proc.exists(pid) && (leaf.toFile().mkdir() || Files.isDirectory(leaf)) && Cgroups.move(pid, leaf);
+    }
+}

@@ -1,0 +1,131 @@
+package io.fci.guard.containment;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The command line of a client that asks systemd or Docker to start something. These managers do not record who
+/// asked, so a new unit belongs to a resource only if a running client of that resource names it.
+///
+/// @param words the arguments, without the program
+/// @param directory the client's working directory
+record Request(Client client, List<String> words, String directory) {
+    enum Client {
+        SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE;
+
+        static Optional<Client> named(String program) {
+            return Optional.ofNullable(switch (program) {
+                case "systemd-run" -> SYSTEMD_RUN;
+                case "systemctl" -> SYSTEMCTL;
+                case "docker" -> DOCKER;
+                case "docker-compose" -> COMPOSE;
+                default -> null;
+            });
+        }
+    }
+
+    /// @param composeFiles empty unless Compose has created it
+    record Container(String id, String name, String image, String composeDirectory, List<String> composeFiles) {}
+
+    private static final Set<String> START_VERBS = Set.of("start", "restart", "reload-or-restart", "--now", "run",
+            "up");
+
+    /// Whether the request can start a unit of this kind at all.
+    boolean mayStart(String unit) {
+        return switch (client) {
+            case SYSTEMD_RUN -> unit.endsWith(".service") && !words.contains("--scope");
+            case SYSTEMCTL -> unit.endsWith(".service") && hasStartVerb();
+            case DOCKER, COMPOSE -> Managers.containerOf(unit).isPresent() && hasStartVerb();
+        };
+    }
+
+    private boolean hasStartVerb() {
+        for (var word : words) {
+            if (START_VERBS.contains(word)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Such a client stays in the foreground, and a second unit with the same command or image is not its own.
+    boolean startsOnlyOne() {
+        return client == Client.SYSTEMD_RUN || (client == Client.DOCKER && words.contains("run"));
+    }
+
+    boolean setsTimer() {
+        return client == Client.SYSTEMD_RUN && words.stream().anyMatch(word -> word.startsWith("--on-"));
+    }
+
+    /// @param command of a transient service, its words joined by spaces
+    boolean runs(String command) {
+        var program = command.substring(0, (command + " ").indexOf(' '));
+        // systemd-run resolves the program's path, and versions differ in how they quote.
+        var wanted = alphanumeric(baseName(program) + command.substring(program.length()));
+        for (int i = 0; i < words.size() && !wanted.isEmpty(); i++) {
+            if (baseName(words.get(i)).equals(baseName(program)) && wanted.equals(
+                    alphanumeric(baseName(program) + String.join("", words.subList(i + 1, words.size()))))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// `postgresql` also names `postgresql@15-main.service`, which it pulls in.
+    boolean names(String unit) {
+        for (var name : List.of(unit, unit.replaceFirst("@.*", ".service"))) {
+            if (words.contains(name) || words.contains(name.replaceFirst("\\.service$", ""))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean names(Container container) {
+        if (client == Client.COMPOSE) {
+            var file = option("-f").or(() -> option("--file"));
+            return file.map(path -> path.startsWith("/") ? path : directory + "/" + path.replaceFirst("^\\./", ""))
+                    .map(path -> container.composeFiles().contains(path))
+                    .orElseGet(() -> !directory.isEmpty() && directory.equals(container.composeDirectory()));
+        }
+        int image = words.indexOf(container.image());
+        if (words.contains("run")) {
+            // What follows the image is the container's own command.
+            return image >= 0 && new Request(client, words.subList(0, image), directory).option("--name")
+                    .map(container.name()::equals).orElse(true);
+        }
+        return words.contains(container.name())
+                || words.stream().anyMatch(word -> word.length() >= 12 && container.id().startsWith(word));
+    }
+
+    private Optional<String> option(String name) {
+        for (int i = 0; i < words.size(); i++) {
+            if (words.get(i).startsWith(name + "=")) {
+                return Optional.of(words.get(i).substring(name.length() + 1));
+            }
+            if (words.get(i).equals(name) && i + 1 < words.size()) {
+                return Optional.of(words.get(i + 1));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// What the resource does wrong, and the remedy.
+    String problem(String unit) {
+        var name = Managers.containerOf(unit).map(id -> "Docker container " + id.substring(0, 12))
+                .orElse(unit.length() > 60 ? unit.substring(0, 57) + "..." : unit);
+        return "runs " + name + " outside the lease; " + switch (client) {
+            case SYSTEMD_RUN -> "run the program directly or with systemd-run --scope";
+            case SYSTEMCTL -> "make it a systemd_unit resource instead of calling systemctl";
+            case DOCKER, COMPOSE -> "use podman, heartbeat:docker, or a systemd_unit with --cgroup-parent=fci.slice";
+        };
+    }
+
+    private static String baseName(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    private static String alphanumeric(String text) {
+        return text.replaceAll("[^A-Za-z0-9]", "");
+    }
+}
