@@ -102,7 +102,7 @@ public final class FciServer implements AutoCloseable {
 
     /// What nearly every part needs.
     private record Shared(Optional<Credentials> credentials, RaftJournal journal, GuardLink guard, FenceAgents agents,
-            Printed printed, Stock stock, UnitStates units) {}
+            Printed printed, Stock stock, ClientNetworks networks, UnitStates units) {}
 
     /// Returns when the node serves its API and takes part in the log; the first start waits for all nodes. It takes part in
     /// running groups as soon as the cluster has a leader.
@@ -116,7 +116,7 @@ public final class FciServer implements AutoCloseable {
                     Credentials.forPeers(shared.credentials()));
             var neighbours = new Neighbours(shared.guard(),
                     new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
-                    new Remembered(), clientNetworks(shared));
+                    new Remembered(), shared.networks());
             serveApi(shared, news, neighbours);
             var dns = answerNames(shared);
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
@@ -128,12 +128,12 @@ public final class FciServer implements AutoCloseable {
                     ending::because));
             var losses = keep(new Losses(config.node(), shared.journal(), shared.journal(), shared.guard(), clock,
                     shared.journal().answer()));
-            var life = keepLife(shared, losses, neighbours.networks(), () -> Stream.of(dns.concerns(),
+            var life = keepLife(shared, losses, () -> Stream.of(dns.concerns(),
                     publishing.map(Publishing::concerns).orElse(List.of()),
                     shared.credentials().map(Credentials::concerns).orElse(List.of()), monitor.notable(),
-                    monitor.overlooked(), neighbours.networks().concerns(),
+                    monitor.overlooked(), shared.networks().concerns(),
                     followers.concerns(), rivals.concerns()).flatMap(List::stream).toList());
-            neighbours.networks().start(life::network, ending::because);
+            shared.networks().start(life::network, ending::because);
             var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
             leading.tell(losses::leading);
             talkToOtherNodes(shared, others);
@@ -166,9 +166,11 @@ public final class FciServer implements AutoCloseable {
                 clock::monotonicNanos, ending::because));
         ending.of(guard, journal);
         var units = keep(UnitStates.ofThisMachine());
+        var networks = keep(new ClientNetworks(config.node(), config.address(), config.clusterId().toString(),
+                journal::state, guard, Credentials.forPeers(credentials)));
         return new Shared(credentials, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
-                new Printed(config.data(), clock), new Stock(guard, units), units);
+                new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units);
     }
 
     private void serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
@@ -182,7 +184,7 @@ public final class FciServer implements AutoCloseable {
                 List.of(journal.forwardService(),
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
-                        neighbours.networks().service(),
+                        shared.networks().service(),
                         new SightService(clusterId, shared.guard()),
                         new NeedsService(clusterId, shared.stock()),
                         new OutputService(clusterId, shared.printed()),
@@ -202,17 +204,12 @@ public final class FciServer implements AutoCloseable {
                         ending::because)));
     }
 
-    private ClientNetworks clientNetworks(Shared shared) {
-        return keep(new ClientNetworks(config.node(), config.address(), config.clusterId().toString(),
-                shared.journal()::state, shared.guard(), Credentials.forPeers(shared.credentials())));
-    }
-
-    private NodeLife keepLife(Shared shared, Losses losses, ClientNetworks networks, Supplier<List<String>> concerns) {
+    private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns) {
         var settling = new Settling();
         var interfaces = new Interfaces(config.demoLoopback());
         return keep(new NodeLife(config.node(), shared.journal(), shared.guard(), clock,
                 () -> Interfaces.forGroups(
-                        networks.reachable(settling.with(interfaces.working(), clock.monotonicNanos())),
+                        shared.networks().reachable(settling.with(interfaces.working(), clock.monotonicNanos())),
                         config.network().internal(), config.address()),
                 concerns, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis()),

@@ -96,7 +96,8 @@ class ClientNetworkIT {
             assertThat(reader.line()).as("only the new owner can reach the client").contains("reset");
             List.of(IPV4, IPV6).forEach(this::awaitServed);
             awaitStatus("the status names the cause", status -> status.contains("cut off from 10.78.0.0/24, fd78"));
-            assertThat(lab.fci("move", "four", node).code()).isNotZero();
+            awaitStatus("the named interface is ruled out", status -> status.contains("on interface"));
+            GROUPS.forEach(group -> assertThat(lab.fci("move", group, node).code()).isNotZero());
         } finally {
             on("sw", "ip link set q" + node + " master br1");
         }

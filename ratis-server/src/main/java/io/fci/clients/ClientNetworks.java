@@ -13,14 +13,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -46,6 +50,9 @@ public final class ClientNetworks implements AutoCloseable {
     private final Neighbourhood neighbours = new Neighbourhood(Path.of("/proc/net"));
     private final Semaphore probes = new Semaphore(MAX_PROBES);
     private final Map<String, Watched> watched = new ConcurrentSkipListMap<>();
+    /// Networks that the previous daemon may have been cut off from. They are not reported before they are probed.
+    private final Set<String> unverified = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean firstReport = new AtomicBoolean(true);
     private volatile List<String> attached = List.of();
     private Optional<Thread> loop = Optional.empty();
 
@@ -76,8 +83,14 @@ public final class ClientNetworks implements AutoCloseable {
     /// Takes note of the networks that this machine's interfaces are in, and returns those that it is not cut off from.
     public List<String> reachable(Collection<String> networks) {
         attached = networks.stream().filter(network -> !Networks.contains(network, clusterAddress)).toList();
-        var cutOff = with(Verdict.CUT_OFF);
-        return networks.stream().filter(network -> !cutOff.contains(network)).toList();
+        if (firstReport.getAndSet(false)) {
+            state.get().node(self).filter(node -> !node.concerns().isEmpty() && !node.networks().isEmpty())
+                    .ifPresent(node -> attached.stream().filter(network -> !node.networks().contains(network))
+                            .forEach(unverified::add));
+        }
+        var excluded = new HashSet<>(unverified);
+        excluded.addAll(with(Verdict.CUT_OFF));
+        return networks.stream().filter(network -> !excluded.contains(network)).toList();
     }
 
     public List<String> concerns() {
@@ -93,12 +106,21 @@ public final class ClientNetworks implements AutoCloseable {
         var now = state.get();
         return watched.entrySet().stream().filter(each -> each.getValue().detector().verdict() == Verdict.CUT_OFF)
                 .filter(each -> Networks.contains(each.getKey(), address.ip())
-                        || address.iface().filter(each.getValue().segment()::isOn).isPresent())
+                        || address.iface().filter(each.getValue().segment()::isOn).flatMap(this::isolationOf)
+                                .isPresent())
                 .map(Map.Entry::getKey)
                 .filter(network -> peers(now).stream().anyMatch(peer -> peer.networks().contains(network)
                         && peer.pauseState().paused().isEmpty()
                         && now.groups().withAddress(address.ip()).anyMatch(its -> its.spec().mayRunOn(peer.name()))))
                 .findFirst().map(network -> "this node is " + cutOffFrom(network));
+    }
+
+    /// Why an interface is of no use to groups, in words that follow the node's name.
+    public Optional<String> isolationOf(String iface) {
+        var networks = watched.entrySet().stream().filter(each -> each.getValue().segment().isOn(iface))
+                .map(Map.Entry::getKey).toList();
+        return networks.stream().findFirst().filter(_ -> with(Verdict.CUT_OFF).containsAll(networks))
+                .map(network -> "is cut off from " + network + " on interface '" + iface + "'");
     }
 
     private static String cutOffFrom(String networks) {
@@ -131,6 +153,7 @@ public final class ClientNetworks implements AutoCloseable {
                 var before = concerns();
                 var used = usage.of(attached, now.groups());
                 watched.keySet().retainAll(used.keySet());
+                unverified.retainAll(used.keySet());
                 var peers = peers(now).stream().map(peer -> List.of(peer.name(), peer.life(), peer.networks()))
                         .toList();
                 if (!peers.equals(lastPeers)) {
@@ -157,6 +180,9 @@ public final class ClientNetworks implements AutoCloseable {
         return () -> {
             try {
                 detector.round(owner);
+                if (detector.settled()) {
+                    unverified.remove(network);
+                }
             } catch (IOException e) {
                 // The interface is down or the guard is unavailable. Both are reported elsewhere.
                 LOG.debug("Could not probe {}: {}", network, e.getMessage());

@@ -40,6 +40,7 @@ final class IsolationDetector {
     private final Peers peers;
     private volatile Verdict verdict = Verdict.CONNECTED;
     private Verdict observed = Verdict.CONNECTED;
+    private long rounds;
     private int streak;
     private int cheapRoundsLeft;
     /// The routers of all nodes, and the addresses and neighbours of the peers.
@@ -63,6 +64,11 @@ final class IsolationDetector {
         return observed != verdict;
     }
 
+    /// Whether the verdict rests on probes. The first round only collects the targets.
+    boolean settled() {
+        return rounds > 1 && !undecided();
+    }
+
     /// Makes the next round ask the peers.
     void refresh() {
         cheapRoundsLeft = 0;
@@ -71,6 +77,7 @@ final class IsolationDetector {
     /// @param owner whether this node runs a group in the network
     /// @throws IOException if this node could not probe; the verdict stays
     void round(boolean owner) throws IOException, InterruptedException {
+        rounds++;
         int before = streak;
         streak = 0;
         if (verdict == Verdict.CONNECTED && !undecided() && cheapRoundsLeft > 0 && nextTargetAnswers()) {

@@ -6,6 +6,7 @@ import io.fci.hands.HandsRefused;
 import io.fci.systemd.UnitStates;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +16,15 @@ public final class Stock {
 
     private final Hands hands;
     private final UnitStates units;
+    private final Function<String, Optional<String>> isolation;
 
     public Stock(Hands hands, UnitStates units) {
+        this(hands, units, _ -> Optional.empty());
+    }
+
+    /// @param isolation why an existing interface is cut off from its network, in words that follow the node's name
+    public Stock(Hands hands, UnitStates units, Function<String, Optional<String>> isolation) {
+        this.isolation = isolation;
         this.hands = hands;
         this.units = units;
     }
@@ -31,10 +39,14 @@ public final class Stock {
         try {
             answer.accept(need.kind() == Need.Kind.IDLE_UNIT
                     ? running(need.name())
-                    : hands.lack(need.kind().name(), need.name()));
+                    : hands.lack(need.kind().name(), need.name()).or(() -> cutOff(need)));
         } catch (HandsRefused e) {
             LOG.debug("it is not known whether {} is here: {}", need, e.getMessage());
         }
+    }
+
+    private Optional<String> cutOff(Need need) {
+        return need.kind() == Need.Kind.INTERFACE ? isolation.apply(need.name()) : Optional.empty();
     }
 
     /// Of a unit that this node cannot use anyway enough is said. Nor does a bus that is lost keep a group away: a start looks itself.

@@ -94,6 +94,16 @@ class IsolationDetectorTest {
     }
 
     @Test
+    void aNodeThatStartsWithoutTheNetworkIsNeverSettledAsConnected() throws Exception {
+        separate(1);
+        for (int i = 0; i < 10 && !owner.detector.settled(); i++) {
+            after(1);
+        }
+        assertThat(owner.detector.settled()).isTrue();
+        assertThat(owner.detector.verdict()).isEqualTo(IsolationDetector.Verdict.CUT_OFF);
+    }
+
+    @Test
     void shortInterruptionsDoNotAddUp() throws Exception {
         for (int i = 0; i < 5; i++) {
             vlans.clear();

@@ -365,7 +365,7 @@ final class CoreRandom {
             case 0 -> new HealthCheck.Tcp(port());
             case 2 -> new HealthCheck.Exec(some(this::text));
             case 1 -> new HealthCheck.Http(port(), flag(), text(), maybe(this::text), some(this::number));
-            default -> new HealthCheck.Grpc(port(), flag(), text());
+            default -> new HealthCheck.Grpc(port(), flag(), text(), maybe(this::text));
         }, natural(), natural(), number(), natural());
     }
 
