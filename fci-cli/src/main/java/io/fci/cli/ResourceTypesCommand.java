@@ -8,6 +8,7 @@ import io.fci.v1.ResourceType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -56,15 +57,25 @@ final class ResourceTypesCommand implements Callable<Integer> {
                 found.getTypesList().forEach(type -> types.row(type.getName(), type.getDescription()));
                 types.lines().forEach(terminal::line);
                 terminal.line("");
-                var agents = new Table("", "OCF AGENT", "NODES", "MISSING ON");
+                var agents = found.getAgentsList().stream().anyMatch(each -> pacemaker(each).isPresent())
+                        ? new Table("", "OCF AGENT", "NODES", "MISSING ON", "NOTE")
+                        : new Table("", "OCF AGENT", "NODES", "MISSING ON");
                 // There are more than a screen has lines, and what is wrong with them is to be read without looking for it.
                 found.getAgentsList().stream().sorted(Comparator.comparing(each -> each.getLackingNodesCount() > 0))
                         .forEach(each -> agents.row(each.getAgent(), where(each, found.getMissingList()),
-                                names(each.getLackingNodesList())));
+                                names(each.getLackingNodesList()), pacemaker(each).orElse("")));
                 agents.lines().forEach(terminal::line);
             }
         }
         note(found.getMissingList());
+    }
+
+    private static Optional<String> pacemaker(InstalledOcfAgent agent) {
+        return switch (agent.getPacemakerUse()) {
+            case PACEMAKER_USE_REQUIRED -> Optional.of("needs Pacemaker's commands");
+            case PACEMAKER_USE_OPTIONAL -> Optional.of("works, except in modes that call Pacemaker");
+            case PACEMAKER_USE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+        };
     }
 
     private static String where(InstalledOcfAgent agent, List<String> missing) {
@@ -93,6 +104,7 @@ final class ResourceTypesCommand implements Callable<Integer> {
                         + (installed.getLackingNodesCount() == 0
                                 ? ""
                                 : "; missing on " + names(installed.getLackingNodesList())));
+                pacemaker(installed).ifPresent(terminal::line);
                 terminal.line("");
                 var parameters = new Table("", "PARAMETER", "REQUIRED", "TYPE", "DEFAULT", "WHAT IT IS");
                 said.getParametersList().forEach(each -> parameters.row(each.getName(),

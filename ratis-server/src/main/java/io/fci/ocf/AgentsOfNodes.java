@@ -32,6 +32,9 @@ public final class AgentsOfNodes implements AutoCloseable {
         record None<T>(String why) implements Answer<T> {}
     }
 
+    /// @param callingPacemaker those of the agents that call commands of Pacemaker
+    public record Listing(List<String> agents, List<String> callingPacemaker) {}
+
     private interface Question<T> {
         T ask(OcfAgentsBlockingStub node) throws ProgramFailed;
     }
@@ -43,9 +46,12 @@ public final class AgentsOfNodes implements AutoCloseable {
     }
 
     /// Which ones it has, by provider and type. There is an answer within three seconds.
-    public CompletableFuture<Answer<List<String>>> list(Node node) {
+    public CompletableFuture<Answer<Listing>> list(Node node) {
         var request = ListAgentsRequest.newBuilder().setClusterId(clusterId).build();
-        return ask(node, LIST_MILLIS, it -> it.listAgents(request).getAgentsList());
+        return ask(node, LIST_MILLIS, it -> {
+            var reply = it.listAgents(request);
+            return new Listing(reply.getAgentsList(), reply.getCallingPacemakerList());
+        });
     }
 
     /// What one of them says of itself.

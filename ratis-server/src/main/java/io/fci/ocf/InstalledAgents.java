@@ -53,6 +53,14 @@ public final class InstalledAgents {
         return names;
     }
 
+    boolean callsPacemaker(String agent) {
+        return PacemakerCalls.foundIn(program(agent));
+    }
+
+    private Path program(String agent) {
+        return root.resolve("resource.d").resolve(agent.replace(':', '/'));
+    }
+
     /// None of what is no directory.
     private static List<Path> entries(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -78,8 +86,7 @@ public final class InstalledAgents {
             throw new ProgramFailed(MOST_AT_ONCE + " agents are describing themselves there already; ask again");
         }
         try {
-            var program = root.resolve("resource.d").resolve(agent.replace(':', '/'));
-            var said = AgentProcess.description(new AgentProcess.Call(program, List.of("meta-data"),
+            var said = AgentProcess.description(new AgentProcess.Call(program(agent), List.of("meta-data"),
                     Map.of("OCF_ROOT", root.toString()), ""), patience);
             if (said.indexOf(REPLACED) >= 0) {
                 throw new ProgramFailed("the agent's description of itself is not UTF-8");

@@ -22,8 +22,11 @@ public final class OcfAgentsService extends OcfAgentsGrpc.OcfAgentsImplBase {
 
     @Override
     public void listAgents(ListAgentsRequest request, StreamObserver<ListAgentsReply> caller) {
-        answer(request.getClusterId(), caller,
-                () -> ListAgentsReply.newBuilder().addAllAgents(installed.names()).build());
+        answer(request.getClusterId(), caller, () -> {
+            var names = installed.names();
+            return ListAgentsReply.newBuilder().addAllAgents(names)
+                    .addAllCallingPacemaker(names.stream().filter(installed::callsPacemaker).toList()).build();
+        });
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.ocf.AgentsOfNodes;
 import io.fci.ocf.AgentsOfNodes.Answer;
+import io.fci.ocf.AgentsOfNodes.Listing;
+import io.fci.ocf.PacemakerCalls;
 import io.fci.programs.Metadata;
 import io.fci.programs.Parameter;
 import io.fci.v1.DescribeOcfAgentRequest;
@@ -16,6 +18,7 @@ import io.fci.v1.ListResourceTypesRequest;
 import io.fci.v1.ListResourceTypesResponse;
 import io.fci.v1.OcfAction;
 import io.fci.v1.OcfParameter;
+import io.fci.v1.PacemakerUse;
 import io.fci.v1.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,17 +56,22 @@ final class ResourceTypes {
 
     /// @param told agents of each node that told them
     /// @param missing why the others did not
-    private record Found(SortedMap<NodeName, List<String>> told, List<String> missing) {
+    private record Found(SortedMap<NodeName, Listing> told, List<String> missing) {
         TreeSet<String> agents() {
             var all = new TreeSet<String>();
-            told.values().forEach(all::addAll);
+            told.values().forEach(its -> all.addAll(its.agents()));
             return all;
         }
 
         InstalledOcfAgent installed(String agent) {
             var installed = InstalledOcfAgent.newBuilder().setAgent(agent);
             told.forEach((node, its) -> {
-                if (its.contains(agent)) {
+                if (its.callingPacemaker().contains(agent)) {
+                    installed.setPacemakerUse(PacemakerCalls.areOptional(agent)
+                            ? PacemakerUse.PACEMAKER_USE_OPTIONAL
+                            : PacemakerUse.PACEMAKER_USE_REQUIRED);
+                }
+                if (its.agents().contains(agent)) {
                     installed.addNodes(ApiNames.of(node));
                 } else {
                     installed.addLackingNodes(ApiNames.of(node));
@@ -82,16 +90,16 @@ final class ResourceTypes {
     }
 
     private Found find(State state) {
-        var asked = new TreeMap<NodeName, CompletableFuture<Answer<List<String>>>>();
+        var asked = new TreeMap<NodeName, CompletableFuture<Answer<Listing>>>();
         state.nodes().forEach((name, node) -> asked.put(name, node.isUp()
                 ? agents.list(node)
                 : CompletableFuture.completedFuture(new Answer.None<>(name + " is down"))));
-        var told = new TreeMap<NodeName, List<String>>();
+        var told = new TreeMap<NodeName, Listing>();
         var missing = new ArrayList<String>();
         asked.forEach((name, answer) -> {
             switch (answer.join()) {
-                case Answer.Said<List<String>>(var its) -> told.put(name, its);
-                case Answer.None<List<String>>(var why) -> missing.add(why);
+                case Answer.Said<Listing>(var its) -> told.put(name, its);
+                case Answer.None<Listing>(var why) -> missing.add(why);
             }
         });
         return new Found(told, missing);
@@ -104,8 +112,8 @@ final class ResourceTypes {
                 "field", "agent"));
         var state = consensus.read(request.getRead());
         var found = find(state);
-        var node = found.told().entrySet().stream().filter(each -> each.getValue().contains(agent)).findFirst()
-                .orElseThrow(() -> unknown(agent, found)).getKey();
+        var node = found.told().entrySet().stream().filter(each -> each.getValue().agents().contains(agent))
+                .findFirst().orElseThrow(() -> unknown(agent, found)).getKey();
         return switch (agents.describe(state.nodes().get(node), agent).join()) {
             case Answer.Said<Metadata>(var said) -> DescribeOcfAgentResponse.newBuilder()
                     .setHeader(consensus.header(state.revision())).setInstalled(found.installed(agent))

@@ -189,4 +189,18 @@ class ResourceTypesTest {
         Status status = catchThrowableOfType(StatusRuntimeException.class, () -> describe(agent)).getStatus();
         return status.getCode() + ": " + status.getDescription();
     }
+
+    @Test
+    void agentsThatCallPacemakerAreMarked() throws IOException {
+        var scripts = new OcfScripts(second);
+        scripts.write("acme:comment", "  # crm_attribute is not needed");
+        scripts.write("acme:galera", "${HA_SBIN_DIR}/crm_attribute -l reboot");
+        scripts.write("heartbeat:pgsql", "crm_mon -1");
+        var found = ResourceServiceGrpc.newBlockingStub(channel)
+                .listResourceTypes(ListResourceTypesRequest.getDefaultInstance()).getAgentsList();
+        assertThat(found).filteredOn(each -> each.getPacemakerUseValue() != 0)
+                .extracting(each -> each.getAgent() + " " + each.getPacemakerUse())
+                .containsExactly("acme:galera PACEMAKER_USE_REQUIRED", "heartbeat:pgsql PACEMAKER_USE_OPTIONAL");
+        assertThat(scripts.ran()).isEmpty();
+    }
 }
