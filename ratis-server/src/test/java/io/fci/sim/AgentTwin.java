@@ -2,6 +2,7 @@ package io.fci.sim;
 
 import io.fci.agent.ProcessStop;
 import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.state.HealthCheck;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.upkeep.Result;
@@ -131,14 +132,22 @@ final class AgentTwin {
             case ResourceKind.Address _ -> address.orElseThrow().start();
             case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("simulated groups have no tunnels");
             case ResourceKind.NetworkName _ -> immediately();
-            case ResourceKind.Program _ -> new Doing() {
+            case ResourceKind.Program program -> new Doing() {
                 @Override
                 void run() {
                     if (world.failsToStart()) {
                         daemon.alive.after(this, world.dice.between(0, Timeline.SECOND), () -> end(FAILED));
                         return;
                     }
-                    call(daemon, (hands, reply) -> hands.spawn(incarnation, key, spec.name(), reply),
+                    if (program.outlivesProcesses()) {
+                        undo(this, this::spawn);
+                    } else {
+                        spawn();
+                    }
+                }
+
+                private void spawn() {
+                    call(daemon, (hands, reply) -> hands.spawn(incarnation, key, spec, program, reply),
                             (refused, started) -> {
                                 process = started.orElse(null);
                                 end(result(refused));
@@ -148,17 +157,31 @@ final class AgentTwin {
         };
     }
 
+    private void undo(Doing step, Runnable then) {
+        call(daemon, (hands, reply) -> hands.undo(incarnation, key, spec.name(), reply), (refused, _) -> {
+            if (refused.isPresent()) {
+                step.end(result(refused));
+            } else if (step.goesOn()) {
+                then.run();
+            }
+        }, () -> step.end(UNREACHABLE));
+    }
+
     Doing stop(long allowedMillis) {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().stop();
             case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("simulated groups have no tunnels");
             case ResourceKind.NetworkName _ -> immediately();
-            case ResourceKind.Program _ -> new Doing() {
+            case ResourceKind.Program program -> new Doing() {
                 private boolean killing;
 
                 @Override
                 void run() {
-                    take(ProcessStop.first(process != null && !ended));
+                    if (program.outlivesProcesses()) {
+                        undo(this, this::kill);
+                    } else {
+                        take(ProcessStop.first(process != null && !ended));
+                    }
                 }
 
                 private void take(ProcessStop next) {
@@ -204,12 +227,21 @@ final class AgentTwin {
         };
     }
 
-    Doing ask() {
+    Doing ask(HealthCheck check) {
         return new Doing() {
             @Override
             void run() {
-                end(ended ? FAILED : new Result.Answered(world.isWell(), "port 1"));
+                end(ended ? FAILED : new Result.Answered(passes(check), "port 1"));
             }
+        };
+    }
+
+    private boolean passes(HealthCheck check) {
+        boolean ready = process != null && (!process.completes() || process.completed());
+        return switch (check.way()) {
+            case HealthCheck.Itself _,HealthCheck.Exec _ ->
+                ready && daemon.host.kernel.effects.find(key, spec.name()).isPresent();
+            case HealthCheck.Tcp _,HealthCheck.Http _,HealthCheck.Grpc _ -> world.isWell();
         };
     }
 

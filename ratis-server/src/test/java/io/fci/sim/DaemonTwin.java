@@ -13,13 +13,14 @@ final class DaemonTwin {
     private static final long RECONNECT = 100 * Timeline.MILLI;
 
     private final World world;
-    private final Host host;
+    final Host host;
     final Alive alive;
     final SharedLog.Replica replica;
     final LifeTwin life;
     final MonitorTwin monitor;
     final LossesTwin losses;
     final FencerTwin fencer;
+    private final DepartureTwin departure;
     private Optional<Line> line = Optional.empty();
     private final LinkedHashSet<Runnable> unanswered = new LinkedHashSet<>();
     private boolean announced;
@@ -33,6 +34,7 @@ final class DaemonTwin {
         this.monitor = new MonitorTwin(world, host, this);
         this.losses = new LossesTwin(world, host, this);
         this.fencer = new FencerTwin(world, host, this);
+        this.departure = new DepartureTwin(host, this);
         alive.after("main", startup, () -> {
             connect();
             beat();
@@ -123,7 +125,10 @@ final class DaemonTwin {
     void hear(ToDaemon message) {
         switch (message) {
             case ToDaemon.Welcome m -> life.welcome(m.guard(), m.holds(), m.voters());
-            case ToDaemon.LeaseHeld m -> monitor.leaseHeld(m.incarnation());
+            case ToDaemon.LeaseHeld m -> {
+                monitor.leaseHeld(m.incarnation());
+                departure.back();
+            }
             case ToDaemon.LeaseLost m -> {
                 monitor.leaseLost();
                 life.leaseLost(m.incarnation());
@@ -144,7 +149,7 @@ final class DaemonTwin {
             }
             case ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.TimeoutExtended _,ToDaemon.AddressLost _,ToDaemon.Reply _ ->
                 throw new IllegalStateException("the modelled hands speak for themselves: " + message);
-            case ToDaemon.ShutDown _ -> throw new IllegalStateException("no modelled guard is told to end");
+            case ToDaemon.ShutDown m -> departure.begin(m.millis());
         }
     }
 

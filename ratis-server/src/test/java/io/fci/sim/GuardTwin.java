@@ -41,6 +41,7 @@ final class GuardTwin {
     private final ArrayDeque<Runnable> orders = new ArrayDeque<>();
     private Optional<Line> newest = Optional.empty();
     private Runnable stopped = () -> {};
+    private boolean emptied;
     private long looked;
     private long planned = Long.MAX_VALUE;
 
@@ -261,6 +262,21 @@ final class GuardTwin {
     /// Its launcher is gone.
     void unwatched() {
         tell(() -> perform(keeper.unwatched(now())));
+    }
+
+    void emptied() {
+        emptied = true;
+    }
+
+    /// Lets the daemon stop the groups under the lease, at most until `deadline`.
+    void drain(long deadline, Runnable then) {
+        if (emptied || now() >= deadline || keeper.holder().phase() != Holder.Phase.HELD
+                || !world.keeps(Rule.A_SHUTDOWN_DRAINS_THE_NODE)) {
+            then.run();
+        } else {
+            newest.ifPresent(to -> to.send(new ToDaemon.ShutDown((deadline - now()) / Timeline.MILLI)));
+            alive.after("stop", LOOK, () -> drain(deadline, then));
+        }
     }
 
     /// Everything is ended and said, then `then` happens.

@@ -1,25 +1,30 @@
 package io.fci.sim;
 
+import io.fci.codec.log.CodecException;
+import io.fci.codec.log.MemoCodec;
 import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
 import io.fci.core.upkeep.Memo;
-import io.fci.core.upkeep.Subject;
+import io.fci.guard.hands.DaemonChange;
 import io.fci.guard.hands.Deeds;
 import io.fci.guard.hands.Ledger;
 import io.fci.guard.hands.Permission;
 import io.fci.guard.machine.Check;
 import io.fci.guard.machine.GroupEpoch;
 import io.fci.guard.machine.RefusedException;
+import io.fci.guard.wire.Claim;
 import io.fci.guard.wire.HandsReason;
+import io.fci.guard.wire.HandsRequest;
+import io.fci.guard.wire.Kept;
+import io.fci.guard.wire.ToGuard;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /// The threads of one guard's hands: brings the real [Deeds] to a modelled machine, each request on a thread of its own that may be
@@ -54,8 +59,8 @@ final class HandsTwin {
     private final Ledger ledger = new Ledger();
     private final KernelCalls kernel;
     private final Deeds deeds;
-    /// As what the daemon wrote down would be read.
-    private final Map<Subject, Memo> memos = new HashMap<>();
+    private final CleanupTwin cleanup;
+    private final DaemonChange daemonChange;
     /// How many addresses are being added: whoever takes any away waits for that.
     private int adding;
 
@@ -65,6 +70,8 @@ final class HandsTwin {
         this.guard = guard;
         this.kernel = new KernelCalls(world, host);
         this.deeds = new Deeds(kernel, kernel, ledger);
+        this.cleanup = new CleanupTwin(world, host, guard.alive, deeds);
+        this.daemonChange = new DaemonChange(ledger, deeds, cleanup.records, _ -> {});
     }
 
     void permit(long incarnation, long until) {
@@ -84,6 +91,20 @@ final class HandsTwin {
         };
     }
 
+    /// Refuses once the daemon that commands now is gone.
+    private Check commands() {
+        var by = guard.newest();
+        return () -> {
+            if (!guard.newest().equals(by)) {
+                throw new RefusedException(HandsReason.SUPERSEDED, "another daemon commands");
+            }
+        };
+    }
+
+    private static Claim claim(long incarnation, EpochKey of) {
+        return new Claim(incarnation, of.group().value(), of.epoch());
+    }
+
     private static void attempt(Reply reply, Step step) {
         try {
             step.take();
@@ -95,14 +116,11 @@ final class HandsTwin {
     }
 
     private void perform(long incarnation, EpochKey of, Reply reply, Step step) {
-        var by = guard.newest();
+        var commands = commands();
         guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
                 () -> attempt(reply, () -> {
                     check(incarnation, of).now();
-                    if (!guard.newest().equals(by)) {
-                        reply.no(HandsReason.SUPERSEDED);
-                        return;
-                    }
+                    commands.now();
                     step.take();
                 }));
     }
@@ -127,9 +145,16 @@ final class HandsTwin {
         });
     }
 
-    void spawn(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
+    void spawn(long incarnation, EpochKey of, ResourceSpec spec, ResourceKind.Program program, Reply reply) {
+        var resource = spec.name();
         within(incarnation, of, reply, it -> {
             deeds.requireFree(KernelCalls.epoch(of), it, resource.value());
+            if (program.outlivesProcesses()) {
+                var start = new HandsRequest.Spawn(claim(incarnation, of), resource.value(),
+                        program.process().command(), Map.of(), Optional.empty(), Optional.empty());
+                cleanup.records.add(KernelCalls.epoch(of), start, program.process().stopCommand(),
+                        Math.toIntExact(spec.policy().stopTimeoutMillis()));
+            }
             world.betweenCheckAndDeed(host);
             busy(it, world.dice.delay(60 * Timeline.MICRO, 3 * Timeline.MILLI), () -> {
                 // Nothing but the place itself stands between this and a start that is late.
@@ -137,7 +162,7 @@ final class HandsTwin {
                     reply.no(HandsReason.SYSTEM);
                     return;
                 }
-                var process = new Kernel.Process(of, resource);
+                var process = new Kernel.Process(of, resource, program);
                 it.mains().put(resource.value(), kernel.started(process));
                 reply.accept(Optional.empty(), Optional.of(process));
                 // The child joins its place by itself, also when its parent is frozen or dead by then.
@@ -155,99 +180,82 @@ final class HandsTwin {
     // ---- what one daemon leaves to the next
 
     interface Found {
-        void accept(Optional<HandsReason> refused, List<Left> left);
+        void accept(Optional<HandsReason> refused, List<EpochKey> open, List<Left> left);
     }
 
-    /// @param memo empty: it is about the place of the ownership
+    /// @param memo empty: its start or stop is unfinished
     /// @param process its main process, if that runs
-    record Left(EpochKey key, Optional<Memo> memo, Optional<Kernel.Process> process) {}
+    record Left(EpochKey key, ResourceName resource, Optional<Memo> memo, Optional<Kernel.Process> process) {}
 
     void keep(long incarnation, EpochKey of, ResourceName resource, Optional<Memo> memo) {
-        ledger.find(KernelCalls.epoch(of)).filter(it -> it.incarnation() == incarnation).ifPresent(it -> {
-            memos.remove(Subject.of(of, resource));
-            it.memos().remove(resource.value());
-            memo.ifPresent(there -> {
-                memos.put(Subject.of(of, resource), there);
-                it.memos().put(resource.value(), there.toString());
-            });
-        });
-    }
-
-    private void forget(EpochKey of, ResourceName resource) {
-        ledger.find(KernelCalls.epoch(of)).ifPresent(it -> it.memos().remove(resource.value()));
+        daemonChange.keep(new ToGuard.Keep(claim(incarnation, of), resource.value(), memo.map(MemoCodec::encode)));
     }
 
     void takeOver(long incarnation, Found found) {
-        long end = host.clock.now() + CLOSING;
-        guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
-                () -> takeOver(incarnation, found, end));
-    }
-
-    private void takeOver(long incarnation, Found found, long end) {
-        var left = new ArrayList<Left>();
-        boolean finished = adding == 0;
-        try {
+        var commands = commands();
+        Check check = () -> {
             permission.left(incarnation, guard.now());
-            for (var each : byKey().entrySet()) {
-                if (each.getValue().incarnation() == incarnation) {
-                    finished &= finish(KernelCalls.epoch(each.getKey()), each.getValue());
-                    left.addAll(left(each.getKey(), each.getValue()));
-                }
-            }
-        } catch (RefusedException e) {
-            found.accept(Optional.of(e.answer().reason()), List.of());
-            return;
-        } catch (IOException e) {
-            finished = false; // Somebody has just joined a place.
-        }
-        if (finished) {
-            found.accept(Optional.empty(), left);
-        } else if (host.clock.now() > end) {
-            found.accept(Optional.of(HandsReason.BUSY), List.of());
-        } else {
-            guard.alive.after(new Object(), Timeline.MILLI, () -> takeOver(incarnation, found, end));
-        }
+            commands.now();
+        };
+        guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
+                () -> takeOver(incarnation, check, found, 0));
     }
 
-    private Map<EpochKey, Ledger.Open> byKey() {
-        var all = new TreeMap<EpochKey, Ledger.Open>();
-        ledger.all().forEach((of, open) -> all.put(KernelCalls.key(of), open));
-        return all;
-    }
-
-    /// Whether nothing is under way for it, and nothing is left of what no daemon called online.
-    private boolean finish(GroupEpoch of, Ledger.Open it) throws IOException, RefusedException {
-        var lock = it.lock().writeLock();
-        if (!lock.tryLock()) {
-            return false;
-        }
+    private void takeOver(long incarnation, Check check, Found found, long waited) {
         try {
-            boolean gone = true;
-            for (var resource : deeds.unfinished(of, it)) {
-                deeds.kill(of, it, resource);
-                for (var put : List.copyOf(it.addresses().entrySet())) {
-                    if (put.getValue().resource().equals(resource)) {
-                        deeds.remove(it, resource, put.getKey());
-                    }
-                }
-                gone &= deeds.isGone(of, it, resource);
+            check.now();
+            if (!daemonChange.settle(incarnation, adding == 0 && waited >= DaemonChange.SETTLE_NANOS, check)) {
+                guard.alive.after(new Object(), Timeline.MILLI,
+                        () -> takeOver(incarnation, check, found, waited + Timeline.MILLI));
+                return;
             }
-            return gone;
-        } finally {
-            lock.unlock();
+            var page = daemonChange.page(new HandsRequest.TakeOver(incarnation, 0));
+            var left = new ArrayList<Left>();
+            for (var kept : page.kept()) {
+                left.add(left(kept));
+            }
+            found.accept(Optional.empty(), page.open().stream().map(HandsTwin::key).toList(), left);
+        } catch (RefusedException e) {
+            found.accept(Optional.of(e.answer().reason()), List.of(), List.of());
+        } catch (IOException | CodecException e) {
+            throw new IllegalStateException("a modelled guard can always list what runs", e);
         }
     }
 
-    private List<Left> left(EpochKey key, Ledger.Open it) {
-        var left = new ArrayList<>(List.of(new Left(key, Optional.empty(), Optional.empty())));
-        new TreeSet<>(it.memos().keySet()).forEach(resource -> left.add(new Left(key,
-                Optional.of(memos.get(Subject.of(key, new ResourceName(resource)))),
-                Optional.ofNullable((KernelCalls.Main) it.mains().get(resource)).map(KernelCalls.Main::process))));
-        return left;
+    private static EpochKey key(Claim claim) {
+        return KernelCalls.key(new GroupEpoch(claim.group(), claim.epoch()));
+    }
+
+    private Left left(Kept kept) throws RefusedException, CodecException {
+        var key = key(kept.claim());
+        return new Left(key, new ResourceName(kept.resource()),
+                kept.memo().equals(Kept.UNFINISHED) ? Optional.empty() : Optional.of(MemoCodec.decode(kept.memo())),
+                mainProcess(ledger.get(KernelCalls.epoch(key)), kept.resource()));
+    }
+
+    private static Optional<Kernel.Process> mainProcess(Ledger.Open it, String resource) {
+        return Optional.ofNullable((KernelCalls.Main) it.mains().get(resource)).map(KernelCalls.Main::process);
+    }
+
+    /// Runs the recorded stop command, after it has killed a start that is still running.
+    void undo(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
+        daemonChange.begins(new HandsRequest.Undo(claim(incarnation, of), resource.value(), 1));
+        Runnable stop = () -> cleanup.records.find(KernelCalls.epoch(of), resource.value()).ifPresentOrElse(
+                entry -> cleanup.stop(entry, true, stopped -> reply
+                        .accept(stopped ? Optional.empty() : Optional.of(HandsReason.SYSTEM), Optional.empty())),
+                reply::done);
+        within(incarnation, of, reply, it -> {
+            if (mainProcess(it, resource.value()).filter(process -> !process.completed()).isPresent()) {
+                killed(of, resource, it, (refused, _) -> refused.ifPresentOrElse(reply::no, stop),
+                        host.clock.now() + CLOSING);
+            } else {
+                stop.run();
+            }
+        });
     }
 
     void signal(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        forget(of, resource);
+        daemonChange.begins(new HandsRequest.Signal(claim(incarnation, of), resource.value(), TERM));
         within(incarnation, of, reply, it -> {
             deeds.signal(it, resource.value(), TERM, check(incarnation, of));
             reply.done();
@@ -255,7 +263,7 @@ final class HandsTwin {
     }
 
     void kill(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        forget(of, resource);
+        daemonChange.begins(new HandsRequest.Kill(claim(incarnation, of), resource.value()));
         within(incarnation, of, reply, it -> killed(of, resource, it, reply, host.clock.now() + CLOSING));
     }
 
@@ -300,7 +308,8 @@ final class HandsTwin {
     }
 
     void removeAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
-        forget(of, resource);
+        daemonChange.begins(new HandsRequest.RemoveAddress(claim(incarnation, of), resource.value(),
+                InetAddress.ofLiteral(ip), false));
         within(incarnation, of, reply, it -> removed(it, resource, InetAddress.ofLiteral(ip), reply));
     }
 
@@ -353,15 +362,15 @@ final class HandsTwin {
 
     /// Nobody else is in the epoch while its end is verified.
     void close(long incarnation, EpochKey of, Reply reply) {
-        perform(incarnation, of, reply, () -> closed(incarnation, of, reply, host.clock.now() + CLOSING));
+        perform(incarnation, of, reply, () -> closed(incarnation, of, commands(), reply, host.clock.now() + CLOSING));
     }
 
-    private void closed(long incarnation, EpochKey of, Reply reply, long end) {
+    private void closed(long incarnation, EpochKey of, Check commands, Reply reply, long end) {
         var it = ledger.find(KernelCalls.epoch(of));
         var lock = it.map(open -> open.lock().writeLock());
         if (lock.isPresent() && !lock.get().tryLock()) {
             if (host.clock.now() <= end) {
-                guard.alive.after(new Object(), Timeline.MILLI, () -> closed(incarnation, of, reply, end));
+                guard.alive.after(new Object(), Timeline.MILLI, () -> closed(incarnation, of, commands, reply, end));
             } else {
                 reply.no(HandsReason.BUSY);
             }
@@ -370,7 +379,7 @@ final class HandsTwin {
         attempt(reply, () -> {
             try {
                 if (world.keeps(Rule.A_RELEASE_CLOSES_THE_EPOCH)) {
-                    deeds.close(KernelCalls.epoch(of), check(incarnation, of));
+                    deeds.release(KernelCalls.epoch(of), cleanup.records, commands, check(incarnation, of));
                 } else if (it.isPresent()) {
                     deeds.requireStopped(KernelCalls.epoch(of), it.get());
                 }
@@ -391,12 +400,24 @@ final class HandsTwin {
 
     private void tearDown(long bound, Runnable done) {
         if (adding == 0 && isClear()) {
-            ledger.forgetOpen();
-            done.run();
+            if (world.keeps(Rule.A_TEARDOWN_RUNS_STOP_COMMANDS)) {
+                cleanup.stopAll(stopped -> tornDown(stopped, done));
+            } else {
+                tornDown(true, done);
+            }
         } else if (host.clock.now() >= bound) {
             host.fence();
         } else {
             guard.alive.after("hands", 500 * Timeline.MICRO, () -> tearDown(bound, done));
+        }
+    }
+
+    private void tornDown(boolean stopped, Runnable done) {
+        if (stopped) {
+            ledger.forgetOpen();
+            done.run();
+        } else {
+            host.fence();
         }
     }
 

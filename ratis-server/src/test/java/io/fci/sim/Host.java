@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.core.node.Orders.EpochKey;
 import io.fci.core.state.NodeName;
+import io.fci.guard.hands.Deeds;
+import io.fci.guard.hands.GuardHands;
+import io.fci.guard.hands.Ledger;
 import io.fci.guard.lease.Walls;
 import io.fci.guard.wire.Datagram;
 import io.fci.guard.wire.Profile;
@@ -17,6 +20,8 @@ import java.util.UUID;
 final class Host {
     private static final long HUNDREDTH = 10 * Timeline.MILLI;
     private static final long TICK = 3 * HUNDREDTH;
+    static final long SHUTDOWN = 20 * Timeline.SECOND;
+    private static final long KILL_TIMEOUT = 10 * Timeline.SECOND;
     private static final long WALL_LATE = 4 * Timeline.MILLI;
     /// A datagram and its answer are never under way for longer; a clock that stood still for less may go unnoticed.
     private static final long LONGEST_WAY = 1_500 * Timeline.MILLI;
@@ -27,6 +32,7 @@ final class Host {
     final MachineClock steered;
     final Profile profile;
     final Kernel kernel;
+    final RunDirectory run = new RunDirectory();
     final PowerSwitch power;
     private Optional<GuardTwin> guard = Optional.empty();
     private Optional<DaemonTwin> daemon = Optional.empty();
@@ -111,7 +117,7 @@ final class Host {
 
     /// How long an address lives without being kept: whole seconds of the lease and one more.
     int addressSeconds() {
-        return Math.toIntExact(Math.ceilDiv(profile.leaseNanos(), Timeline.SECOND) + 1);
+        return GuardHands.lifetimeSeconds(profile);
     }
 
     // ---- begin and end
@@ -151,9 +157,28 @@ final class Host {
         restartsAt = OptionalLong.empty();
         boots++;
         kernel.crash();
+        run.clear();
         unaware = OptionalLong.empty();
         clock.go();
         steered.go();
+    }
+
+    /// A graceful reboot. The service manager waits for a limited time only.
+    ///
+    /// @param drained runs when the guard gives up its lease
+    void reboot(Runnable drained) {
+        guard().filter(_ -> hasLauncher()).ifPresent(g -> {
+            world.note(name + " shuts down");
+            Runnable restart = () -> {
+                crash();
+                world.time.after(world.extras.between(Timeline.SECOND, 4 * Timeline.SECOND), this::boot);
+            };
+            later(SHUTDOWN + KILL_TIMEOUT, restart);
+            g.alive.now("stop", () -> g.drain(g.now() + SHUTDOWN, () -> {
+                drained.run();
+                g.stop(() -> later(200 * Timeline.MILLI, restart));
+            }));
+        });
     }
 
     /// What the guard counts its lease by.
@@ -236,17 +261,35 @@ final class Host {
     /// The guard cleans first, says who it is afterwards.
     private void startGuard() {
         var alive = life();
-        alive.after("main", world.dice.delay(500 * Timeline.MILLI, 2 * Timeline.SECOND), () -> clean(alive));
+        alive.after("main", world.dice.delay(500 * Timeline.MILLI, 2 * Timeline.SECOND),
+                () -> clean(alive, clock.now() + KILL_TIMEOUT));
         starting = alive;
     }
 
-    private void clean(Alive alive) {
+    private void clean(Alive alive, long deadline) {
         kernel.killAll();
         kernel.removeAddresses();
-        if (!kernel.removePlaces()) {
-            alive.after("main", Timeline.MILLI, () -> clean(alive));
+        if (!world.keeps(Rule.A_NEW_GUARD_RUNS_STOP_COMMANDS)) {
+            run.clear();
+        }
+        boolean killed = kernel.removePlaces();
+        if (!killed && (clock.now() < deadline || run.numbers().isEmpty())) {
+            alive.after("main", Timeline.MILLI, () -> clean(alive, deadline));
             return;
         }
+        var calls = new KernelCalls(world, this);
+        new CleanupTwin(world, this, alive, new Deeds(calls, calls, new Ledger())).stopAll(stopped -> {
+            if (killed && stopped) {
+                cleaned(alive);
+            } else {
+                world.note(name + ": its new guard cannot stop what was left, and exits");
+                alive.die();
+                launcher.after("loop", Timeline.SECOND, this::startGuard);
+            }
+        });
+    }
+
+    private void cleaned(Alive alive) {
         clean();
         endDaemon();
         guards++;

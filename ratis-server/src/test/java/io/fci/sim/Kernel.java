@@ -1,6 +1,8 @@
 package io.fci.sim;
 
 import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +17,25 @@ final class Kernel {
     static final class Process {
         final EpochKey of;
         final ResourceName resource;
+        final ResourceKind.Program program;
+        /// It has exited with success, and its resource stays until it is dismissed.
+        private boolean completed;
         private boolean dying;
         private boolean gone;
         private boolean stuck;
 
-        Process(EpochKey of, ResourceName resource) {
+        Process(EpochKey of, ResourceName resource, ResourceKind.Program program) {
+            this.program = program;
             this.of = of;
             this.resource = resource;
+        }
+
+        boolean completes() {
+            return program.process().readiness() instanceof Readiness.Completed;
+        }
+
+        boolean completed() {
+            return completed;
         }
 
         boolean gone() {
@@ -38,6 +52,7 @@ final class Kernel {
         void ended(Process process);
     }
 
+    final LastingEffects effects;
     private final Dice dice;
     private final MachineClock clock;
     /// What its timers count.
@@ -51,6 +66,7 @@ final class Kernel {
 
     Kernel(Dice dice, MachineClock clock, MachineClock steered, Watcher watcher, boolean gated,
             long slowestDeath) {
+        this.effects = new LastingEffects(clock);
         this.dice = dice;
         this.clock = clock;
         this.steered = steered;
@@ -79,7 +95,33 @@ final class Kernel {
             return;
         }
         place.add(process);
+        if (process.program.outlivesProcesses()) {
+            effects.add(process);
+        }
+        if (process.completes()) {
+            complete(process, place);
+        }
         watcher.begins(process.of);
+    }
+
+    private void complete(Process process, List<Process> place) {
+        clock.after(dice.delay(200 * Timeline.MILLI, Timeline.SECOND), () -> {
+            if (process.gone || process.dying) {
+                return;
+            }
+            if (process.stuck) {
+                complete(process, place);
+            } else {
+                process.gone = true;
+                process.completed = true;
+                place.remove(process);
+            }
+        });
+    }
+
+    void dismiss(Process completed) {
+        completed.completed = false;
+        watcher.ended(completed);
     }
 
     List<EpochKey> open() {
@@ -213,6 +255,7 @@ final class Kernel {
                 acting.add(of);
             }
         });
+        effects.all().forEach(effect -> acting.add(effect.of));
         if (!addresses().isEmpty() && gateOpen()) {
             addresses.values().forEach(address -> acting.add(address.of()));
         }
@@ -226,6 +269,7 @@ final class Kernel {
     void crash() {
         places.values().forEach(place -> place.forEach(process -> process.gone = true));
         places.clear();
+        effects.clear();
         addresses.clear();
         gateUntil = Long.MIN_VALUE;
     }

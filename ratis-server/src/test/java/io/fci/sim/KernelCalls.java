@@ -45,6 +45,10 @@ final class KernelCalls implements Places, HostAddresses {
     record Main(World world, Host host, Kernel.Process process) implements Signalable {
         @Override
         public boolean signal(int signo) {
+            if (process.completed()) {
+                host.kernel.dismiss(process);
+                return true;
+            }
             if (process.gone()) {
                 return false;
             }

@@ -111,7 +111,7 @@ final class MonitorTwin {
 
     /// What runs here; when the line ends before the answer, the lease is taken for lost.
     private void ask(long incarnation) {
-        daemon.line().ifPresent(to -> to.toGuard(() -> to.guard.hands.takeOver(incarnation, (refused, left) -> {
+        daemon.line().ifPresent(to -> to.toGuard(() -> to.guard.hands.takeOver(incarnation, (refused, open, left) -> {
             if (refused.isEmpty()) {
                 to.guard.tookOver(to);
             }
@@ -124,13 +124,34 @@ final class MonitorTwin {
                 } else {
                     taking = 0;
                     upkeep.lease(OptionalLong.of(incarnation));
+                    open.forEach(upkeep::inherited);
                     left.forEach(each -> each.memo().ifPresentOrElse(memo -> inherit(incarnation, each, memo),
-                            () -> upkeep.inherited(each.key())));
+                            () -> unfinished(incarnation, each)));
                     early.forEach(this::ended);
                     early.clear();
                 }
             }));
         })));
+    }
+
+    void endsAt(long millis) {
+        input(() -> upkeep.endsAt(millis));
+    }
+
+    void stopAll() {
+        input(upkeep::stopAll);
+    }
+
+    boolean isBare() {
+        return upkeep.isBare();
+    }
+
+    private void unfinished(long incarnation, HandsTwin.Left left) {
+        if (world.keeps(Rule.A_NEW_DAEMON_FINISHES_STOPS)) {
+            var memo = upkeep.unfinished(left.key(), left.resource(), daemon.replica.state(), now());
+            living.put(Subject.of(left.key(), left.resource()), new Living(memo.attempt(),
+                    new AgentTwin(world, daemon, incarnation, left.key(), memo.spec(), false)));
+        }
     }
 
     private void inherit(long incarnation, HandsTwin.Left left, Memo memo) {
@@ -176,7 +197,7 @@ final class MonitorTwin {
             }
             case Deed.Stop(var number, var s, var allowed, _) -> begin(number, agent(s).stop(allowed));
             case Deed.Check(var number, var s, var asks) -> begin(number, asks.isPresent()
-                    ? agent(s).ask()
+                    ? agent(s).ask(asks.get())
                     : agent(s).check());
             case Deed.Close(var number, var s) -> begin(number,
                     AgentTwin.Doing.of(daemon, (hands, reply) -> hands.close(s.incarnation(), s.owned(), reply)));

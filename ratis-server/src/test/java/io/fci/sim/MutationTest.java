@@ -46,6 +46,14 @@ class MutationTest {
                 broken(323, Rule.A_DEVICE_IS_ASKED_FOR_THE_STATE),
                 broken(172, Rule.A_CLOSED_PORT_PROVES_NOTHING),
                 broken(214, Rule.A_WATCHDOG_ENDS_WHAT_IS_STUCK),
+                broken(6000, Rule.A_TEARDOWN_RUNS_STOP_COMMANDS),
+                broken(6000, Rule.A_NEW_GUARD_RUNS_STOP_COMMANDS),
+                broken(6006, Rule.A_FAILED_STOP_STAYS_ON_RECORD),
+                broken(6006, Rule.AN_UNREADABLE_RECORD_IS_NOT_STOPPED),
+                broken(6006, Rule.CLEANUP_CONTINUES_AFTER_A_FAILURE),
+                broken(6000, Rule.CLEANUP_STOPS_DEPENDENTS_FIRST),
+                broken(6138, Rule.A_NEW_DAEMON_FINISHES_STOPS),
+                broken(6000, Rule.A_SHUTDOWN_DRAINS_THE_NODE),
                 // Alone it leaves groups that never start: the launcher does what the guard does not, and nobody tells anybody.
                 broken(201, Rule.THE_LEASE_ENDS_EVERYTHING, Rule.THE_LAUNCHER_WATCHES_THE_DEADLINE));
     }
@@ -56,7 +64,9 @@ class MutationTest {
         return DynamicTest.dynamicTest(broken.toString(), () -> {
             // Any will do: each run is on its own.
             boolean found = finds(seed, broken)
-                    || LongStream.rangeClosed(1, SEEDS).parallel().anyMatch(other -> finds(other, broken));
+                    || LongStream.rangeClosed(1, SEEDS).parallel()
+                            .map(i -> World.hasServices(seed) ? seed + i * World.SERVICES_EVERY : i)
+                            .anyMatch(other -> finds(other, broken));
             assertThat(found).as("a run of %s seeds that sees %s broken", SEEDS, broken).isTrue();
         });
     }

@@ -47,6 +47,10 @@ final class Nemesis {
     }
 
     private void strike() {
+        if (world.services && world.extras.oneIn(2)) {
+            strikeService(world.extras.pick(world.hosts()));
+            return;
+        }
         if (world.outfit.sticks() && world.extras.oneIn(3)) {
             stick();
             return;
@@ -90,6 +94,38 @@ final class Nemesis {
                 } else {
                     crash(host());
                 }
+            }
+        }
+    }
+
+    private void strikeService(Host host) {
+        if (host.kernel.effects.all().isEmpty() || host.clock.stopped()) {
+            return;
+        }
+        var extras = world.extras;
+        var effect = extras.pick(host.kernel.effects.all());
+        long duration = extras.between(2 * Timeline.SECOND, 15 * Timeline.SECOND);
+        switch (extras.roll(7)) {
+            case 0 -> host.reboot(() -> {});
+            case 1 -> {
+                world.note(host + ": " + effect + " disappears");
+                host.kernel.effects.remove(effect);
+            }
+            case 2 -> host.run.open().find(KernelCalls.epoch(effect.of), effect.resource.value()).ifPresent(entry -> {
+                world.note(host + ": the record of " + effect + " is unreadable");
+                effect.orphaned = true;
+                host.run.damage(entry.number());
+                lasting(duration, host.run::repair);
+                // Only a new guard reads it.
+                if (host.hasLauncher()) {
+                    host.killGuard();
+                }
+            });
+            case 3 -> host.killDaemon();
+            default -> {
+                effect.fault = extras.oneIn(2) ? LastingEffects.StopFault.FAILS : LastingEffects.StopFault.HANGS;
+                world.note(host + ": the stop command of " + effect + " " + effect.fault);
+                lasting(duration, () -> effect.fault = LastingEffects.StopFault.NONE);
             }
         }
     }
@@ -311,6 +347,8 @@ final class Nemesis {
         world.log.quiet();
         stuck.forEach(s -> s.host().kernel.unstick(s.process()));
         for (var host : world.hosts()) {
+            host.run.repair();
+            host.kernel.effects.all().forEach(effect -> effect.fault = LastingEffects.StopFault.NONE);
             host.wake();
             host.boot();
             host.guard().ifPresent(g -> g.alive.thaw());

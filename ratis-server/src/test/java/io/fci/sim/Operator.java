@@ -4,11 +4,15 @@ import io.fci.core.log.Command;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
 import io.fci.core.state.Fencing;
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.Provision;
+import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -157,6 +161,9 @@ final class Operator {
     }
 
     private GroupSpec spec(int i) {
+        if (world.services && i != 2) {
+            return spec(services(i));
+        }
         if (i == 0) {
             // Without an address nothing but the protocol keeps a second owner from starting.
             return spec(List.of(process("app", List.of())));
@@ -167,6 +174,22 @@ final class Operator {
         var app = process("app", needs("name"));
         var log = process("log", needs("app"));
         return spec(i == 2 || world.outfit == Outfit.ECHOING ? List.of(ip, name, app, log) : List.of(ip, name, app));
+    }
+
+    /// Without an address, which would be a second line of defence.
+    private List<ResourceSpec> services(int i) {
+        if (i % 3 == 0) {
+            return List.of(
+                    resource("disk", List.of(), new FileSystem("/dev/d" + i, "/srv/" + i, "ext4", "", true, false)),
+                    resource("db", needs("disk"),
+                            new OcfAgent("heartbeat:mysql", new TreeMap<>(), List.of(), 1_000, List.of(), false)),
+                    process("app", needs("db")));
+        }
+        var oneShot = new ResourceKind.Process(List.of("/usr/bin/up"), new TreeMap<>(), Optional.empty(),
+                Optional.empty(), ResourceKind.Process.SIGTERM, List.of("/usr/bin/down"), new Readiness.Completed(),
+                Provision.usual());
+        return List.of(resource("setup", List.of(), oneShot),
+                resource("app", needs("setup"), new ResourceKind.SystemdUnit("app" + i + ".service")));
     }
 
     private ResourceSpec process(String name, List<ResourceSpec.AnyOf> needs) {

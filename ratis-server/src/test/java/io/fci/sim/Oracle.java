@@ -16,6 +16,7 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.view.GroupStates;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -111,11 +112,48 @@ final class Oracle {
                     world.note("log: " + c.node() + " is up as incarnation " + entry.after().revision());
                     over(c.node(), c.previousIncarnation(), false);
                 }
-                case Command.Released c ->
+                case Command.Released c -> {
                     world.note("log: " + c.node() + " released " + c.group() + "." + c.epoch());
+                    released(world.host(c.node()), new EpochKey(c.group(), c.epoch()));
+                }
                 default -> {
                 }
             }
+        }
+    }
+
+    private static void released(Host host, EpochKey key) {
+        for (var effect : host.kernel.effects.all()) {
+            if (effect.of.equals(key)) {
+                throw new Violation(host + " released a group while " + effect + " is active");
+            }
+        }
+    }
+
+    /// The cleanup that began at `begun`, by the machine's clock, runs the stop command of `effect`.
+    void cleanupStops(Host host, LastingEffects.Lasting effect, long begun) {
+        untried(host.kernel.effects.above(effect), begun).ifPresent(later -> {
+            throw new Violation(host + " stops " + effect + " before " + later);
+        });
+    }
+
+    void cleanupIsOver(Host host, long begun, boolean succeeded) {
+        if (succeeded && !host.kernel.effects.all().isEmpty()) {
+            throw new Violation(host + " reports everything stopped, but has " + host.kernel.effects.all());
+        }
+        untried(host.kernel.effects.all(), begun).ifPresent(effect -> {
+            throw new Violation(host + " ends its cleanup and has not tried to stop " + effect);
+        });
+    }
+
+    private static Optional<LastingEffects.Lasting> untried(List<LastingEffects.Lasting> effects, long begun) {
+        return effects.stream().filter(effect -> !effect.orphaned && effect.touched < begun).findFirst();
+    }
+
+    /// A healthy node that shuts down gives up its lease.
+    void drained(Host host) {
+        if (!host.kernel.acting().isEmpty()) {
+            throw new Violation(host + " shuts down and has not stopped " + host.kernel.acting());
         }
     }
 
@@ -219,7 +257,8 @@ final class Oracle {
         return group.inEffect().resources().stream().filter(spec -> spec.kind() instanceof ResourceKind.Program)
                 .map(ResourceSpec::name)
                 .filter(name -> group.resources().get(name).phase() == ResourceState.Phase.ONLINE
-                        && !kernel.running(new EpochKey(group.name(), owned.epoch()), name))
+                        && !kernel.running(new EpochKey(group.name(), owned.epoch()), name)
+                        && kernel.effects.find(new EpochKey(group.name(), owned.epoch()), name).isEmpty())
                 .findFirst().map(name -> name + " of group " + group.name() + " is called online and does not run"
                         + owners(group));
     }

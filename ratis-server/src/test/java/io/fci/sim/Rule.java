@@ -79,7 +79,23 @@ enum Rule {
     A_WATCHDOG_ENDS_WHAT_IS_STUCK,
     /// A node whose last life a group waits for says that it is over, also when it is down already. Without it the group
     /// waits for a fencing device, although nothing of it is left.
-    WHO_IS_AWAITED_SAYS_THAT_IT_IS_OVER;
+    WHO_IS_AWAITED_SAYS_THAT_IT_IS_OVER,
+    /// A teardown runs the recorded stop commands before it reports that the incarnation is over.
+    A_TEARDOWN_RUNS_STOP_COMMANDS,
+    /// A new guard runs the stop commands that its predecessor recorded.
+    A_NEW_GUARD_RUNS_STOP_COMMANDS,
+    /// A record is removed only when its stop command has succeeded.
+    A_FAILED_STOP_STAYS_ON_RECORD,
+    /// A record that cannot be read keeps the node out of the cluster.
+    AN_UNREADABLE_RECORD_IS_NOT_STOPPED,
+    /// A stop command that fails or hangs keeps no other from running.
+    CLEANUP_CONTINUES_AFTER_A_FAILURE,
+    /// Within a group, the resource that started last stops first.
+    CLEANUP_STOPS_DEPENDENTS_FIRST,
+    /// A new daemon stops what its predecessor was starting or stopping. Without it a group can stay "stopping".
+    A_NEW_DAEMON_FINISHES_STOPS,
+    /// A node that shuts down stops its groups before it gives up its lease.
+    A_SHUTDOWN_DRAINS_THE_NODE;
 
     static Optional<Rule> ofWord(String word) {
         return Arrays.stream(values()).filter(rule -> rule.word().equals(word)).findFirst();

@@ -57,6 +57,14 @@ record Run(long seed, Set<Rule> broken, Optional<String> violation, List<String>
         nemesis.heal();
         world.mend();
         operator.tidy();
+        if (world.services) {
+            // A shutdown that began among the faults may still end with a reboot.
+            pass(world, world.time.now() + 2 * Host.SHUTDOWN);
+            rest(world, Optional.empty(), REST);
+            var host = world.extras.pick(world.hosts());
+            host.reboot(() -> world.oracle.drained(host));
+            pass(world, world.time.now() + Host.SHUTDOWN);
+        }
         rest(world, Optional.empty(), REST);
         withoutLeasePlane(world);
         world.oracle.nothingLost();

@@ -19,6 +19,8 @@ final class World {
     private static final int REMEMBERED = 60;
     /// Chosen so that the runs of the seeds that were kept before stay what they were.
     private static final int EXTRAS = 22_159;
+    private static final long FIRST_WITH_SERVICES = 6_000;
+    static final int SERVICES_EVERY = 6;
     private static final int PORTS = 7_919;
     private static final int STEERING = 104_729;
     private static final int CHECKS = 424;
@@ -30,6 +32,9 @@ final class World {
     /// For everything that not every run has, so that the others stay as they are.
     final Dice extras;
     final Outfit outfit;
+    /// Whether groups have file systems, OCF agents, units and one-shots, and nodes shut down gracefully. The lease
+    /// does not cover such resources, so these clusters are fenced.
+    final boolean services;
     /// In one of six runs the processes have health checks; empty: in this one they have none.
     private final Optional<Dice> answers;
     /// Before the power switches there are devices that close the ports of machines and leave them running.
@@ -60,7 +65,8 @@ final class World {
         this.dice = new Dice(seed);
         this.broken = broken;
         this.extras = new Dice(seed * 31 + EXTRAS);
-        this.outfit = Outfit.of(extras);
+        this.services = hasServices(seed);
+        this.outfit = services ? Outfit.FENCED : Outfit.of(extras);
         this.ports = outfit == Outfit.FENCED && new Dice(seed * 31 + PORTS).oneIn(3);
         var checks = new Dice(seed * 31 + CHECKS);
         this.answers = checks.oneIn(6) ? Optional.of(checks) : Optional.empty();
@@ -90,6 +96,10 @@ final class World {
             hosts.add(host);
             byName.put(name, host);
         }
+    }
+
+    static boolean hasServices(long seed) {
+        return seed >= FIRST_WITH_SERVICES && seed % SERVICES_EVERY == 0;
     }
 
     boolean keeps(Rule rule) {

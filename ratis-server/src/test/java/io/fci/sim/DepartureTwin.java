@@ -1,0 +1,76 @@
+package io.fci.sim;
+
+import io.fci.core.log.Command;
+import io.fci.core.log.Proposal;
+import io.fci.core.state.Drain;
+import io.fci.core.view.Shutdown;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The thread of a daemon that shuts its node down gracefully: does what the real [Shutdown] decides.
+final class DepartureTwin {
+    private static final String THREAD = "departure";
+    private static final long POLL = 200 * Timeline.MILLI;
+
+    private final Host host;
+    private final DaemonTwin daemon;
+    private boolean begun;
+    private boolean proposing;
+    private OptionalLong stoppedAt = OptionalLong.empty();
+
+    DepartureTwin(Host host, DaemonTwin daemon) {
+        this.host = host;
+        this.daemon = daemon;
+    }
+
+    /// The node holds a lease again, and removes the mark of its last shutdown.
+    void back() {
+        if (!begun && daemon.replica.state().node(host.name).filter(Shutdown::isMarked).isPresent()) {
+            propose(new Command.ResumeNode(host.name, Command.ResumeNode.Back.STAY));
+            daemon.alive.after(THREAD, POLL, this::back);
+        }
+    }
+
+    void begin(long withinMillis) {
+        if (!begun) {
+            begun = true;
+            daemon.monitor.endsAt(host.clock.millis() + withinMillis);
+            round(host.clock.millis());
+        }
+    }
+
+    private void round(long told) {
+        long now = host.clock.millis();
+        if (stoppedAt.isEmpty() && daemon.monitor.isBare()) {
+            stoppedAt = OptionalLong.of(now);
+        }
+        var since = stoppedAt.isEmpty() ? stoppedAt : OptionalLong.of(now - stoppedAt.getAsLong());
+        switch (Shutdown.next(daemon.replica.state(), host.name, now - told, since)) {
+            case MARK -> drain(true);
+            case GIVE_AWAY -> {
+                drain(false);
+                daemon.monitor.stopAll();
+            }
+            case STOP -> daemon.monitor.stopAll();
+            case WAIT -> {
+            }
+            case END -> {
+                daemon.line().ifPresent(to -> to.toGuard(to.guard::emptied));
+                return;
+            }
+        }
+        daemon.alive.after(THREAD, POLL, () -> round(told));
+    }
+
+    private void drain(boolean keepGroups) {
+        propose(new Command.DrainNode(host.name, Shutdown.words(host.name), Optional.empty(), keepGroups, !keepGroups,
+                Drain.MOST_PARALLEL));
+    }
+
+    private void propose(Command command) {
+        if (!proposing) {
+            proposing = true;
+            daemon.replica.propose(Proposal.of(command), _ -> proposing = false);
+        }
+    }
+}
