@@ -16,6 +16,8 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.upkeep.Deed;
 import io.fci.core.upkeep.Result;
@@ -377,7 +379,7 @@ public final class Monitor implements AutoCloseable {
             }
             case Deed.Check(var number, var step, var asks) -> {
                 var agent = residents.agent(step);
-                begin(number, step, () -> check(agent, asks));
+                begin(number, step, () -> withOutput(step, asks, check(agent, asks)));
             }
             case Deed.Close(var number, var step) -> {
                 closing.add(number);
@@ -411,6 +413,19 @@ public final class Monitor implements AutoCloseable {
             agent.start();
             return new Result.Done(agent.leavesDoubt(), Optional.empty());
         });
+    }
+
+    /// A start program that is still running has only its output to explain why, should it time out.
+    private Result withOutput(Step.Check step, Optional<HealthCheck> asked, Result result) {
+        if (result instanceof Result.Answered(var passed, var words) && !passed
+                && asked.orElseThrow().way() instanceof HealthCheck.Itself
+                && step.resource().kind() instanceof ResourceKind.Program program
+                && program.process().readiness() instanceof Readiness.Completed) {
+            var name = step.resource().name().value();
+            return new Result.Answered(false, words + printed.lastWords(step.owned().group().value(), name,
+                    text -> withoutSecrets(step.owned(), name, text)).join());
+        }
+        return result;
     }
 
     private static Result check(Agent agent, Optional<HealthCheck> asks)
