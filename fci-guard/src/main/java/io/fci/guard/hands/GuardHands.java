@@ -394,7 +394,8 @@ public final class GuardHands {
                 var child = processHands.spawn(of, open, spawn, leaseFiles.path(of), it -> it, check);
                 // Answered before it is watched, so that nobody hears of the end before the beginning.
                 reply.accept(new HandsAnswer.Spawned(child.pid()));
-                reaper.watch(child, ending -> ended(of, spawn.resource(), open, child, child.pid(), ending));
+                reaper.watch(child, processHands.afterEscapeCheck(of, spawn.resource(),
+                        ending -> ended(of, spawn.resource(), open, child, child.pid(), ending)));
             }
             case HandsRequest.Notified how -> services.start(of, open, spawn, how, leaseFiles.path(of), check, reply,
                     (service, ending) -> ended(of, spawn.resource(), open, service, service.pid(), ending));

@@ -89,7 +89,7 @@ final class Services {
         var service = new Background(new Home(of, request.resource()), how.pidFile().map(Path::of), ended::accept);
         var child = hands.spawn(of, open, request, leaseFile, service::begin, check);
         reply.accept(new HandsAnswer.Spawned(child.pid()));
-        reaper.watch(child, service::started);
+        reaper.watch(child, hands.afterEscapeCheck(of, request.resource(), service::started));
     }
 
     /// Starts the program of a resource of which nothing has to run when that has ended.
@@ -108,10 +108,10 @@ final class Services {
             throw e;
         }
         reply.accept(new HandsAnswer.Spawned(child.pid()));
-        reaper.watch(child, ending -> {
+        reaper.watch(child, hands.afterEscapeCheck(of, request.resource(), ending -> {
             tracked.close();
             service.started(ending);
-        });
+        }));
     }
 
     /// Starts the program of a resource that looks after what the service manager runs.
@@ -148,7 +148,7 @@ final class Services {
             var child = hands.spawn(of, open, started, leaseFile, service::begin, check);
             // Answered before it is watched, so that nobody hears of the end before the beginning.
             reply.accept(new HandsAnswer.Spawned(child.pid()));
-            reaper.watch(child, ending -> service.ended(child, ending));
+            reaper.watch(child, hands.afterEscapeCheck(of, request.resource(), ending -> service.ended(child, ending)));
         } catch (IOException | RefusedException e) {
             tracked.close();
             service.forget();
