@@ -5,6 +5,7 @@ import io.fci.core.log.Command;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
 import io.fci.journal.Journal;
+import io.fci.raft.support.Causes;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

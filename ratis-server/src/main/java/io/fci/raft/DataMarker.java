@@ -2,6 +2,9 @@ package io.fci.raft;
 
 import io.fci.config.NodeConfig;
 import io.fci.core.state.NodeName;
+import io.fci.raft.support.Causes;
+import io.fci.raft.support.Durable;
+import io.fci.raft.workaround.TermAndVote;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

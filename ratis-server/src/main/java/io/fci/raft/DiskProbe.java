@@ -1,5 +1,6 @@
 package io.fci.raft;
 
+import io.fci.raft.support.Causes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

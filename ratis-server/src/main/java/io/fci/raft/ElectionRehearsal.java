@@ -6,6 +6,7 @@ import io.fci.core.log.Command;
 import io.fci.core.log.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.guard.wire.Profile;
+import io.fci.raft.support.Causes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

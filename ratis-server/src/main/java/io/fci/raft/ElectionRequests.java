@@ -3,6 +3,7 @@ package io.fci.raft;
 import io.fci.core.state.NodeName;
 import io.fci.core.view.Handover.Follower;
 import io.fci.journal.NotDecided.NotDone;
+import io.fci.raft.support.Causes;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Optional;

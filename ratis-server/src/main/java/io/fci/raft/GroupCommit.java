@@ -9,6 +9,7 @@ import io.fci.core.log.Proposal;
 import io.fci.core.state.State;
 import io.fci.proto.journal.EntryProto;
 import io.fci.raft.forward.Decision;
+import io.fci.raft.support.Causes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.fci.base.Clock;
 import io.fci.core.log.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.raft.forward.Decision;
+import io.fci.raft.support.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,7 @@ import io.fci.journal.NotDecided.MaybeDone;
 import io.fci.journal.NotDecided.NotDone;
 import io.fci.raft.forward.Decision;
 import io.fci.raft.forward.Forwarder;
+import io.fci.raft.support.Causes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,13 @@ import io.fci.codec.log.OutcomeCodec;
 import io.fci.config.NodeConfig;
 import io.fci.core.state.NodeName;
 import io.fci.journal.Journal.Leadership;
+import io.fci.raft.support.Causes;
+import io.fci.raft.workaround.Campaigns;
+import io.fci.raft.workaround.CommitRecord;
+import io.fci.raft.workaround.LastContact;
+import io.fci.raft.workaround.Reconnecting;
+import io.fci.raft.workaround.SnapshotDirectory;
+import io.fci.raft.workaround.TermAndVote;
 import io.fci.tls.Credentials;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -75,7 +82,7 @@ final class RatisServer {
     }
 
     Reconnecting reconnecting(Timing timing) {
-        return new Reconnecting(server, group, others, client, calls, timing);
+        return new Reconnecting(server, group, others, client, calls, timing.silence(), timing.request());
     }
 
     /// @param client under which the requests of this member go; one per process, because call numbers are never reused

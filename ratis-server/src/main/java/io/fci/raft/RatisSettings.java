@@ -1,7 +1,9 @@
 package io.fci.raft;
 
 import io.fci.config.NodeConfig;
-import io.fci.raft.plugin.PromptGrpc;
+import io.fci.raft.workaround.Admission;
+import io.fci.raft.workaround.NoVotes;
+import io.fci.raft.workaround.PromptGrpc;
 import io.fci.tls.Credentials;
 import io.fci.tls.NodeCertificates;
 import java.io.File;

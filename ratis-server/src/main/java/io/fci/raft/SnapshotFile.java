@@ -4,6 +4,7 @@ import io.fci.codec.log.CodecException;
 import io.fci.codec.log.StateCodec;
 import io.fci.codec.log.StateCodec.Snapshot;
 import io.fci.codec.log.StateDigest;
+import io.fci.raft.support.Durable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

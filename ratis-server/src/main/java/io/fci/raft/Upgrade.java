@@ -6,6 +6,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.journal.Journal;
+import io.fci.raft.support.Causes;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;

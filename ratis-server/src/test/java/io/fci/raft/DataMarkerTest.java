@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.config.NodeConfig;
 import io.fci.core.state.NodeName;
+import io.fci.raft.workaround.TermAndVote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

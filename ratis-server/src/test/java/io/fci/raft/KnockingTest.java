@@ -2,6 +2,7 @@ package io.fci.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.raft.workaround.Knocking;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import io.fci.base.Clock;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -8,7 +8,7 @@ import org.apache.ratis.server.DivisionInfo;
 ///
 /// Each answer of the API tells it, and Ratis describes all peers anew for whoever asks: so what it said serves for some milliseconds,
 /// and grows older meanwhile.
-final class LastContact {
+public final class LastContact {
     private static final long KEPT_MILLIS = 5;
 
     private final Clock clock;
@@ -16,12 +16,12 @@ final class LastContact {
 
     private record Said(long atNanos, long term, long millisAgo) {}
 
-    LastContact(Clock clock) {
+    public LastContact(Clock clock) {
         this.clock = clock;
     }
 
     /// Negative: never.
-    long millisAgo(DivisionInfo division) {
+    public long millisAgo(DivisionInfo division) {
         var last = said;
         long now = clock.monotonicNanos();
         long since = (now - last.atNanos()) / 1_000_000;

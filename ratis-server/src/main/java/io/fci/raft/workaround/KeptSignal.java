@@ -1,4 +1,4 @@
-package io.fci.raft.plugin;
+package io.fci.raft.workaround;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

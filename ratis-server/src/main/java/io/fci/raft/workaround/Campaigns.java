@@ -1,7 +1,8 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import io.fci.core.state.NodeName;
 import io.fci.core.view.Handover.Follower;
+import io.fci.raft.support.Causes;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /// Elections at a moment of our choosing, in Ratis' words. They are Raft's own: what they cost at worst is one that was not
 /// needed.
-final class Campaigns {
+public final class Campaigns {
     private static final Logger LOG = LoggerFactory.getLogger(Campaigns.class);
 
     /// Ratis gives up after this; one that hands over takes no entries meanwhile.
@@ -37,14 +38,14 @@ final class Campaigns {
     private volatile CompletableFuture<Boolean> handing = CompletableFuture.completedFuture(false);
 
     /// @param calls the counter of this client's calls
-    Campaigns(RaftServer server, RaftGroupId group, ClientId client, AtomicLong calls) {
+    public Campaigns(RaftServer server, RaftGroupId group, ClientId client, AtomicLong calls) {
         this.server = server;
         this.group = group;
         this.client = client;
         this.calls = calls;
     }
 
-    SortedMap<NodeName, Follower> followers() throws IOException {
+    public SortedMap<NodeName, Follower> followers() throws IOException {
         var division = server.getDivision(group);
         return followers(division.getInfo().getRoleInfoProto(), division.getInfo().getFollowerMatchIndices(),
                 division.getRaftLog().getNextIndex() - 1);
@@ -67,7 +68,7 @@ final class Campaigns {
         return followers;
     }
 
-    CompletableFuture<Boolean> handOver(NodeName to) throws IOException {
+    public CompletableFuture<Boolean> handOver(NodeName to) throws IOException {
         var request = new TransferLeadershipRequest(client, server.getId(), group, calls.incrementAndGet(),
                 RaftPeerId.valueOf(to.value()), HAND_OVER_MILLIS);
         var done = server.transferLeadershipAsync(request)
@@ -91,7 +92,7 @@ final class Campaigns {
     /// What a leader would send to whom it hands over, said to this node by itself: it stands at once and without asking
     /// first whether the others hear a leader. Refused when its last entry is of an older term than the leader's, or when it
     /// is no follower; then the timeout does the work.
-    void standAgainst(NodeName leader) throws IOException {
+    public void standAgainst(NodeName leader) throws IOException {
         var division = server.getDivision(group);
         var own = division.getRaftLog().getLastEntryTermIndex();
         var last = own != null ? own : division.getStateMachine().getLastAppliedTermIndex();

@@ -1,4 +1,4 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import io.fci.tls.NodeCertificates;
 import java.util.EnumSet;
@@ -14,10 +14,10 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /// The Raft port is for nodes, and for what servers of a log say to each other. Ratis serves its clients and administrators there too,
 /// who may write entries and remove the whole log; in this program the node itself does what is needed of that.
-final class Admission implements GrpcServices.Customizer, ServerInterceptor {
+public final class Admission implements GrpcServices.Customizer, ServerInterceptor {
     private final NodeCertificates members;
 
-    Admission(NodeCertificates members) {
+    public Admission(NodeCertificates members) {
         this.members = members;
     }
 

@@ -1,4 +1,4 @@
-package io.fci.raft.plugin;
+package io.fci.raft.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

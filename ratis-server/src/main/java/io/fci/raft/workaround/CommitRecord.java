@@ -1,4 +1,4 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import java.io.IOException;
 import java.util.function.LongSupplier;
@@ -7,8 +7,8 @@ import org.apache.ratis.server.RaftServer;
 
 /// Writes into the log, while this node leads, how far it is committed: a node that starts and finds no majority applies that much, and
 /// can say what was. Nothing rests on it, since the next leader commits all of it again. Called by one thread.
-final class CommitRecord implements Runnable {
-    static final long EVERY_MILLIS = 250;
+public final class CommitRecord implements Runnable {
+    public static final long EVERY_MILLIS = 250;
 
     private final RaftServer server;
     private final RaftGroupId group;
@@ -18,7 +18,7 @@ final class CommitRecord implements Runnable {
     private boolean waited;
 
     /// @param applied index of the last applied entry that carried proposals, so that one record never asks for the next
-    CommitRecord(RaftServer server, RaftGroupId group, LongSupplier applied, Campaigns campaigns) {
+    public CommitRecord(RaftServer server, RaftGroupId group, LongSupplier applied, Campaigns campaigns) {
         this.campaigns = campaigns;
         this.server = server;
         this.group = group;

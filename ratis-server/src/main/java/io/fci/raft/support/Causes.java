@@ -1,4 +1,4 @@
-package io.fci.raft;
+package io.fci.raft.support;
 
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Finds in an exception what a person needs to know.
-final class Causes {
+public final class Causes {
     private static final int DEPTH = 20;
 
     private Causes() {}
 
-    static List<Throwable> chain(Throwable error) {
+    public static List<Throwable> chain(Throwable error) {
         var chain = new ArrayList<Throwable>();
         for (Throwable t = error; t != null && chain.size() < DEPTH; t = t.getCause()) {
             chain.add(t);
@@ -21,12 +21,12 @@ final class Causes {
         return chain;
     }
 
-    static Throwable root(Throwable error) {
+    public static Throwable root(Throwable error) {
         return chain(error).getLast();
     }
 
     /// The innermost cause in words.
-    static String sentence(Throwable error) {
+    public static String sentence(Throwable error) {
         var root = root(error);
         return switch (root) {
             case AccessDeniedException e -> "permission denied (" + e.getFile() + ")";
@@ -36,7 +36,7 @@ final class Causes {
         };
     }
 
-    static boolean portTaken(Throwable error) {
+    public static boolean portTaken(Throwable error) {
         return chain(error).stream().anyMatch(t -> t instanceof BindException || says(t, "already in use"));
     }
 

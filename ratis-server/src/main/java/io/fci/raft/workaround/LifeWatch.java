@@ -1,21 +1,22 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.util.LifeCycle;
 
 /// Looks each second whether the replica lives: a dead one says nothing, keeps its role, and lets the process answer from
 /// a state that stands still. Called by one thread.
-final class LifeWatch implements Runnable {
-    static final long EVERY_MILLIS = 1_000;
+public final class LifeWatch implements Runnable {
+    public static final long EVERY_MILLIS = 1_000;
 
     /// Looks in a row that a state between life and death may last.
     private static final int PATIENCE = 10;
 
     private final Supplier<LifeCycle.State> life;
-    private final Fatal fatal;
+    private final Consumer<String> fatal;
     private int notRunning;
 
-    LifeWatch(Supplier<LifeCycle.State> life, Fatal fatal) {
+    public LifeWatch(Supplier<LifeCycle.State> life, Consumer<String> fatal) {
         this.life = life;
         this.fatal = fatal;
     }
@@ -25,10 +26,10 @@ final class LifeWatch implements Runnable {
         var state = life.get();
         switch (state) {
             case RUNNING -> notRunning = 0;
-            case CLOSING, CLOSED, EXCEPTION -> fatal.because("the Raft replica of this node died (" + state + ")");
+            case CLOSING, CLOSED, EXCEPTION -> fatal.accept("the Raft replica of this node died (" + state + ")");
             case NEW, STARTING, PAUSING, PAUSED -> {
                 if (++notRunning >= PATIENCE) {
-                    fatal.because("the Raft replica of this node is " + state + " since " + PATIENCE + " s");
+                    fatal.accept("the Raft replica of this node is " + state + " since " + PATIENCE + " s");
                 }
             }
         }

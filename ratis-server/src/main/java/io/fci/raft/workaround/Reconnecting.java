@@ -1,5 +1,6 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
+import io.fci.raft.support.Causes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -35,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /// So that nobody waits for the next time, a peer whose machine took no connections and now takes one gets its new one at once.
 ///
 /// Called by one thread; never blocks.
-final class Reconnecting implements Runnable {
-    static final long EVERY_MILLIS = 250;
+public final class Reconnecting implements Runnable {
+    public static final long EVERY_MILLIS = 250;
 
     /// What a connection has to come about, on a busy machine and with TLS too. TCP tries two or three times meanwhile, at
     /// most two seconds apart.
@@ -60,16 +61,16 @@ final class Reconnecting implements Runnable {
 
     /// @param others and where they listen
     /// @param calls the counter of this client's calls
-    Reconnecting(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others, ClientId client,
-            AtomicLong calls, Timing timing) {
+    public Reconnecting(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others, ClientId client,
+            AtomicLong calls, Duration silence, Duration requestTimeout) {
         this.server = server;
         this.group = group;
         this.others = others.entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> new Knocking(each.getValue())));
         this.client = client;
         this.calls = calls;
-        this.patience = timing.silence();
-        this.questions = Math.toIntExact(Math.ceilDiv(ENOUGH.toMillis(), timing.request().toMillis()));
+        this.patience = silence;
+        this.questions = Math.toIntExact(Math.ceilDiv(ENOUGH.toMillis(), requestTimeout.toMillis()));
     }
 
     @Override

@@ -1,6 +1,7 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import io.fci.core.state.NodeName;
+import io.fci.raft.support.Durable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,28 +17,28 @@ import org.apache.ratis.util.SizeInBytes;
 ///
 /// Ratis writes a new file and puts it in the place of the old one, also when the disk was full and the new one is empty. Then the node
 /// has forgotten its vote, while its log is as it was.
-final class TermAndVote {
+public final class TermAndVote {
     private final Path current;
     private final Path file;
 
     /// @param current the directory of the log's files
-    TermAndVote(Path current) {
+    public TermAndVote(Path current) {
         this.current = current;
         this.file = current.resolve("raft-meta");
     }
 
     /// Ratis writes it last when it makes a log.
-    boolean exists() {
+    public boolean exists() {
         return Files.exists(file);
     }
 
-    boolean isForgotten() throws IOException {
+    public boolean isForgotten() throws IOException {
         return exists() && Files.size(file) == 0;
     }
 
     /// Notes the term of the newest entry, and a vote for this node, so that it gives no other one in that term. In a later one it may have
     /// voted: it has to catch up before it does so again.
-    void mend(NodeName self) throws IOException {
+    public void mend(NodeName self) throws IOException {
         if (isForgotten()) {
             Durable.write(file, ("term=" + lastTerm() + "\nvotedFor=" + self + "\n").getBytes(StandardCharsets.UTF_8));
         }
@@ -50,7 +51,7 @@ final class TermAndVote {
                 var segment = LogSegmentPath.matchLogSegment(each);
                 if (segment != null) {
                     LogSegment.readSegmentFile(each.toFile(), segment.getStartEnd(),
-                            SizeInBytes.valueOf(RatisSettings.MAX_ENTRY_BYTES), CorruptionPolicy.EXCEPTION, null,
+                            SizeInBytes.ONE_MB, CorruptionPolicy.EXCEPTION, null,
                             entry -> last.accumulateAndGet(entry.getTerm(), Math::max));
                 }
             }

@@ -1,4 +1,4 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import java.util.EnumSet;
 import java.util.Set;
@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /// Answers nobody who asks for a vote, nor a leader that wants this node to take over, as if this node were down for elections; entries
 /// and snapshots are taken.
-final class NoVotes implements GrpcServices.Customizer, ServerInterceptor {
+public final class NoVotes implements GrpcServices.Customizer, ServerInterceptor {
     private static final Set<String> ELECTIONS = Set.of(
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName(),
             RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod().getFullMethodName());

@@ -1,4 +1,4 @@
-package io.fci.raft.plugin;
+package io.fci.raft.workaround;
 
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;

@@ -1,4 +1,4 @@
-package io.fci.raft.plugin;
+package io.fci.raft.workaround;
 
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;

@@ -1,4 +1,4 @@
-package io.fci.raft.plugin;
+package io.fci.raft.workaround;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// ever more seldom.
 ///
 /// Only the change says anything. Who takes connections from the beginning and does not answer is busy, or stands still.
-final class Knocking {
+public final class Knocking {
     private static final int LIMIT_MILLIS = 500;
 
     private enum Seen {
@@ -20,19 +20,19 @@ final class Knocking {
     private final AtomicBoolean underWay = new AtomicBoolean();
     private volatile Seen seen = Seen.NOTHING;
 
-    Knocking(InetSocketAddress address) {
+    public Knocking(InetSocketAddress address) {
         this.address = address;
     }
 
     /// The next silence is another one.
-    void forget() {
+    public void forget() {
         seen = Seen.NOTHING;
     }
 
     /// Called often while the peer is silent; returns at once.
     ///
     /// @param back called on a thread of its own, once in a silence
-    void knock(Runnable back) {
+    public void knock(Runnable back) {
         if (seen == Seen.THERE || !underWay.compareAndSet(false, true)) {
             return;
         }

@@ -1,5 +1,6 @@
-package io.fci.raft;
+package io.fci.raft.workaround;
 
+import io.fci.raft.support.Durable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /// What has to be true of the snapshots on the disk around those moments in which Ratis changes them: it neither writes through what a
 /// leader sent, nor looks after a crash whether it was done.
-final class SnapshotDirectory {
+public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
     /// Of a file of the log: the index of its first entry.
     private static final Pattern LOG_FILE = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
@@ -26,7 +27,7 @@ final class SnapshotDirectory {
     /// the log is as it was, so that the old ones are right. Before anything is opened.
     ///
     /// @param group the directory of log and snapshots
-    static void putBack(Path group) throws IOException {
+    public static void putBack(Path group) throws IOException {
         var snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
         if (Files.exists(snapshots) || !Files.isDirectory(group)) {
             return;
@@ -43,7 +44,7 @@ final class SnapshotDirectory {
     /// Before received snapshots take their place: the log that they stand for is thrown away then.
     ///
     /// @param received a directory, or nothing
-    static void writeThrough(Path received) throws IOException {
+    public static void writeThrough(Path received) throws IOException {
         if (!Files.exists(received)) {
             return;
         }
@@ -63,7 +64,7 @@ final class SnapshotDirectory {
     /// Nothing is to be restored: refuses what would make an empty state of it that is not the truth.
     ///
     /// @param snapshots the directory that Ratis found nothing in; it says the same of one that it cannot read
-    static void requireNoneNeeded(Path snapshots) throws IOException {
+    public static void requireNoneNeeded(Path snapshots) throws IOException {
         if (Files.exists(snapshots)
                 && named(snapshots, "").stream().anyMatch(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX
                         .matcher(file.getFileName().toString()).matches())) {
