@@ -6,6 +6,7 @@ import io.fci.codec.log.EntryCodec;
 import io.fci.core.Cluster;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
+import io.fci.core.log.Refusal;
 import io.fci.core.state.State;
 import io.fci.proto.journal.EntryProto;
 import io.fci.raft.forward.Decision;
@@ -69,8 +70,9 @@ final class GroupCommit {
         int bytes = message.getSerializedSize() + CodedOutputStream.computeUInt32SizeNoTag(message.getSerializedSize())
                 + 1;
         if (bytes > MAX_BYTES) {
-            return notAppended("the command has " + bytes + " bytes; at most " + MAX_BYTES + " fit into the log",
-                    false);
+            var refusal = Refusal.of(Refusal.Reason.LIMIT_EXCEEDED,
+                    "the command has " + bytes + " bytes; at most " + MAX_BYTES + " fit into the log");
+            return CompletableFuture.completedFuture(new Decision.Decided(0, new Outcome.Refused(refusal)));
         }
         try {
             // An entry that cannot be read again would stop every replica, so it is found out here, alone.

@@ -1,5 +1,6 @@
 package io.fci.raft;
 
+import io.fci.codec.log.EntryCodec;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
 import io.fci.journal.NotDecided;
@@ -8,7 +9,6 @@ import io.fci.journal.NotDecided.NotDone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +17,20 @@ final class Proposals {
     /// Of this node, wherever they are.
     static final int MOST = 10_000;
 
+    /// The encoded size of all proposals in flight.
+    static final int MAX_BYTES = 8 << 20;
+
+    /// Larger proposals get only half of [#MAX_BYTES], so that bulk writers cannot block the reports of a failover.
+    private static final int SMALL_BYTES = 4 * 1024;
+
     private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);
 
     private final Way way;
     private final Executor threads;
-    private final Semaphore room = new Semaphore(MOST);
+
+    // Guarded by this.
+    private int count;
+    private long bytes;
 
     /// To the leader and back.
     interface Way {
@@ -36,21 +45,36 @@ final class Proposals {
 
     /// @return completes exceptionally with [NotDecided] and nothing else
     CompletableFuture<Outcome> propose(Proposal proposal) {
-        if (!room.tryAcquire()) {
-            return CompletableFuture.failedFuture(new NotDone("too many proposals are waiting (" + MOST
-                    + "); try again later"));
+        int size = EntryCodec.encode(proposal).getSerializedSize();
+        try {
+            reserve(size);
+        } catch (NotDone e) {
+            return CompletableFuture.failedFuture(e);
         }
         var outcome = new CompletableFuture<Outcome>();
         try {
-            threads.execute(() -> decide(proposal, outcome));
+            threads.execute(() -> decide(proposal, size, outcome));
         } catch (RejectedExecutionException e) {
-            room.release();
+            release(size);
             outcome.completeExceptionally(new NotDone("this node is stopping"));
         }
         return outcome;
     }
 
-    private void decide(Proposal proposal, CompletableFuture<Outcome> outcome) {
+    private synchronized void reserve(int size) throws NotDone {
+        if (count >= MOST || bytes >= (size > SMALL_BYTES ? MAX_BYTES / 2 : MAX_BYTES)) {
+            throw new NotDone("too many proposals are waiting (" + count + "); try again later");
+        }
+        count++;
+        bytes += size;
+    }
+
+    private synchronized void release(int size) {
+        count--;
+        bytes -= size;
+    }
+
+    private void decide(Proposal proposal, int size, CompletableFuture<Outcome> outcome) {
         try {
             outcome.complete(way.decide(proposal));
         } catch (NotDecided e) {
@@ -61,7 +85,7 @@ final class Proposals {
             LOG.error("a proposal was lost by a mistake of this program", e);
             outcome.completeExceptionally(new MaybeDone("internal error: " + e.getMessage()));
         } finally {
-            room.release();
+            release(size);
         }
     }
 }

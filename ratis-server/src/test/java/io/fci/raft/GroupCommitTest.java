@@ -6,6 +6,7 @@ import io.fci.codec.log.EntryCodec;
 import io.fci.core.log.Command;
 import io.fci.core.log.Outcome;
 import io.fci.core.log.Proposal;
+import io.fci.core.log.Refusal;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.State;
 import io.fci.raft.forward.Decision;
@@ -55,10 +56,9 @@ class GroupCommitTest {
 
     @Test
     void aCommandThatFitsInNoEntryIsNotTaken() {
-        assertThat(commit.offer(large(600_000)).join()).isInstanceOfSatisfying(Decision.NotAppended.class, refused -> {
-            assertThat(refused.retry()).isFalse();
-            assertThat(refused.why()).contains("bytes; at most");
-        });
+        assertThat(commit.offer(large(600_000)).join()).isInstanceOfSatisfying(Decision.Decided.class,
+                decided -> assertThat(((Outcome.Refused) decided.outcome()).refusal().reason())
+                        .isEqualTo(Refusal.Reason.LIMIT_EXCEEDED));
         assertThat(entries).isEmpty();
     }
 

@@ -20,6 +20,20 @@ class ProposalsTest {
     private static final Outcome DONE = new Outcome.Accepted(1, Optional.empty(), OptionalLong.empty());
 
     @Test
+    void largeProposalsAreBoundedByBytesAndLeaveRoomForSmallOnes() {
+        var inFlight = new ArrayDeque<Runnable>();
+        var proposals = new Proposals(_ -> DONE, inFlight::add);
+        var large = Asking.ballast();
+        for (int i = 0; i < 10; i++) {
+            assertThat(proposals.propose(large)).isNotDone();
+        }
+        refuses(proposals.propose(large), NotDone.class, "too many proposals are waiting");
+        assertThat(proposals.propose(ANY)).isNotDone();
+        inFlight.remove().run();
+        assertThat(proposals.propose(large)).isNotDone();
+    }
+
+    @Test
     void moreThanThereIsRoomForAreRefusedUntilOneIsDecided() {
         var underWay = new ArrayDeque<Runnable>();
         var proposals = new Proposals(_ -> DONE, underWay::add);
