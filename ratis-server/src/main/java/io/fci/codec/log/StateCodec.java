@@ -4,6 +4,7 @@ import static io.fci.codec.log.SpecCodec.NODE;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Life;
 import io.fci.core.state.Moment;
@@ -11,6 +12,8 @@ import io.fci.core.state.Node;
 import io.fci.core.state.Requests;
 import io.fci.core.state.State;
 import io.fci.proto.journal.StateProto;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.SortedMap;
 
 /// The state as snapshots hold it. Safe for use by any thread.
@@ -34,14 +37,14 @@ public final class StateCodec {
 
     /// Throws [CodecException].
     public static Snapshot decodeSnapshot(byte[] bytes) {
-        var at = At.root("snapshot");
-        var in = EntryCodec.parse(StateProto.Snapshot.parser(), bytes, at);
-        at.known(in);
-        return new Snapshot(at.natural("term", in.getTerm()), at.natural("index", in.getIndex()),
-                at.required("state", in.hasState(), in.getState(), StateCodec::decode));
+        try {
+            return SnapshotStream.read(new ByteArrayInputStream(bytes), bytes.length, State.EMPTY);
+        } catch (IOException e) {
+            throw new AssertionError("reading an array cannot fail", e);
+        }
     }
 
-    private static int neededLevel(State state) {
+    static int neededLevel(State state) {
         return state.featureLevel() > Feature.FIRST ? state.featureLevel() : 0;
     }
 
@@ -56,13 +59,18 @@ public final class StateCodec {
     }
 
     private static StateProto.State message(State state) {
+        var out = withoutGroups(state).toBuilder();
+        state.groups().values().forEach(g -> out.addGroups(GroupCodec.encode(g)));
+        return out.build();
+    }
+
+    static StateProto.State withoutGroups(State state) {
         var out = StateProto.State.newBuilder()
                 .setRevision(state.revision())
                 .setClusterTime(state.clusterTime())
                 .setFeatureLevel(state.featureLevel());
         state.clusterId().ifPresent(out::setClusterId);
         state.nodes().values().forEach(n -> out.addNodes(encode(n)));
-        state.groups().values().forEach(g -> out.addGroups(GroupCodec.encode(g)));
         state.operations().values().forEach(o -> out.addOperations(OperationCodec.encode(o)));
         state.events().forEach((number, event) -> out.addEvents(EventCodec.encode(number, event)));
         state.requests().buckets().forEach((number, answers) -> {
@@ -75,7 +83,7 @@ public final class StateCodec {
 
     private static State decode(StateProto.State in, At at) {
         try {
-            return known(in, at);
+            return decode(in, at.map("groups", in.getGroupsList(), GroupCodec::name, GroupCodec::decode), at);
         } catch (CodecException e) {
             // What is not known here has a reason then.
             NewerRelease.require(in.getFeatureLevel());
@@ -83,14 +91,15 @@ public final class StateCodec {
         }
     }
 
-    private static State known(StateProto.State in, At at) {
+    /// @param groups already decoded; those in the message are ignored
+    static State decode(StateProto.State in, SortedMap<GroupName, Group> groups, At at) {
         at.known(in);
         return new State(at.optional("cluster_id", in.hasClusterId(), in.getClusterId(), At::text),
                 at.natural("revision", in.getRevision()), at.natural("cluster_time", in.getClusterTime()),
                 at.natural("feature_level", in.getFeatureLevel()),
                 at.map("nodes", in.getNodesList(), (n, place) -> NODE.apply(n.getName(), place.in("name")),
                         StateCodec::decode),
-                at.map("groups", in.getGroupsList(), GroupCodec::name, GroupCodec::decode),
+                groups,
                 at.map("operations", in.getOperationsList(), (o, place) -> place.natural("id", o.getId()),
                         OperationCodec::decode),
                 new Requests(at.map("requests", in.getRequestsList(),
