@@ -16,6 +16,7 @@ import io.fci.raft.forward.PeerClient;
 import io.fci.raft.support.Causes;
 import io.fci.raft.workaround.CommitRecord;
 import io.fci.raft.workaround.LifeWatch;
+import io.fci.raft.workaround.LogRecovery;
 import io.fci.raft.workaround.Reconnecting;
 import io.fci.tls.Credentials;
 import java.io.IOException;
@@ -77,6 +78,9 @@ public final class RaftJournal implements Journal, Elections {
     // Of their own, because one of the two waits for answers of other nodes: a leader for other ones than a node that has none.
     private final ScheduledExecutorService peerWatch = Executors.newScheduledThreadPool(2,
             Thread.ofPlatform().name("raft-peers-", 0).daemon().factory());
+    // Separate, because its tasks wait for the disk.
+    private final ScheduledExecutorService storage = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("raft-storage").daemon().factory());
     private volatile @Nullable FirstStart firstStart;
     private volatile @Nullable RatisServer member;
 
@@ -166,6 +170,8 @@ public final class RaftJournal implements Journal, Elections {
         every(Reconnecting.EVERY_MILLIS, peerWatch, started.reconnecting(timing));
         every(Reconnecting.EVERY_MILLIS, peerWatch, this::followLeader);
         every(CommitRecord.EVERY_MILLIS, peerWatch, started.commitRecord());
+        every(LogRecovery.SYNC_MILLIS, storage, () -> syncWatermark(started));
+        every(SnapshotWriter.POLL_MILLIS, storage, started::requestSnapshotIfNeeded);
         every(OneWay.EVERY_MILLIS, peerWatch, oneWay);
         every(LostLogs.EVERY_MILLIS, peerWatch, lostLogs);
         if (started.voter()) {
@@ -179,6 +185,14 @@ public final class RaftJournal implements Journal, Elections {
 
     private void every(long millis, ScheduledExecutorService thread, Runnable work) {
         thread.scheduleWithFixedDelay(new Vital(work, fatal), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void syncWatermark(RatisServer server) {
+        try {
+            server.recovery().sync();
+        } catch (IOException e) {
+            fatal.because("the Raft log cannot be written: " + Causes.sentence(e));
+        }
     }
 
     private void followLeader() {
@@ -264,7 +278,10 @@ public final class RaftJournal implements Journal, Elections {
 
     @Override
     public Optional<String> obstacle() {
-        return lostLogs.known();
+        return member().filter(present -> present.leader().isEmpty())
+                .flatMap(present -> present.recovery().missingEntries())
+                .map(text -> "node " + config.node() + " " + text)
+                .or(lostLogs::known);
     }
 
     @Override
@@ -307,6 +324,7 @@ public final class RaftJournal implements Journal, Elections {
         fatal.closing();
         watch.shutdownNow();
         peerWatch.shutdownNow();
+        storage.shutdownNow();
         duties.close();
         groupCommit.close();
         forwarder.close();
@@ -327,7 +345,7 @@ public final class RaftJournal implements Journal, Elections {
     private void awaitWatches() {
         try {
             if (!(watch.awaitTermination(1, TimeUnit.SECONDS) && peerWatch.awaitTermination(1, TimeUnit.SECONDS)
-                    && diskProbe.awaitEnd(Duration.ofSeconds(1)))) {
+                    && storage.awaitTermination(1, TimeUnit.SECONDS) && diskProbe.awaitEnd(Duration.ofSeconds(1)))) {
                 LOG.warn("the log is closed, and one of its watches has not ended");
             }
         } catch (InterruptedException e) {

@@ -9,7 +9,10 @@ import io.fci.raft.support.Causes;
 import io.fci.raft.workaround.Campaigns;
 import io.fci.raft.workaround.CommitRecord;
 import io.fci.raft.workaround.LastContact;
+import io.fci.raft.workaround.LogRecovery;
+import io.fci.raft.workaround.PromptGrpc;
 import io.fci.raft.workaround.Reconnecting;
+import io.fci.raft.workaround.ReplayCache;
 import io.fci.raft.workaround.SnapshotDirectory;
 import io.fci.raft.workaround.TermAndVote;
 import io.fci.tls.Credentials;
@@ -31,6 +34,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
@@ -38,12 +42,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// This node's Ratis server: started once, asked by any thread.
 final class RatisServer {
     /// Ratis' copy of gRPC tells standard error about its transport through the JDK's logging. Kept in a field, because a
     /// logger that nobody holds forgets its level.
     private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
+    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(RatisServer.class);
+    private static final long SNAPSHOT_REQUEST_MILLIS = 10_000;
 
     private final RaftServer server;
     private final RaftGroupId group;
@@ -51,6 +58,7 @@ final class RatisServer {
     private final Replica replica;
     private final DataLock lock;
     private final DataMarker marker;
+    private final LogRecovery recovery;
     private final boolean voter;
     private final AtomicLong calls = new AtomicLong();
     private final Campaigns campaigns;
@@ -60,7 +68,8 @@ final class RatisServer {
     private RatisServer(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others,
             ClientId client,
             Replica replica,
-            DataLock lock, DataMarker marker, boolean voter) {
+            DataLock lock, DataMarker marker, LogRecovery recovery, boolean voter) {
+        this.recovery = recovery;
         this.others = others;
         this.marker = marker;
         this.voter = voter;
@@ -118,13 +127,16 @@ final class RatisServer {
         GRPC.setLevel(Level.WARNING);
         var marker = new DataMarker(config);
         var admission = marker.admit();
-        mend(config, marker);
+        var recovery = recover(config, marker);
+        replica.acknowledgeTo(recovery);
         boolean voter = admission.voter() || firstVote.allowed(admission.copy()
                 ? "the log of this node is a copy"
                 : admission.create() ? "this node has no log" : "this node does not know what it agreed to");
         var group = RaftGroupId.valueOf(config.clusterId());
         var peers = config.nodes().keySet().stream().map(name -> peer(config, name)).toList();
         var self = RaftPeerId.valueOf(config.node().value());
+        var parameters = RatisSettings.parameters(config, credentials, voter);
+        PromptGrpc.setRecovery(parameters, recovery);
         RaftServer server = null;
         try {
             server = RaftServer.newBuilder()
@@ -134,9 +146,10 @@ final class RatisServer {
                     .setOption(admission.create() ? StartupOption.FORMAT : StartupOption.RECOVER)
                     .setProperties(RatisSettings.properties(config, voter ? timing : timing.patient(),
                             snapshotEvery))
-                    .setParameters(RatisSettings.parameters(config, credentials, voter))
+                    .setParameters(parameters)
                     .build();
             server.start();
+            ReplayCache.allowEviction(server.getDivision(group).getRaftLog(), recovery.lastClosedIndex());
         } catch (IOException | RuntimeException e) {
             throw cannotStart(config, e, server);
         }
@@ -147,17 +160,41 @@ final class RatisServer {
                 .filter(each -> !each.getKey().equals(config.node()))
                 .collect(Collectors.toMap(each -> RaftPeerId.valueOf(each.getKey().value()),
                         each -> new InetSocketAddress(each.getValue(), config.ports().raft())));
-        return new RatisServer(server, group, others, client, replica, lock, marker, voter);
+        return new RatisServer(server, group, others, client, replica, lock, marker, recovery, voter);
     }
 
-    /// What a crash left half done.
-    private static void mend(NodeConfig config, DataMarker marker) throws CannotStart {
+    /// Repairs what a crash or a disk fault left behind.
+    private static LogRecovery recover(NodeConfig config, DataMarker marker) throws CannotStart {
+        var peers = config.nodes().keySet().stream().filter(name -> !name.equals(config.node())).map(NodeName::value)
+                .collect(Collectors.toSet());
         try {
-            TornTail.cut(marker.current());
             SnapshotDirectory.putBack(marker.current().getParent());
             new TermAndVote(marker.current()).mend(config.node());
+            var recovery = LogRecovery.run(marker.current(), peers);
+            var missing = recovery.missingEntries();
+            if (missing.isPresent() && peers.isEmpty()) {
+                recovery.close();
+                throw new CannotStart("node " + config.node() + " " + missing.get());
+            }
+            missing.ifPresent(text -> LOG.warn("Node {} {}", config.node(), text));
+            return recovery;
         } catch (IOException e) {
-            throw new CannotStart("cannot read the Raft log in " + config.data() + ": " + Causes.sentence(e), e);
+            throw cannotStart(config, e, null);
+        }
+    }
+
+    LogRecovery recovery() {
+        return recovery;
+    }
+
+    /// Ratis triggers snapshots by the number of entries only, and does not know when a background write has finished.
+    void requestSnapshotIfNeeded() {
+        if (replica.needsSnapshotCall()) {
+            server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), group,
+                    calls.incrementAndGet(), SNAPSHOT_REQUEST_MILLIS, 1)).exceptionally(error -> {
+                        LOG.debug("The snapshot request failed and will be repeated: {}", Causes.sentence(error));
+                        return null;
+                    });
         }
     }
 
@@ -310,7 +347,7 @@ final class RatisServer {
     }
 
     void close() throws IOException {
-        try (lock) {
+        try (lock; recovery) {
             server.close();
         }
     }

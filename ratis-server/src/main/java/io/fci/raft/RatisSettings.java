@@ -140,6 +140,10 @@ final class RatisSettings {
         RaftServerConfigKeys.ThreadPool.setClientCached(p, false);
         RaftServerConfigKeys.ThreadPool.setClientSize(p, 1);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, false);
+        // Entries that wait for the disk; the default is 64 MB.
+        RaftServerConfigKeys.Log.setQueueByteLimit(p, SizeInBytes.valueOf("8MB"));
+        // The cache of replies has no size limit and is never read, because no call id is used twice.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.valueOf(2, TimeUnit.SECONDS));
     }
 
     private static TimeDuration ratis(Duration duration) {

@@ -9,12 +9,15 @@ import io.fci.codec.log.StateCodec.Snapshot;
 import io.fci.core.log.Entry;
 import io.fci.core.state.State;
 import io.fci.raft.support.Causes;
-import io.fci.raft.support.Durable;
+import io.fci.raft.workaround.LogRecovery;
 import io.fci.raft.workaround.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,8 +30,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -39,7 +42,6 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /// What this node has applied: the state machine that Ratis drives.
@@ -74,6 +76,8 @@ final class Replica extends BaseStateMachine {
     private volatile boolean withoutSnapshot;
     /// Where Ratis puts what a leader sends.
     private volatile Path received = Path.of("");
+    private volatile @Nullable SnapshotWriter snapshots;
+    private volatile Optional<LogRecovery> recovery = Optional.empty();
 
     /// @param self under which this node's own requests come
     Replica(Applicator rules, Clock clock, String clusterId, ClientId self, Watcher watcher, Fatal fatal) {
@@ -84,6 +88,11 @@ final class Replica extends BaseStateMachine {
         this.watcher = watcher;
         this.fatal = fatal;
         this.time = new ClusterTime(clock);
+    }
+
+    /// Call before Ratis starts.
+    void acknowledgeTo(LogRecovery log) {
+        recovery = Optional.of(log);
     }
 
     AppliedState published() {
@@ -152,6 +161,8 @@ final class Replica extends BaseStateMachine {
         if (log.getIndex() <= applied.value()) {
             return Message.EMPTY;
         }
+        recovery.ifPresent(present -> present.acknowledge(log.getTerm(), log.getIndex()));
+        snapshots().applied(log.getSerializedSize());
         var entry = EntryCodec.decodeEntry(log.getStateMachineLogEntry().getLogData().toByteArray());
         var next = rules.apply(published.state(), entry);
         if (next.outcomes().size() != entry.proposals().size()) {
@@ -181,6 +192,8 @@ final class Replica extends BaseStateMachine {
             super.initialize(server, group, raftStorage);
             storage.init(raftStorage);
             received = raftStorage.getStorageDir().getTmpDir().toPath();
+            snapshots = new SnapshotWriter(storage, received.resolveSibling("snapshot.new"),
+                    RaftServerConfigKeys.Snapshot.autoTriggerThreshold(server.getProperties()), clock);
             restore(raftStorage.getStorageDir().getStateMachineDir().toPath());
         }, IOException.class);
     }
@@ -195,6 +208,7 @@ final class Replica extends BaseStateMachine {
             // Ratis takes it for the end of this attempt; the leader sends it again.
             throw new UncheckedIOException("the snapshot of the leader cannot be written through", e);
         }
+        snapshots().suspend();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -215,21 +229,33 @@ final class Replica extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
-    /// Runs on the applying thread, so the state does not move meanwhile.
+    /// Runs on the applying thread, so the state and its position match.
     @Override
-    public long takeSnapshot() throws IOException {
+    public long takeSnapshot() {
         var at = getLastAppliedTermIndex();
-        if (at.getIndex() < 0) {
-            return -1;
+        long index = snapshots().advance(new Snapshot(at.getTerm(), at.getIndex(), published.state()));
+        if (index >= 0) {
+            withoutSnapshot = false;
         }
-        var file = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
-        SnapshotFile.write(file, new Snapshot(at.getTerm(), at.getIndex(), published.state()));
-        var md5 = MD5FileUtil.computeMd5ForFile(file.toFile());
-        MD5FileUtil.saveMD5File(file.toFile(), md5);
-        Durable.syncDirectory(file.getParent());
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), at));
-        withoutSnapshot = false;
-        return at.getIndex();
+        return index;
+    }
+
+    /// Whether Ratis should call [#takeSnapshot].
+    boolean needsSnapshotCall() {
+        return snapshots().needsCall(getLastAppliedTermIndex().getIndex());
+    }
+
+    private SnapshotWriter snapshots() {
+        return Objects.requireNonNull(snapshots, "the replica is not initialized");
+    }
+
+    @Override
+    public void close() throws IOException {
+        var writer = snapshots;
+        if (writer != null) {
+            writer.close();
+        }
+        super.close();
     }
 
     @Override
@@ -253,7 +279,9 @@ final class Replica extends BaseStateMachine {
     }
 
     private void restore(SingleFileSnapshotInfo info) throws IOException {
-        var snapshot = SnapshotFile.read(info.getFile().getPath(), info.getTerm(), info.getIndex());
+        var file = info.getFile().getPath();
+        var snapshot = SnapshotFile.read(file, info.getTerm(), info.getIndex(), published.state());
+        snapshots().restored(snapshot.index(), Files.size(file));
         NewerRelease.require(snapshot.state().featureLevel());
         requireOwnCluster(snapshot.state());
         time.applied(snapshot.state().clusterTime());

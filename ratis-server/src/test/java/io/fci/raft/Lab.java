@@ -194,8 +194,7 @@ final class Lab implements AutoCloseable {
         }
     }
 
-    /// Whether the last entry on its disk says that all before it is committed.
-    boolean endsWithACommitRecord(NodeName name) {
+    private List<LogEntryProto> openSegment(NodeName name) {
         var entries = new ArrayList<LogEntryProto>();
         for (var file : files(name, "current")) {
             if (file.startsWith("log_inprogress")) {
@@ -208,10 +207,22 @@ final class Lab implements AutoCloseable {
                 }
             }
         }
+        return entries;
+    }
+
+    /// Whether the last entry on its disk says that all before it is committed.
+    boolean endsWithACommitRecord(NodeName name) {
+        var entries = openSegment(name);
         long last = entries.stream().filter(LogEntryProto::hasStateMachineLogEntry).mapToLong(LogEntryProto::getIndex)
                 .max().orElse(0);
         return !entries.isEmpty() && entries.getLast().hasMetadataEntry()
                 && entries.getLast().getMetadataEntry().getCommitIndex() >= last;
+    }
+
+    /// Of the open segment; 0 if it has no command.
+    long lastCommandIndex(NodeName name) {
+        return openSegment(name).stream().filter(LogEntryProto::hasStateMachineLogEntry)
+                .mapToLong(LogEntryProto::getIndex).max().orElse(0);
     }
 
     boolean logStartsAtTheBeginning(NodeName name) {
@@ -280,10 +291,14 @@ final class Lab implements AutoCloseable {
     }
 
     static void await(String what, Supplier<Boolean> condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        await(what, Duration.ofSeconds(20), condition);
+    }
+
+    static void await(String what, Duration timeout, Supplier<Boolean> condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.get()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within 20 s: " + what);
+                throw new AssertionError("not within " + timeout.toSeconds() + " s: " + what);
             }
             LockSupport.parkNanos(2_000_000);
         }
@@ -291,6 +306,11 @@ final class Lab implements AutoCloseable {
 
     static NodeConfig config(String node, UUID cluster, Path data, NodeConfig.Ports ports) {
         return config(addresses(NAMES), node, cluster, data, ports, null, Profile.LAN);
+    }
+
+    static NodeConfig withoutPeers(NodeConfig config) {
+        return config(addresses(List.of(config.node())), config.node().value(), config.clusterId(), config.data(),
+                config.ports(), null, Profile.SAFE);
     }
 
     private static SortedMap<NodeName, InetAddress> addresses(List<NodeName> names) {

@@ -109,7 +109,7 @@ public final class Campaigns {
                         .setCallId(calls.incrementAndGet()))
                 .setLeaderLastEntry(last.toProto())
                 .build();
-        boolean stands = server.startLeaderElection(request).getServerReply().getSuccess();
+        boolean stands = SafeTransport.of(server).startElection(request).getServerReply().getSuccess();
         LOG.info("this node {} against {}", stands ? "stands for election" : "may not stand for election", leader);
     }
 }

@@ -1,16 +1,19 @@
 package io.fci.raft.workaround;
 
 import io.fci.raft.support.Durable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.MD5FileUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,8 +21,6 @@ import org.slf4j.LoggerFactory;
 /// leader sent, nor looks after a crash whether it was done.
 public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
-    /// Of a file of the log: the index of its first entry.
-    private static final Pattern LOG_FILE = Pattern.compile("log_(?:inprogress_)?(\\d+).*");
 
     private SnapshotDirectory() {}
 
@@ -70,16 +71,32 @@ public final class SnapshotDirectory {
                         .matcher(file.getFileName().toString()).matches())) {
             throw new IOException("the snapshots in " + snapshots + " cannot be read");
         }
-        var current = snapshots.resolveSibling(RaftStorageDirectory.CURRENT_DIR_NAME);
-        var first = named(current, "log_").stream()
-                .map(file -> LOG_FILE.matcher(file.getFileName().toString()))
-                .filter(matcher -> matcher.matches())
-                .mapToLong(matcher -> Long.parseLong(matcher.group(1)))
-                .min();
-        if (first.orElse(0) > 0) {
-            throw new IOException("there is no snapshot in " + snapshots + ", and the log begins with entry "
-                    + first.getAsLong());
+    }
+
+    /// The position of the snapshot that Ratis will load: the newest one, preferring those with an MD5 file.
+    static TermIndex latest(Path group) throws IOException {
+        var snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        if (!Files.exists(snapshots)) {
+            return TermIndex.INITIAL_VALUE;
         }
+        return named(snapshots, "").stream().map(Path::toFile)
+                .filter(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches())
+                .max(Comparator.comparing((File file) -> MD5FileUtil.getDigestFileForFile(file).exists())
+                        .thenComparing(SimpleStateMachineStorage::getTermIndexFromSnapshotFile))
+                .map(SimpleStateMachineStorage::getTermIndexFromSnapshotFile)
+                .orElse(TermIndex.INITIAL_VALUE);
+    }
+
+    /// Like [#latest], but fails on a gap between snapshot and log, with which Ratis would start and apply nothing.
+    static TermIndex requireCovering(Path group, long firstLogIndex) throws IOException {
+        var latest = latest(group);
+        if (firstLogIndex > latest.getIndex() + 1) {
+            throw new IOException("there is no snapshot in "
+                    + group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME)
+                    + (latest.getIndex() < 0 ? "" : " after entry " + latest.getIndex())
+                    + ", and the log begins with entry " + firstLogIndex);
+        }
+        return latest;
     }
 
     private static List<Path> named(Path directory, String beginning) throws IOException {

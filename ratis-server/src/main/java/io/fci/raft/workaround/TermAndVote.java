@@ -6,18 +6,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.util.SizeInBytes;
+import java.util.regex.Pattern;
 
 /// The file in which Ratis notes the term of this node and whom it voted for in it.
 ///
 /// Ratis writes a new file and puts it in the place of the old one, also when the disk was full and the new one is empty. Then the node
 /// has forgotten its vote, while its log is as it was.
 public final class TermAndVote {
+    private static final Pattern TERM = Pattern.compile("^term=(\\d{1,18})$", Pattern.MULTILINE);
+
     private final Path current;
     private final Path file;
 
@@ -33,7 +30,14 @@ public final class TermAndVote {
     }
 
     public boolean isForgotten() throws IOException {
-        return exists() && Files.size(file) == 0;
+        // A zeroed sector leaves as little as a full disk.
+        return exists() && Files.readString(file, StandardCharsets.ISO_8859_1).chars().allMatch(c -> c == 0);
+    }
+
+    /// The recorded term; 0 if it is forgotten.
+    long term() throws IOException {
+        var term = TERM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        return term.find() ? Long.parseLong(term.group(1)) : 0;
     }
 
     /// Notes the term of the newest entry, and a vote for this node, so that it gives no other one in that term. In a later one it may have
@@ -45,28 +49,8 @@ public final class TermAndVote {
     }
 
     private long lastTerm() throws IOException {
-        var last = new AtomicLong();
-        try (var files = Files.newDirectoryStream(current)) {
-            for (var each : files) {
-                var segment = LogSegmentPath.matchLogSegment(each);
-                if (segment != null) {
-                    LogSegment.readSegmentFile(each.toFile(), segment.getStartEnd(),
-                            SizeInBytes.ONE_MB, CorruptionPolicy.EXCEPTION, null,
-                            entry -> last.accumulateAndGet(entry.getTerm(), Math::max));
-                }
-            }
-        }
-        var snapshots = current.resolveSibling("sm");
-        if (Files.isDirectory(snapshots)) {
-            try (var files = Files.newDirectoryStream(snapshots)) {
-                for (var each : files) {
-                    var name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(each.getFileName().toString());
-                    if (name.matches()) {
-                        last.accumulateAndGet(Long.parseLong(name.group(1)), Math::max);
-                    }
-                }
-            }
-        }
-        return last.get();
+        return SegmentFile.scanAll(current).stream().flatMap(segment -> segment.frames().stream())
+                .mapToLong(SegmentFile.Frame::term)
+                .reduce(SnapshotDirectory.latest(current.getParent()).getTerm(), Math::max);
     }
 }
