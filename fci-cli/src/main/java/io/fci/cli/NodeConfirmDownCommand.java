@@ -2,6 +2,7 @@ package io.fci.cli;
 
 import io.fci.client.FciClient;
 import io.fci.v1.Group;
+import io.fci.v1.ReadOptions;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -72,7 +73,7 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
     }
 
     private static List<String> waiting(FciClient client, String node) {
-        return client.groups().list().stream()
+        return client.groups().summaries(ReadOptions.getDefaultInstance()).getGroupsList().stream()
                 .filter(g -> g.getStatus().getWait().getNode().equals(node))
                 .map(Group::getName)
                 .map(ShortNames::of)

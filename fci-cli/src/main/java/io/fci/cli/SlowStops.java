@@ -4,6 +4,7 @@ import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import io.fci.v1.Group;
 import io.fci.v1.Operation;
+import io.fci.v1.ReadOptions;
 import io.fci.v1.ResourceStatus;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,7 +56,8 @@ final class SlowStops implements AutoCloseable {
     private Stream<Group> groups() {
         return targets.stream().flatMap(target -> target.startsWith(GROUPS)
                 ? Stream.of(client.groups().get(target))
-                : client.groups().list().stream().filter(group -> group.getStatus().getOwner().equals(target)));
+                : client.groups().summaries(ReadOptions.getDefaultInstance()).getGroupsList().stream()
+                        .filter(group -> group.getStatus().getOwner().equals(target)));
     }
 
     /// @param process that is waited for
