@@ -4,9 +4,9 @@ import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
-import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
+import io.fci.client.FciClient;
 import io.fci.v1.BringGroupOnlineRequest;
 import io.fci.v1.BringGroupOnlineResponse;
 import io.fci.v1.Change;
@@ -60,21 +60,25 @@ import io.fci.v1.NodeStatus;
 import io.fci.v1.OcfAction;
 import io.fci.v1.OcfParameter;
 import io.fci.v1.Operation;
+import io.fci.v1.OperationServiceGrpc;
 import io.fci.v1.OutputServiceGrpc;
+import io.fci.v1.ReadOptions;
 import io.fci.v1.ReadOutputRequest;
 import io.fci.v1.ReadOutputResponse;
-import io.fci.v1.OperationServiceGrpc;
-import io.fci.v1.ReadOptions;
-import io.fci.v1.ResourceServiceGrpc;
-import io.fci.v1.ResourceStatus;
-import io.fci.v1.ResourceType;
-import io.fci.v1.ResponseHeader;
 import io.fci.v1.RemoveNodeRequest;
 import io.fci.v1.RemoveNodeResponse;
 import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.RenameGroupResponse;
+import io.fci.v1.ResourceServiceGrpc;
+import io.fci.v1.ResourceStatus;
+import io.fci.v1.ResourceType;
+import io.fci.v1.ResponseHeader;
 import io.fci.v1.ResumeNodeRequest;
 import io.fci.v1.ResumeNodeResponse;
+import io.fci.v1.SetLockRequest;
+import io.fci.v1.SetLockResponse;
+import io.fci.v1.SetMaintenanceRequest;
+import io.fci.v1.SetMaintenanceResponse;
 import io.fci.v1.Step;
 import io.fci.v1.Stop;
 import io.fci.v1.Suggestion;
@@ -84,16 +88,12 @@ import io.fci.v1.UpdateGroupRequest;
 import io.fci.v1.UpdateGroupResponse;
 import io.fci.v1.UpdateNodeRequest;
 import io.fci.v1.UpdateNodeResponse;
-import io.fci.v1.SetLockRequest;
-import io.fci.v1.SetLockResponse;
-import io.fci.v1.SetMaintenanceRequest;
-import io.fci.v1.SetMaintenanceResponse;
+import io.fci.v1.ValidateGroupRequest;
+import io.fci.v1.ValidateGroupResponse;
 import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
 import io.fci.v1.WatchServiceGrpc;
 import io.fci.v1.WatchedObject;
-import io.fci.v1.ValidateGroupRequest;
-import io.fci.v1.ValidateGroupResponse;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -106,8 +106,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A cluster that answers what a test wants to see on the screen: two nodes, one group, one operation.
 final class FakeCluster implements AutoCloseable {
@@ -138,6 +141,10 @@ final class FakeCluster implements AutoCloseable {
     /// Whether what was started has ended at once.
     volatile boolean shortLived;
 
+    /// The answer to the next request is withheld, as if it came too late.
+    final AtomicBoolean withholdAnswer = new AtomicBoolean();
+    private final Set<Message> changes = ConcurrentHashMap.newKeySet();
+    private static boolean warm;
     private final Server server;
 
     FakeCluster() throws IOException {
@@ -152,6 +159,30 @@ final class FakeCluster implements AutoCloseable {
                 .addService(new Resources())
                 .build()
                 .start();
+        warmUp();
+    }
+
+    /// The first call in a JVM loads both sides of gRPC. On a busy machine that takes longer than a command waits for
+    /// its answer, so it must not happen inside one.
+    private void warmUp() {
+        synchronized (FakeCluster.class) {
+            if (!warm) {
+                var patience = java.time.Duration.ofMinutes(5);
+                try (var client = FciClient.builder().endpoints(endpoint()).plaintext().budget(patience)
+                        .attempt(patience).build()) {
+                    client.nodes().list();
+                    client.groups().move("orders").await(patience);
+                }
+                asked.clear();
+                warm = true;
+            }
+        }
+    }
+
+    /// The client repeats a change whose answer is late. Like a real cluster, this one carries it out once.
+    private boolean isRepeated(Message request) {
+        var id = request.getDescriptorForType().findFieldByName("request_id");
+        return id != null && !changes.add(request);
     }
 
     String endpoint() {
@@ -249,7 +280,12 @@ final class FakeCluster implements AutoCloseable {
     }
 
     private <A> void answer(Message request, boolean local, StreamObserver<A> caller, A answer) {
-        asked.add(request);
+        if (!isRepeated(request)) {
+            asked.add(request);
+        }
+        if (withholdAnswer.getAndSet(false)) {
+            return;
+        }
         if (refusal.isPresent() && !local) {
             caller.onError(refusal.get());
         } else {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `fci node`: what is asked of the cluster, and what a person has to type before it is.
@@ -96,6 +97,15 @@ class NodeCommandTest {
                 "nodes/n1 is in maintenance, until fci maintenance nodes/n1 --off.",
                 "orders is not in maintenance any more: its health is looked at.",
                 "orders/app is locked, until fci unlock orders/app.", "orders/app is not locked.");
+    }
+
+    @Test
+    @Tag("thorough")
+    void aChangeWhoseAnswerIsLateIsCarriedOutOnce() {
+        cluster.withholdAnswer.set(true);
+
+        assertThat(fci(NOBODY, "lock", "orders/app")).isZero();
+        assertThat(asked(SetLockRequest.class)).hasSize(1);
     }
 
     @Test
