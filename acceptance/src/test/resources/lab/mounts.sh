@@ -25,7 +25,11 @@ disk() { # TYPE: a device that is named by a link
   ln -s "$loop" link
 }
 
-fs() { "$FILE_SYSTEM" "$1" "$device" "$directory" "$type" "$options" "$fsck"; }
+fs() { # ACTION
+  # A check right after the mount would do no I/O.
+  [ "$1" != monitor ] || touch --no-create --date=-1minute /run/fci-file-system/*@*
+  "$FILE_SYSTEM" "$1" "$device" "$directory" "$type" "$options" "$fsck"
+}
 
 refused() { # ACTION REASON
   if FCI_TIMEOUT_MILLIS=600 fs "$1" > said 2>&1; then return 1; fi

@@ -128,6 +128,16 @@ final class BlockDevices {
         return Set.of();
     }
 
+    /// Whether sysfs shows that the driver of `type` has no file system on the device. False if it cannot tell.
+    static boolean knownUnmounted(DeviceNumber device, String type) throws IOException {
+        var driver = Path.of("/sys/fs", type);
+        return Files.isDirectory(driver) && Files.exists(device.sysfs()) && switch (type) {
+            case "ext4", "xfs" -> Files.notExists(driver.resolve(device.sysfs().toRealPath().getFileName()));
+            case "btrfs" -> btrfsMembers(device).isEmpty();
+            default -> false;
+        };
+    }
+
     private static Set<DeviceNumber> numbersIn(List<Path> directories) throws IOException {
         var numbers = new LinkedHashSet<DeviceNumber>();
         for (var directory : directories) {

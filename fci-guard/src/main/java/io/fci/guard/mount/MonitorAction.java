@@ -3,7 +3,9 @@ package io.fci.guard.mount;
 import io.fci.guard.linux.StorageCalls;
 import io.fci.guard.linux.SystemCallException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 
 /// Verifies that the resource's mount is the one at its directory, and that the storage completes real I/O.
@@ -12,6 +14,8 @@ record MonitorAction(MountSpec spec, RecordStore store) {
     private static final Set<Integer> HARMLESS = Set.of(StorageCalls.ENOSPC, StorageCalls.EDQUOT, StorageCalls.EACCES,
             SystemCallException.EPERM, SystemCallException.EOPNOTSUPP, StorageCalls.ENOTDIR);
     private static final Set<String> NEVER_WRITABLE = Set.of("squashfs", "erofs", "iso9660", "cramfs");
+    /// A failover waits for the first check. The mount has just done I/O, so that check is only a stat.
+    private static final Duration JUST_MOUNTED = Duration.ofMillis(500);
 
     private interface Access {
         void run() throws IOException;
@@ -36,6 +40,9 @@ record MonitorAction(MountSpec spec, RecordStore store) {
         }
         if (top.get().superOptions().has("shutdown")) {
             throw new IOException(spec.directory() + " has shut down after an error");
+        }
+        if (record.get().disk().isPresent() && store.writtenWithin(JUST_MOUNTED) && Files.exists(Path.of(directory))) {
+            return;
         }
         exercise(record.get(), Path.of(directory), top.get(), writable);
     }

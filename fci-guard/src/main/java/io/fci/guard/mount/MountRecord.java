@@ -1,8 +1,8 @@
 package io.fci.guard.mount;
 
 import io.fci.guard.linux.StorageCalls;
-import io.fci.guard.linux.SystemCallException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,16 +16,21 @@ record MountRecord(String group, String directory, boolean bind, Optional<Disk> 
         Optional<Identity> identity) {
     /// @param fileDevice `st_dev` of its files, which on btrfs differs from the number in mountinfo
     record Identity(Mount mount, DeviceNumber fileDevice, OptionalLong uniqueId) {
-        static Identity of(Mount mount, MountTable table) {
+        /// @param onDisk the disk identifies it, which saves linking a native call
+        static Identity of(Mount mount, MountTable table, boolean onDisk) {
             var basic = new Identity(mount, mount.device(), OptionalLong.empty());
             if (!table.visible(mount)) {
                 return basic;
             }
             try {
+                if (onDisk) {
+                    long device = (long) Files.getAttribute(Path.of(mount.point()), "unix:dev");
+                    return new Identity(mount, DeviceNumber.of(device), OptionalLong.empty());
+                }
                 var location = StorageCalls.locate(Path.of(mount.point()));
                 return new Identity(mount, new DeviceNumber(location.major(), location.minor()),
                         location.uniqueMountId());
-            } catch (SystemCallException _) {
+            } catch (IOException _) {
                 // A failed file system refuses stat, and must still be recognised.
                 return basic;
             }
@@ -37,8 +42,8 @@ record MountRecord(String group, String directory, boolean bind, Optional<Disk> 
                     || !other.type().equals(mount.type())) {
                 return false;
             }
-            var otherId = of(other, table).uniqueId;
-            return uniqueId.isPresent() && otherId.isPresent()
+            var otherId = uniqueId.isPresent() ? of(other, table, false).uniqueId : OptionalLong.empty();
+            return otherId.isPresent()
                     ? uniqueId.equals(otherId)
                     : other.point().equals(mount.point()) && other.source().equals(mount.source());
         }
@@ -47,7 +52,8 @@ record MountRecord(String group, String directory, boolean bind, Optional<Disk> 
     MountRecord mounted(Mount mount, MountTable table, boolean alone) throws IOException {
         var number = bind || disk.isPresent() ? Optional.<DeviceNumber>empty() : BlockDevices.behind(mount);
         var device = number.isPresent() ? Optional.of(Disk.of(Path.of(mount.source()), number.get())) : disk;
-        return new MountRecord(group, directory, bind, device, alone, Optional.of(Identity.of(mount, table)));
+        return new MountRecord(group, directory, bind, device, alone,
+                Optional.of(Identity.of(mount, table, device.isPresent())));
     }
 
     /// The very mount that the start made, if it is still in the caller's `table`.

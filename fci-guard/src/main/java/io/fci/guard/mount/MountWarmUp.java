@@ -28,7 +28,7 @@ final class MountWarmUp {
             var store = RecordStore.of(scratch, "", "warm", "up");
             store.write(new MountRecord("warm", "/proc", false, Optional.of(Disk.of(image, mount.device())),
                     false, Optional.empty()).mounted(mount, table, false));
-            BlockDevices.related(Set.of(mount.device()));
+            BlockDevices.related(Set.of(DeviceNumber.of((long) Files.getAttribute(image, "unix:dev"))));
             if (table.visible(mount)) {
                 new MonitorAction(new MountSpec("proc", "/proc", "proc", new MountOptions("ro")), store).run();
             }

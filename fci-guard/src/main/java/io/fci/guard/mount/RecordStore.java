@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +63,11 @@ record RecordStore(Path directory, String group, String resource, String boot) {
 
     Optional<MountRecord> read() throws IOException {
         return read(file());
+    }
+
+    boolean writtenWithin(Duration age) throws IOException {
+        return Files.exists(file())
+                && Math.abs(System.currentTimeMillis() - Files.getLastModifiedTime(file()).toMillis()) < age.toMillis();
     }
 
     /// The records of the node's other resources.

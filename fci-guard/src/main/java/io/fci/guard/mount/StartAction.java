@@ -37,6 +37,24 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
         requireVacant(directory, before);
         var pending = new MountRecord(store.group(), directory, spec.bind(), disk, exclusive, Optional.empty());
         store.write(pending);
+        try {
+            checkAndMount(source, file, directory);
+        } catch (IOException e) {
+            if (MountTable.current().at(directory).equals(before.at(directory))) {
+                // Whatever is mounted there later is not the resource's.
+                store.remove();
+            }
+            throw e;
+        }
+        var after = MountTable.current();
+        var made = after.top(directory).orElseThrow(() -> new IOException("mount succeeded, but nothing is mounted at "
+                + directory));
+        store.write(pending.mounted(made, after, file.isPresent()
+                ? exclusive
+                : !spec.bind() && before.mounts().stream().noneMatch(old -> old.device().equals(made.device()))));
+    }
+
+    private void checkAndMount(Source source, Optional<Path> file, String directory) throws IOException {
         if (file.isPresent() && repair && !spec.options().readOnly()) {
             try (var _ = new TimeoutExtension(backingDevice(source))) {
                 check(file.get());
@@ -45,12 +63,6 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
         try (var _ = new TimeoutExtension(backingDevice(source))) {
             mount(file, directory);
         }
-        var after = MountTable.current();
-        var made = after.top(directory).orElseThrow(() -> new IOException("mount succeeded, but nothing is mounted at "
-                + directory));
-        store.write(pending.mounted(made, after, file.isPresent()
-                ? exclusive
-                : !spec.bind() && before.mounts().stream().noneMatch(old -> old.device().equals(made.device()))));
     }
 
     private static Optional<DeviceNumber> backingDevice(Source source) throws IOException {
@@ -68,12 +80,14 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
         if (sibling.isPresent()) {
             return sibling.get().exclusive();
         }
+        // Linking the first native call would add to every failover. Unless it can join a file system that is
+        // mounted already, mount opens the device exclusively itself.
+        if (source instanceof Source.Block block && unusedAccordingToSysfs(block)) {
+            return true;
+        }
         long deadline = System.nanoTime() + MAX_BUSY.toNanos();
         while (true) {
             boolean free = disk.isEmpty() || disk.get().free();
-            if (free && source instanceof Source.Block block && block.related().size() == 1) {
-                return true;
-            }
             var place = MountProbe.find(spec);
             if (place.isPresent() && !(shareable && spec.type().equals("btrfs"))) {
                 throw new IOException(spec.device() + " is mounted at " + place.get() + " of this node already");
@@ -87,6 +101,15 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
+    }
+
+    private boolean unusedAccordingToSysfs(Source.Block block) throws IOException {
+        for (var device : block.related()) {
+            if (!BlockDevices.knownUnmounted(device, spec.type())) {
+                return false;
+            }
+        }
+        return ProcessEntry.list(block.number().sysfs().resolve("holders")).isEmpty();
     }
 
     /// Another resource of the group that has the same btrfs mounted.
