@@ -36,7 +36,7 @@ class DamagedLogTest {
 
     @Test
     void aDamagedNodeAndAStaleNodeWaitForTheIntactCopy() throws Exception {
-        lab = Lab.start(data, 20_000);
+        lab = Lab.relaxed(data);
         lab.kill(N1);
         create(GROUP);
         lab.killAll();
@@ -44,7 +44,7 @@ class DamagedLogTest {
         lab.start(N1);
         lab.start(N2);
         Lab.await("an election attempt", () -> lab.node(N2).obstacle().orElse("").contains("reconnect n3."));
-        Lab.stays("no leader", 1_000, () -> !lab.node(N1).leads() && !lab.node(N2).leads());
+        Lab.stays("no leader", 2_000, () -> !lab.node(N1).leads() && !lab.node(N2).leads());
         lab.start(N3);
         Lab.NAMES.forEach(this::awaitGroup);
         lab.kill(N3);
@@ -53,7 +53,7 @@ class DamagedLogTest {
 
     @Test
     void aDamagedFollowerCatchesUpFromAnIdleLeader() throws Exception {
-        lab = Lab.start(data, 20_000);
+        lab = Lab.relaxed(data);
         create(GROUP);
         var follower = lab.follower();
         awaitGroup(follower);
@@ -68,7 +68,7 @@ class DamagedLogTest {
 
     @Test
     void allNodesReturnFromAPowerLossWithALargeEntryAndTornTails() throws Exception {
-        lab = Lab.start(data, 20_000);
+        lab = Lab.relaxed(data);
         powerLoss(Lab.NAMES);
     }
 

@@ -90,6 +90,14 @@ final class Lab implements AutoCloseable {
         return lab;
     }
 
+    /// With election timeouts that a loaded machine can meet.
+    static Lab relaxed(Path data) throws CannotStart {
+        var lab = new Lab(data, 20_000, Cluster::apply, Map.of());
+        lab.profile = Profile.RELAXED;
+        lab.startAll();
+        return lab;
+    }
+
     /// With a network between them that can be cut.
     static Lab wired(Path data) throws CannotStart {
         var lab = new Lab(data, 20_000, Cluster::apply, Map.of());

@@ -112,7 +112,8 @@ class LimitedHeapTest {
 
     private static Proposal create(String name, Shape shape) {
         var environment = new TreeMap<String, String>();
-        IntStream.range(0, shape.variables()).forEach(i -> environment.put("VARIABLE_" + i, "x".repeat(shape.length())));
+        IntStream.range(0, shape.variables())
+                .forEach(i -> environment.put("VARIABLE_" + i, "x".repeat(shape.length())));
         var resources = IntStream.range(0, shape.processes()).mapToObj(i -> new ResourceSpec(new ResourceName("p" + i),
                 List.of(), ResourcePolicy.DEFAULT, new ResourceKind.Process(List.of("/bin/cat"), environment,
                         Optional.empty(), Optional.empty(), ResourceKind.Process.SIGTERM)))
