@@ -215,7 +215,7 @@ class ThreeGuardsTest {
     }
 
     private long leaver(TestDaemon daemon, String resource) throws Exception {
-        var root = cgroup(1).resolve("cgroup.procs");
+        var root = cgroup(ProcessHandle.current().pid()).resolve("cgroup.procs");
         long pid = daemon.spawn(orders, resource, "/bin/sh", "-c", "echo 0 > " + root + " && exec /bin/sleep 1000");
         Deadline.until("it left", 10_000, () -> GuardNode.became(pid, "sleep"));
         Deadline.until("it is back", 10_000, () -> cgroup(pid).endsWith(resource));

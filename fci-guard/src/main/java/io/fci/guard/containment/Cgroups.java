@@ -14,12 +14,18 @@ final class Cgroups {
     private Cgroups() {}
 
     /// The top of the hierarchy as this process sees it.
-    static Path mountOf(Path cgroup) {
+    static Path mountOf(Path cgroup) throws IOException {
         var top = cgroup;
-        while (top.getParent() != null && Files.exists(top.resolveSibling("cgroup.procs"))) {
+        // Below a tmpfs, where a stray file may have any name, are also the hierarchies of cgroup v1.
+        while (top.getParent() != null && Files.exists(top.resolveSibling("cgroup.procs"))
+                && (!Files.exists(top) || device(top) == device(top.getParent()))) {
             top = top.getParent();
         }
         return top;
+    }
+
+    private static long device(Path path) throws IOException {
+        return (long) Files.getAttribute(path, "unix:dev");
     }
 
     static String name(Path cgroup) {

@@ -162,8 +162,9 @@ final class Recapture {
             return true;
         }
         try (var process = held.get()) {
-            // The pid may have been reused before the pidfd was opened.
-            if (!isOf(pid, origin)) {
+            // The pid may have been reused before the pidfd was opened, and a program that was just starting may
+            // have joined its own cgroup since the listing.
+            if (!isOf(pid, origin) || !Cgroups.processes(cgroup).contains(pid)) {
                 return true;
             }
             boolean moved = !origin.killed && moveBack(pid, origin);
