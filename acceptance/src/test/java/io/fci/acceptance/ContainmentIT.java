@@ -1,0 +1,157 @@
+package io.fci.acceptance;
+
+import static io.fci.acceptance.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+
+/// Start scripts that leave their cgroup, on a machine with systemd, logind and podman. The services are `sleep 7001`
+/// and so on; an administrator's processes are `sleep 9000` and must survive every test.
+@Tag("agents")
+@TestInstance(Lifecycle.PER_CLASS)
+class ContainmentIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String SERVICES = "pgrep -f '^[a-z/]*sleep 7[0-9]{3}$'";
+    private static final String BYSTANDERS = "pgrep -f '^[a-z/]*sleep 9000$'";
+    private static final String PROCESS = "--process /srv/start";
+    private static final String UNIT = "--unit app.service";
+    private static final String ONE_SHOT = PROCESS + " --remain-after-exit";
+    /// Four services that must end up in FCI's cgroups, and four in scopes of their own.
+    private static final String ESCAPES = """
+            su app -c 'setsid -f sleep 7001'
+            su - app -c 'setsid -f sleep 7002'
+            runuser - app -c 'setsid -f sleep 7003'
+            env -i su - app -c 'setsid -f sleep 7004'
+            setsid -f sh -c 'echo 0 > /sys/fs/cgroup/system.slice/admin.service/cgroup.procs; exec sleep 7005'
+            systemd-run --scope setsid -f sleep 7006
+            su - -c 'systemd-run --scope setsid -f sleep 7007'
+            podman run -d --rm localhost/busybox sh -c 'trap exit TERM; sleep 7008 & wait'
+            """;
+
+    @AutoClose
+    private DebianMachines machines;
+    private List<String> bystanders;
+
+    @BeforeAll
+    void up() {
+        machines = DebianMachines.up(1);
+        machines.install();
+        machines.cluster();
+        run("""
+                set -e
+                useradd -m app
+                cd /etc/systemd/system
+                printf '[Service]\\nExecStart=/srv/start\\n' > app.service
+                printf '[Service]\\nExecStart=/bin/sleep 7100\\nRestart=always\\n' > other.service
+                printf '[Service]\\nExecStart=/bin/sleep 7200\\nUser=app\\nPAMName=su\\n' > pam.service
+                systemctl daemon-reload
+                systemd-run --unit admin sleep 9000
+                su - app -c 'setsid -f sleep 9000' > /dev/null 2>&1
+                podman run -d localhost/busybox sleep 9000
+                """);
+        bystanders = eventually("the bystanders run", LIMIT, () -> lines(BYSTANDERS), pids -> pids.size() == 3);
+    }
+
+    @AfterEach
+    void bystandersSurvive() {
+        machines.on("n1", "fci delete g --force");
+        assertThat(lines(BYSTANDERS)).isEqualTo(bystanders);
+    }
+
+    private String run(String command) {
+        var ran = machines.on("n1", command);
+        ran.orFail();
+        return ran.out();
+    }
+
+    private List<String> lines(String command) {
+        return machines.on("n1", command).out().lines().toList();
+    }
+
+    private void create(String options, String script) {
+        run("cat > /srv/start <<'END'\n#!/bin/sh\n" + script + "\nEND\nchmod +x /srv/start; fci create g --no-wait "
+                + options);
+    }
+
+    private void awaitServices(int inside, int adopted) {
+        var cgroups = "for pid in $(" + SERVICES + "); do grep ^0:: /proc/$pid/cgroup; done";
+        eventually("the services are contained", LIMIT, () -> lines(cgroups), all -> {
+            var links = lines("readlink /run/fci/adopted/* | sed s,/sys/fs/cgroup,0::,");
+            return all.stream().filter(cgroup -> cgroup.contains("/fci.s")).count() == inside
+                    && all.stream().filter(cgroup -> links.stream().anyMatch(cgroup::startsWith)).count() == adopted;
+        });
+        machines.owner("n1", "g");
+    }
+
+    private void deleteLeavesNothing() {
+        assertThat(run("fci delete g --force > /dev/null && { " + SERVICES + " -a || true; }")).isBlank();
+    }
+
+    @Test
+    void aStopEndsAllDescendants() {
+        for (var options : List.of(PROCESS, UNIT, ONE_SHOT)) {
+            create(options, ESCAPES + (options.equals(ONE_SHOT) ? "" : "exec sleep infinity"));
+            awaitServices(4, 4);
+            deleteLeavesNothing();
+        }
+    }
+
+    @Test
+    void aUnitWithAPamSessionStaysInTheSlice() {
+        create("--unit pam.service", "");
+        awaitServices(1, 0);
+        deleteLeavesNothing();
+    }
+
+    @Test
+    void theLauncherKillsThemWhileTheGuardHangs() {
+        create(PROCESS, ESCAPES + "exec sleep infinity");
+        awaitServices(4, 4);
+        // The guard must still be there afterwards, or its successor could have done it.
+        run("guard=$(cat /run/fci/guard.pid); kill -STOP $guard; while " + SERVICES
+                + " > /dev/null; do sleep 0.1; done; kill -KILL $guard");
+        awaitServices(4, 4);
+        deleteLeavesNothing();
+    }
+
+    @Test
+    void aServiceRequestedFromSystemdFailsTheResourceAndNamesTheRemedy() {
+        fails(PROCESS, "exec systemd-run --wait -p Restart=always sleep 7300", "systemd-run --scope");
+        fails(ONE_SHOT, "/usr/bin/systemd-run -q -p Type=exec --unit named sleep 7301", "runs named.service outside");
+        fails(UNIT, "systemctl start --wait other", "make it a systemd_unit");
+    }
+
+    private void fails(String options, String script, String reason) {
+        create(options, script);
+        eventually("the reason is shown", LIMIT, () -> run("fci history g"), history -> history.contains(reason));
+        deleteLeavesNothing();
+        assertThat(lines("systemctl list-units --all --no-legend --state=activating,failed 'run-*.service' 'named*'"
+                + " 'other*'")).isEmpty();
+    }
+
+    @Test
+    void aResourceWithAStopCommandMayUseSystemdButLeavesNothing() {
+        run("printf '#!/bin/sh\\nsystemd-run --scope setsid -f sleep 7400' > /srv/stop; chmod +x /srv/stop");
+        create(ONE_SHOT + " --stop-command /srv/stop", "systemctl start --wait other &");
+        awaitServices(0, 1);
+        deleteLeavesNothing();
+    }
+
+    @Test
+    void servicesOfTheHostAreLeftAlone() {
+        run("systemctl start other");
+        create(PROCESS, "systemctl restart other; touch /run/restarted; exec timeout 1h sleep 7500");
+        eventually("it has restarted the unit", LIMIT, () -> lines("ls /run/restarted"), found -> !found.isEmpty());
+        run("systemd-run -p Type=exec --unit same-command sleep 7500 && fci delete g --force");
+        assertThat(lines("systemctl is-active other same-command; systemctl stop other same-command"))
+                .containsExactly("active", "active");
+    }
+}
