@@ -62,7 +62,7 @@ start_node() {
   (
     # In its cgroup before anything is started, so that nothing is ever outside.
     [ -z "$cgroup" ] || echo "$BASHPID" > "$cgroup/cgroup.procs"
-    exec setsid env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} \
+    exec setsid env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} \
       nsenter --net="/run/netns/fci-$node" -- unshare --mount --pid --uts --fork --kill-child \
       "$store/lib/node-init" "$node" "$home" "$(programs_of "$node")/bin/fci-node" "$home/fci.yaml"
   ) < /dev/null >> "$home/log" 2>&1 &
