@@ -5,6 +5,7 @@ import static io.fci.acceptance.Eventually.eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,6 +145,44 @@ public final class DebianMachines implements AutoCloseable {
 
     public void heal(String node) {
         lab(LIMIT, "heal", node).orFail();
+    }
+
+    /// Connects `eth1` of the machines and of the client to 10.78.0.0/24.
+    public void addClientNetwork() {
+        lab(LIMIT, "add-network").orFail();
+    }
+
+    /// The machine's link stays up either way.
+    public void setClientNetwork(String node, boolean connected) {
+        lab(LIMIT, connected ? "connect" : "disconnect", node).orFail();
+    }
+
+    /// Copies a file or directory of the checkout to `/packages`.
+    public void share(String path) {
+        Shell.run(Map.of(), LIMIT, List.of("cp", "-a", ROOT.resolve(path).toString(), PACKAGES.toString())).orFail();
+    }
+
+    /// The machine's root directory with all its mounts, as a path of the host; empty while the machine is off.
+    public Optional<Path> root(String node) {
+        try {
+            var pid = Files.readString(DIRECTORY.resolve(node).resolve("pid")).strip();
+            // Early in the boot, the process still has the root of the host.
+            return Optional.of(Path.of("/proc", pid, "root"))
+                    .filter(root -> Files.exists(root.resolve("dev/.boot_id")));
+        } catch (NoSuchFileException off) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// The kernel's name of the device through which this machine reaches the disk.
+    public String device(String node, String disk) {
+        try {
+            return Files.readSymbolicLink(DIRECTORY.resolve(Path.of(node, "disks", disk))).getFileName().toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public void install() {

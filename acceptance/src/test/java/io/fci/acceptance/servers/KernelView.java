@@ -1,0 +1,67 @@
+package io.fci.acceptance.servers;
+
+import io.fci.acceptance.DebianMachines;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One sample of what the kernel knows about a machine. It is read from the host, so it needs no working program on
+/// the machine, and it covers every cgroup and mount namespace.
+final class KernelView {
+    private final DebianMachines machines;
+    private final String node;
+    private final List<String> commandLines;
+
+    KernelView(DebianMachines machines, String node) {
+        this.machines = machines;
+        this.node = node;
+        commandLines = machines.root(node).stream().flatMap(root -> entries(root.resolve("proc")))
+                .filter(entry -> Character.isDigit(entry.getFileName().toString().charAt(0)))
+                .map(process -> read(process.resolve("cmdline")).replace('\0', ' ')).toList();
+    }
+
+    String node() {
+        return node;
+    }
+
+    /// Whether a process has a command line that begins with these words.
+    boolean runs(String words) {
+        var prefix = words + " ";
+        return commandLines.stream().anyMatch(line -> line.startsWith(prefix));
+    }
+
+    /// Whether a file system is open on the disk, even after a lazy unmount.
+    boolean mounts(String disk) {
+        var device = machines.device(node, disk);
+        return Stream.concat(Stream.of(Path.of("/sys/fs/ext4"), Path.of("/sys/fs/xfs")),
+                entries(Path.of("/sys/fs/btrfs")).map(fileSystem -> fileSystem.resolve("devices")))
+                .anyMatch(directory -> Files.exists(directory.resolve(device)));
+    }
+
+    /// Whether the IPv4 address is the destination of a route. Each local address has such a route.
+    boolean routes(String address) {
+        return machines.root(node).filter(root -> read(root.resolve("proc/1/net/fib_trie"))
+                .contains("-- " + address + "\n")).isPresent();
+    }
+
+    private static Stream<Path> entries(Path directory) {
+        var names = directory.toFile().list();
+        return names == null ? Stream.empty() : Stream.of(names).map(directory::resolve);
+    }
+
+    /// Empty if the process has exited meanwhile.
+    private static String read(Path file) {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            if (Files.exists(file)) {
+                throw new UncheckedIOException(e);
+            }
+            return "";
+        }
+    }
+}
