@@ -56,11 +56,11 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
 
     private void checkAndMount(Source source, Optional<Path> file, String directory) throws IOException {
         if (file.isPresent() && repair && !spec.options().readOnly()) {
-            try (var _ = new TimeoutExtension(backingDevice(source))) {
+            try (var _ = new ProgressReporter(backingDevice(source))) {
                 check(file.get());
             }
         }
-        try (var _ = new TimeoutExtension(backingDevice(source))) {
+        try (var _ = new ProgressReporter(backingDevice(source))) {
             mount(file, directory);
         }
     }

@@ -90,7 +90,7 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
         while (true) {
             boolean lastAttempt = System.nanoTime() - deadline > 0;
             var pass = new UnmountPass(ownership, otherGroups, whole);
-            try (var _ = new TimeoutExtension(disk.map(Disk::number))) {
+            try (var _ = new ProgressReporter(disk.map(Disk::number))) {
                 pass.run();
             }
             boolean unmounted = pass.obstacles().isEmpty();

@@ -76,11 +76,11 @@ class MountTableTest {
 
     @Test
     void aStalledDeviceGetsNoMoreTime() {
-        var busy = TimeoutExtension.Activity.parse("  1 0   8 0 2 0 16 0   3 0 0");
-        assertThat(busy).isEqualTo(new TimeoutExtension.Activity(24, 3));
+        var busy = ProgressReporter.Activity.parse("  1 0   8 0 2 0 16 0   3 0 0");
+        assertThat(busy).isEqualTo(new ProgressReporter.Activity(24, 3));
         assertThat(busy.deservesTime(Duration.ZERO)).isTrue();
         assertThat(busy.deservesTime(Duration.ofSeconds(1))).isFalse();
-        var idle = new TimeoutExtension.Activity(24, 0);
+        var idle = new ProgressReporter.Activity(24, 0);
         assertThat(idle.deservesTime(Duration.ofMinutes(1))).isTrue();
         assertThat(idle.deservesTime(Duration.ofHours(1))).isFalse();
     }

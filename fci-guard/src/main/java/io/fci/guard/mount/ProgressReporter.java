@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Asks the guard for more time during an fsck, a journal replay or a final flush, unless the device has stalled.
-final class TimeoutExtension implements AutoCloseable {
+final class ProgressReporter implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final Duration EXTENSION = Duration.ofSeconds(30);
     /// fsck computes between its passes, and multiple-mount protection sleeps, both without any I/O.
@@ -29,7 +29,7 @@ final class TimeoutExtension implements AutoCloseable {
     private final Optional<Thread> thread;
 
     /// @param device empty: nothing is extended, because a slow file server cannot be told from a dead one
-    TimeoutExtension(Optional<DeviceNumber> device) {
+    ProgressReporter(Optional<DeviceNumber> device) {
         thread = Optional.ofNullable(System.getenv("FCI_EXTEND_TIMEOUT_FILE")).flatMap(file -> device
                 .map(number -> Thread.ofPlatform().daemon().start(() -> extend(Path.of(file), number))));
     }
