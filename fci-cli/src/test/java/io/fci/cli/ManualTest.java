@@ -124,7 +124,7 @@ class ManualTest {
     /// As hosting sites make them of headings.
     private static Set<String> anchors(Path page) throws IOException {
         return Files.readAllLines(page).stream().filter(line -> line.startsWith("#"))
-                .map(line -> line.replaceFirst("^#+ ", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 -]", "")
+                .map(line -> line.replaceFirst("^#+ ", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_ -]", "")
                         .replace(' ', '-'))
                 .collect(Collectors.toSet());
     }
