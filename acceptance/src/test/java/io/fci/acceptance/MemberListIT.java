@@ -25,7 +25,8 @@ class MemberListIT {
             lab.tryToStart("n1");
 
             var seen = lab.await("n1 explains its refusal", TIMEOUT, status -> status.node("n1").concerns().stream()
-                    .anyMatch(text -> text.contains("lists n1, n2, n3 and the cluster's members are n1, n2, n3, n4, n5")));
+                    .anyMatch(text -> text
+                            .contains("lists n1, n2, n3 and the cluster's members are n1, n2, n3, n4, n5")));
             assertThat(seen.node("n1").up()).isFalse();
             assertThat(lab.fci("move", "orders", "n1").code()).isNotZero();
 

@@ -88,7 +88,8 @@ class UpgradeIT {
         lab.fci("maintenance", "orders").orFail();
         lab.fci("maintenance", "orders", "--off").orFail();
         assertThat(lab.fci("node", "fencing", node, "--set", "cloud", "--agent", "fence_cloud", "--param",
-                "token_file=/run/token").code()).as("what the first release refuses").isEqualTo(raised() || !old.endsWith("6eb0f17") ? 0 : 2);
+                "token_file=/run/token").code()).as("what the first release refuses")
+                .isEqualTo(raised() || !old.endsWith("6eb0f17") ? 0 : 2);
         program(old, old);
         program(old, NEW);
         agree("work with " + node);
@@ -132,7 +133,8 @@ class UpgradeIT {
 
     private String containment(Instance instance) {
         var process = instance.answers();
-        return lab.onNode(process.node(), "grep", "-ao", "FCI_CONTAINMENT=[a-z]*", "/proc/" + process.pid() + "/environ")
+        return lab
+                .onNode(process.node(), "grep", "-ao", "FCI_CONTAINMENT=[a-z]*", "/proc/" + process.pid() + "/environ")
                 .orFail().out().strip();
     }
 

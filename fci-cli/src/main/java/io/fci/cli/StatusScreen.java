@@ -40,7 +40,8 @@ record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> groups,
                 group.getStatus().getObstaclesList().forEach(each -> lines.add("  " + ShortNames.of(each.getNode())
                         + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()));
                 group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
-                        + ShortNames.of(name) + ": a partitioned owner runs its stop action after the lease has expired"));
+                        + ShortNames.of(name)
+                        + ": a partitioned owner runs its stop action after the lease has expired"));
                 lines.add("  if its node is lost, another one takes over "
                         + Takeovers.words(group.getSpec().getSafety().getTakeover()));
             }
@@ -88,7 +89,8 @@ record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> groups,
             attention(group).ifPresent(lines::add);
             for (var warning : group.getStatus().getWarningsList()) {
                 // A blocked group has named the cause in its own line.
-                if (!group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait() || !warning.getBlocksStart()) {
+                if (!group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait()
+                        || !warning.getBlocksStart()) {
                     lines.add(warning(group, warning));
                 }
             }

@@ -133,8 +133,9 @@ final class TypedYaml {
         if (values.stream().noneMatch(value -> text.equals(value.getName())
                 || text.equals(Integer.toString(value.getNumber())))) {
             throw wrong(node,
-                    path + " is '" + excerpt(text) + "'; write " + values.stream().filter(value -> value.getNumber() != 0)
-                            .map(EnumValueDescriptor::getName).collect(Collectors.joining(" or ")));
+                    path + " is '" + excerpt(text) + "'; write "
+                            + values.stream().filter(value -> value.getNumber() != 0)
+                                    .map(EnumValueDescriptor::getName).collect(Collectors.joining(" or ")));
         }
         return text;
     }
@@ -165,7 +166,8 @@ final class TypedYaml {
         if (node instanceof ScalarNode scalar) {
             characters += scalar.getValue().length();
             if (characters > MAX_CHARACTERS) {
-                throw wrong(node, "the values have more than " + MAX_CHARACTERS + " characters; no group is that large");
+                throw wrong(node,
+                        "the values have more than " + MAX_CHARACTERS + " characters; no group is that large");
             }
             if (scalar.getValue().codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
                 throw wrong(node, path + " has half of a surrogate pair, which is not a character");

@@ -38,7 +38,9 @@ final class Words {
         var now = Instant.now();
         var left = Duration.between(now, instant(stop.getForced()));
         return stop.getSignal() + " " + DurationText.ago(Duration.between(instant(stop.getSince()), now)) + " ago, "
-                + (left.isPositive() ? "killed in " + DurationText.ago(left) : "being killed unless it has asked for more time");
+                + (left.isPositive()
+                        ? "killed in " + DurationText.ago(left)
+                        : "being killed unless it has asked for more time");
     }
 
     private static Instant instant(Timestamp time) {

@@ -61,7 +61,8 @@ class SurfaceTest {
     @Test
     void everyPublicMemberOfTheClientLibraryRemains() throws Exception {
         var lines = new TreeSet<String>();
-        try (var sources = Files.newDirectoryStream(Path.of("../fci-client/src/main/java/io/fci/client"), "[A-Z]*.java")) {
+        try (var sources = Files.newDirectoryStream(Path.of("../fci-client/src/main/java/io/fci/client"),
+                "[A-Z]*.java")) {
             for (var source : sources) {
                 add(lines, Class.forName("io.fci.client." + source.getFileName().toString().replace(".java", "")));
             }

@@ -93,7 +93,8 @@ public final class NodeFile {
         errors.check(() -> top.section("tls")
                 .ifPresent(files -> KEYS.get("tls").forEach(key -> errors.check(() -> checkPem(files, key)))));
         errors.check(() -> top.section("ports")
-                .ifPresent(ports -> KEYS.get("ports").forEach(key -> errors.check(() -> ports.number(key, 1, 65_535)))));
+                .ifPresent(
+                        ports -> KEYS.get("ports").forEach(key -> errors.check(() -> ports.number(key, 1, 65_535)))));
         errors.check(() -> path(top, "data"), () -> path(top, "run"), () -> ports(top), () -> internalNetworks(top),
                 () -> top.flag("demo_loopback"), () -> zone(top), () -> dnsListen(top), () -> DnsUpdateFile.read(top),
                 () -> profile(top), () -> selfFence(top, hostname), () -> watchdog(top), () -> clusterKey(top),

@@ -19,7 +19,8 @@ public final class GuardProbes {
         return find(() -> new ProbeRequest.FindAddress(literal));
     }
 
-    public Optional<String> findMount(String device, String directory, String type, String options) throws HandsRefused {
+    public Optional<String> findMount(String device, String directory, String type, String options)
+            throws HandsRefused {
         return find(() -> new ProbeRequest.FindMount(device, directory, type, options));
     }
 

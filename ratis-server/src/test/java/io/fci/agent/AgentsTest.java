@@ -228,7 +228,8 @@ class AgentsTest {
     void aProcessKnowsWhereItBelongs() throws Exception {
         agent(WEB).start();
         assertThat(hands.started("orders", "web").orElseThrow()).isEqualTo(new MainProcess(List.of("/bin/web"),
-                Map.of("COLOR", "red", "FCI_GROUP", "orders", "FCI_RESOURCE", "web", "FCI_NODE", "n1", "FCI_EPOCH", "7", "FCI_CONTAINMENT", "enforce",
+                Map.of("COLOR", "red", "FCI_GROUP", "orders", "FCI_RESOURCE", "web", "FCI_NODE", "n1", "FCI_EPOCH", "7",
+                        "FCI_CONTAINMENT", "enforce",
                         "FCI_NAME", "orders.fci.test", "FCI_ADDRESSES", "10.77.0.50 2001:db8:77::5efe:a4d:32"),
                 Optional.of("web"), Optional.empty()));
     }
@@ -297,7 +298,8 @@ class AgentsTest {
         assertThat(web.ask(exec("/bin/exit-0"))).isEqualTo(new HealthAnswer(true,
                 "/bin/exit-0 exits with 0: all is well"));
         assertThat(web.ask(exec("/bin/exit-2")).passed()).isFalse();
-        assertThat(web.ask(exec("/bin/slow"))).isEqualTo(new HealthAnswer(false, "/bin/slow: no answer within 3 s; it printed last: all is well"));
+        assertThat(web.ask(exec("/bin/slow")))
+                .isEqualTo(new HealthAnswer(false, "/bin/slow: no answer within 3 s; it printed last: all is well"));
         assertThat(hands.started("orders", "web.check").orElseThrow().user())
                 .isEqualTo(((ResourceKind.Process) WEB.kind()).user());
     }

@@ -70,7 +70,8 @@ final class WallTimes {
         var holds = new Holds(g.holds().maintenance().map(WallTimes::erased),
                 Sorted.mapValues(g.holds().maintained(), WallTimes::erased),
                 Sorted.mapValues(g.holds().locked(), WallTimes::erased));
-        return new Group(new Group.Meta(g.name(), g.uid(), versions, g.labels(), g.meta().strict()), g.specified(), erased(g.ownership()),
+        return new Group(new Group.Meta(g.name(), g.uid(), versions, g.labels(), g.meta().strict()), g.specified(),
+                erased(g.ownership()),
                 Sorted.mapValues(g.resources(), WallTimes::erased), new Group.Administration(g.kept(), holds),
                 g.history(), g.probes());
     }

@@ -243,7 +243,8 @@ final class Words {
                     Provision.usual());
         }
         if (value.equals("agent")) {
-            return new OcfAgent("heartbeat:Dummy", new TreeMap<>(), List.of(), OcfAgent.MONITOR_MILLIS, List.of(), true);
+            return new OcfAgent("heartbeat:Dummy", new TreeMap<>(), List.of(), OcfAgent.MONITOR_MILLIS, List.of(),
+                    true);
         }
         if (value.startsWith("mount")) {
             return new FileSystem("/dev/sdb1", "/srv", "ext4", "", true, value.equals("mount!"));

@@ -89,7 +89,8 @@ class FileSystemsIT {
 
     private static List<String> mounting(String name) {
         return DebianMachines.NODES.stream()
-                .filter(node -> machines.on(node, "grep -qs '/" + name + " r[ow].* /dev/' /proc/*/mountinfo").code() == 0)
+                .filter(node -> machines.on(node, "grep -qs '/" + name + " r[ow].* /dev/' /proc/*/mountinfo")
+                        .code() == 0)
                 .toList();
     }
 }

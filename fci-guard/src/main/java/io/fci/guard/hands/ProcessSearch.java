@@ -58,7 +58,8 @@ final class ProcessSearch {
     /// the file after its start, and has a command line, unlike a zombie or a kernel thread.
     private static boolean wrote(int pid, Path file) throws IOException {
         var started = ProcessHandle.of(pid).flatMap(process -> process.info().startInstant());
-        if (started.isEmpty() || read(pid, "cmdline").isEmpty() || !read(pid, "status").contains("\nTgid:\t" + pid + "\n")) {
+        if (started.isEmpty() || read(pid, "cmdline").isEmpty()
+                || !read(pid, "status").contains("\nTgid:\t" + pid + "\n")) {
             return false;
         }
         try {
@@ -86,7 +87,8 @@ final class ProcessSearch {
         try {
             return Files.isSameFile(process.resolve("root"), Path.of("/"))
                     && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"))
-                    && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(Path.of(program.argv().getFirst()),
+                    && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(
+                            Path.of(program.argv().getFirst()),
                             first == 0 ? process.resolve("exe") : process.resolve("cwd").resolve(actual.get(first))))
                     && (program.directory().isEmpty()
                             || Files.isSameFile(process.resolve("cwd"), Path.of(program.directory().get())))

@@ -50,7 +50,8 @@ final class ResourceProbes {
         // The nodes of the loopback demo share one machine, and would find each other's resources.
         boolean demo = machine instanceof LoopbackMachine;
         switch (request) {
-            case ProbeRequest.FindAddress(var literal) -> reply.accept(said(demo ? Optional.empty() : address(literal)));
+            case ProbeRequest.FindAddress(var literal) ->
+                reply.accept(said(demo ? Optional.empty() : address(literal)));
             case ProbeRequest.FindMount(var device, var directory, var type, var options) -> reply.accept(
                     bounded(request, device, () -> MountProbe.activeMount(device, directory, type, options)));
             case ProbeRequest.FindProcess(var program) -> reply.accept(demo

@@ -76,8 +76,9 @@ final class ResourceReader {
                 }
                 yield ProbeMethod.Setting.CHECKS;
             }
-            case UNRECOGNIZED -> throw Malformed.field(field, "resource '" + resource.getId() + "' has the unknown probe "
-                    + resource.getProbeValue() + "; use PROBE_SKIP or PROBE_CHECKS");
+            case UNRECOGNIZED ->
+                throw Malformed.field(field, "resource '" + resource.getId() + "' has the unknown probe "
+                        + resource.getProbeValue() + "; use PROBE_SKIP or PROBE_CHECKS");
         };
     }
 

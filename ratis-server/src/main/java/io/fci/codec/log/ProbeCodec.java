@@ -50,7 +50,8 @@ final class ProbeCodec {
     private static Command.ProbeResult decode(ProbeProto.ReportProbes.Result in, At at) {
         at.known(in);
         return new Command.ProbeResult(GROUP.apply(in.getGroup(), at.in("group")),
-                at.natural("revision", in.getRevision()), at.list("findings", in.getFindingsList(), ProbeCodec::decode));
+                at.natural("revision", in.getRevision()),
+                at.list("findings", in.getFindingsList(), ProbeCodec::decode));
     }
 
     static ProbeProto.ProbeState encode(ProbeState probes) {

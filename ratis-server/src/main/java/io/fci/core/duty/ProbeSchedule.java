@@ -155,7 +155,8 @@ public final class ProbeSchedule {
                 resources.stream().filter(managed.negate())
                         .filter(spec -> probesActivity && ProbeMethod.of(spec) != ProbeMethod.NONE)
                         .toList(),
-                resources.stream().filter(managed).filter(spec -> spec.kind() instanceof ResourceKind.Program).toList());
+                resources.stream().filter(managed).filter(spec -> spec.kind() instanceof ResourceKind.Program)
+                        .toList());
     }
 
     private void put(Slot slot) {

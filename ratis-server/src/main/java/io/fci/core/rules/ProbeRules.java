@@ -64,7 +64,8 @@ public final class ProbeRules {
         turn.put(group.withProbes(probes));
         for (var finding : added) {
             turn.event(finding.blocksStart() ? Severity.ERROR : Severity.WARNING, "PROBE_FINDING", group,
-                    Optional.of(node), finding.resource() + " of " + group.name() + ": " + node + " " + finding.message(),
+                    Optional.of(node),
+                    finding.resource() + " of " + group.name() + ": " + node + " " + finding.message(),
                     "resource", finding.resource().value(), "kind", finding.kind().name());
         }
         if (after.isEmpty() && !before.isEmpty()) {
@@ -84,8 +85,9 @@ public final class ProbeRules {
         boolean held = !nodes.isEmpty() && isProbed(group) && (wasOffline || group.probes().holdsAny()
                 || !ProbeResults.pending(turn.state(), group).isEmpty()
                 || !ProbeResults.blocking(turn.state(), group).isEmpty());
-        return group.withProbes(group.probes().withStartHeld(held).withRequests(held ? nodes : List.of(), turn.revision())
-                .retainFindings(finding -> finding.kind() != ProbeFinding.Kind.UNCONTAINED));
+        return group
+                .withProbes(group.probes().withStartHeld(held).withRequests(held ? nodes : List.of(), turn.revision())
+                        .retainFindings(finding -> finding.kind() != ProbeFinding.Kind.UNCONTAINED));
     }
 
     /// Requests new results after an update, and holds the programs that the update would start in a running group.

@@ -52,7 +52,8 @@ public final class MountOrder {
         }
         var unordered = new ArrayList<Nesting>();
         for (var outer : mounts) {
-            var inside = mounts.stream().filter(inner -> !inner.name.equals(outer.name) && inner.inside(outer)).toList();
+            var inside = mounts.stream().filter(inner -> !inner.name.equals(outer.name) && inner.inside(outer))
+                    .toList();
             if (!inside.isEmpty()) {
                 var ordered = Dependencies.of(resources).lostWith(new TreeSet<>(List.of(outer.name)));
                 inside.stream().filter(inner -> !ordered.contains(inner.name))

@@ -145,7 +145,8 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     }
 
     public Node withNetworks(List<String> next) {
-        return new Node(membership, lease, new Machine(machine.profile(), next, machine.tunnels(), machine.probing()), health, fencing,
+        return new Node(membership, lease, new Machine(machine.profile(), next, machine.tunnels(), machine.probing()),
+                health, fencing,
                 administration);
     }
 

@@ -61,7 +61,8 @@ public final class Reconnecting implements Runnable {
 
     /// @param others and where they listen
     /// @param calls the counter of this client's calls
-    public Reconnecting(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others, ClientId client,
+    public Reconnecting(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others,
+            ClientId client,
             AtomicLong calls, Duration silence, Duration requestTimeout) {
         this.server = server;
         this.group = group;

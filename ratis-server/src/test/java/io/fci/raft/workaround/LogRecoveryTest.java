@@ -42,12 +42,7 @@ class LogRecoveryTest {
     private Path current;
 
     private enum Fault {
-        NONE,
-        ZEROED_SECTOR,
-        RANDOM_SECTOR,
-        FLIPPED_BIT,
-        ZEROED_TAIL,
-        TRUNCATED_FILE
+        NONE, ZEROED_SECTOR, RANDOM_SECTOR, FLIPPED_BIT, ZEROED_TAIL, TRUNCATED_FILE
     }
 
     @BeforeEach
@@ -223,7 +218,8 @@ class LogRecoveryTest {
         var noise = new byte[SECTOR];
         random.nextBytes(noise);
         switch (fault) {
-            case NONE -> {}
+            case NONE -> {
+            }
             case ZEROED_SECTOR -> LogFiles.overwrite(file, sector, new byte[SECTOR]);
             case RANDOM_SECTOR -> LogFiles.overwrite(file, sector, noise);
             case FLIPPED_BIT -> LogFiles.overwrite(file, offset,
