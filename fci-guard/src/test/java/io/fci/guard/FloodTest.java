@@ -68,7 +68,8 @@ class FloodTest {
             sent, begin = 0, time.monotonic()
             while True:
                 passed = time.monotonic() - begin
-                if passed >= seconds:
+                # A busy machine needs longer for the same flood.
+                if passed >= seconds and sent > 5000 * seconds:
                     break
                 while sent < passed * most:
                     try:

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.log.Outcome;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Ten thousand groups of five resources: more than one message of the Raft port may hold.
 @Tag("thorough")
 class LargeSnapshotTest {
+    private static final int LARGE = 8 << 20;
+
     @TempDir
     Path data;
 
@@ -44,22 +48,26 @@ class LargeSnapshotTest {
             }
         }
         Asking.fillALogSegment(() -> lab.node(lab.leader()));
-        // A log is purged with the next snapshot, which comes after so many entries. What the state refuses is one, too.
-        for (int i = 0; i < 100; i++) {
-            var oneTooMany = Asking.create("late" + i);
-            Asking.untilAnswered(() -> up, oneTooMany);
-        }
+        // Snapshots are written in the background, after a number of entries. A refused command is an entry, too.
+        Lab.await("a large snapshot on both running nodes", Duration.ofMinutes(2), () -> {
+            Asking.untilAnswered(() -> up, Asking.create("one-too-many"));
+            return Lab.NAMES.stream().filter(name -> !name.equals(behind))
+                    .allMatch(name -> snapshotBytes(lab.directory(name, "sm")) > LARGE);
+        });
         var leader = lab.leader();
         Lab.await("a purge on " + leader, () -> !lab.logStartsAtTheBeginning(leader));
         lab.start(behind);
         Lab.await("a snapshot from the leader", () -> lab.restored.get(behind).get() > 0);
         Lab.await("all groups on " + behind, () -> lab.node(behind).state().groups().size() == 10_000);
-        assertThat(snapshotBytes(lab.directory(behind, "sm"))).isGreaterThan(8 << 20);
+        assertThat(snapshotBytes(lab.directory(behind, "sm"))).isGreaterThan(LARGE);
     }
 
-    private static long snapshotBytes(Path directory) throws IOException {
+    private static long snapshotBytes(Path directory) {
         try (var files = Files.list(directory)) {
-            return files.mapToLong(file -> file.toFile().length()).max().orElse(0);
+            return files.filter(file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
+                    .mapToLong(file -> file.toFile().length()).max().orElse(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
