@@ -48,6 +48,19 @@ class FileSystemCommandIT {
                 """);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "umount --lazy srv"})
+    void aBtrfsIsFollowedToAnotherDevice(String interference) {
+        verify(interference, """
+                disk btrfs; fs start
+                truncate -s 320M second; old=$loop loop=$(losetup --find --show second); loops+=($loop)
+                btrfs device add $loop srv; btrfs device remove $old srv
+                fs monitor
+                resident 'exec 3> srv/file'; $1
+                fs stop; unheld
+                """);
+    }
+
     @Test
     void aDiskIsProvedFreeWithoutItsDeviceFile() {
         verify("""

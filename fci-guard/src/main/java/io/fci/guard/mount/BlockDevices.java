@@ -22,6 +22,7 @@ final class BlockDevices {
     private static final Set<String> TAGS = Set.of("UUID", "LABEL", "PARTUUID", "PARTLABEL");
     /// Types that have a block device but show an anonymous number in mountinfo.
     private static final Set<String> ANONYMOUS = Set.of("btrfs", "bcachefs");
+    private static final Path BTRFS = Path.of("/sys/fs/btrfs");
 
     private BlockDevices() {}
 
@@ -119,13 +120,24 @@ final class BlockDevices {
     }
 
     static Set<DeviceNumber> btrfsMembers(DeviceNumber device) throws IOException {
-        for (var fileSystem : ProcessEntry.list(Path.of("/sys/fs/btrfs"))) {
-            var members = numbersIn(ProcessEntry.list(fileSystem.resolve("devices")));
-            if (members.contains(device)) {
-                return members;
+        var uuid = btrfsOn(device);
+        return uuid.isPresent() ? btrfsMembers(uuid.get()) : Set.of();
+    }
+
+    /// The UUID of the mounted btrfs that `device` belongs to.
+    static Optional<String> btrfsOn(DeviceNumber device) throws IOException {
+        for (var fileSystem : ProcessEntry.list(BTRFS)) {
+            String uuid = fileSystem.getFileName().toString();
+            if (btrfsMembers(uuid).contains(device)) {
+                return Optional.of(uuid);
             }
         }
-        return Set.of();
+        return Optional.empty();
+    }
+
+    /// Empty once the kernel has released that btrfs.
+    static Set<DeviceNumber> btrfsMembers(String uuid) throws IOException {
+        return numbersIn(ProcessEntry.list(BTRFS.resolve(uuid).resolve("devices")));
     }
 
     /// Whether sysfs shows that the driver of `type` has no file system on the device. False if it cannot tell.

@@ -7,13 +7,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// A block device by its identity, which outlasts its names.
 ///
 /// @param sequence the kernel's `diskseq`, which tells it from a later device with its number; empty before Linux 5.15
-record Disk(Path path, DeviceNumber number, String sequence) {
+/// @param btrfs the UUID of the btrfs on it, which stays mounted when this device fails, is replaced or is removed
+record Disk(Path path, DeviceNumber number, String sequence, Optional<String> btrfs) {
     static Disk of(Path path, DeviceNumber number) throws IOException {
-        return new Disk(path, number, sequenceOf(number));
+        return new Disk(path, number, sequenceOf(number), Optional.empty());
+    }
+
+    /// This disk after `mount` has been made from it.
+    Disk carrying(Mount mount) throws IOException {
+        return mount.type().equals("btrfs") ? new Disk(path, number, sequence, BlockDevices.btrfsOn(number)) : this;
+    }
+
+    /// The devices that its btrfs has now.
+    Set<DeviceNumber> btrfsMembers() throws IOException {
+        return btrfs.isPresent() ? BlockDevices.btrfsMembers(btrfs.get()) : Set.of();
     }
 
     private static String sequenceOf(DeviceNumber number) throws IOException {
@@ -34,6 +46,9 @@ record Disk(Path path, DeviceNumber number, String sequence) {
 
     /// Whether nothing in this kernel holds it: no mount in any namespace, no detached mount, no overlay, no fsck.
     boolean free() throws IOException {
+        if (!btrfsMembers().isEmpty()) {
+            return false;
+        }
         if (replaced()) {
             return true;
         }

@@ -52,7 +52,8 @@ record MountRecord(String group, String directory, boolean bind, Optional<Disk> 
     MountRecord mounted(Mount mount, MountTable table, boolean alone) throws IOException {
         var number = bind || disk.isPresent() ? Optional.<DeviceNumber>empty() : BlockDevices.behind(mount);
         var device = number.isPresent() ? Optional.of(Disk.of(Path.of(mount.source()), number.get())) : disk;
-        return new MountRecord(group, directory, bind, device, alone,
+        return new MountRecord(group, directory, bind,
+                device.isPresent() ? Optional.of(device.get().carrying(mount)) : device, alone,
                 Optional.of(Identity.of(mount, table, device.isPresent())));
     }
 
@@ -65,6 +66,9 @@ record MountRecord(String group, String directory, boolean bind, Optional<Disk> 
     boolean sameStorage(Mount mount) throws IOException {
         if (disk.isPresent()) {
             var number = BlockDevices.behind(mount);
+            if (number.isPresent() && disk.get().btrfs().isPresent()) {
+                return disk.get().btrfsMembers().contains(number.get());
+            }
             return number.isPresent() && (number.get().equals(disk.get().number())
                     || (mount.type().equals("btrfs")
                             && BlockDevices.btrfsMembers(number.get()).contains(disk.get().number())))

@@ -91,6 +91,7 @@ record RecordStore(Path directory, String group, String resource, String boot) {
                 "bind=" + record.bind(), "exclusive=" + record.exclusive()));
         record.disk().ifPresent(disk -> lines.addAll(List.of("disk=" + disk.path(), "number=" + disk.number(),
                 "sequence=" + disk.sequence())));
+        record.disk().flatMap(Disk::btrfs).ifPresent(uuid -> lines.add("btrfs=" + uuid));
         record.identity().ifPresent(identity -> {
             lines.addAll(List.of("mount=" + identity.mount().line(), "files=" + identity.fileDevice()));
             identity.uniqueId().ifPresent(id -> lines.add("unique=" + id));
@@ -145,7 +146,8 @@ record RecordStore(Path directory, String group, String resource, String boot) {
 
     private static Optional<Disk> disk(Map<String, String> values) {
         return Optional.ofNullable(values.get("disk")).map(path -> new Disk(Path.of(path),
-                DeviceNumber.parse(required(values, "number")), required(values, "sequence")));
+                DeviceNumber.parse(required(values, "number")), required(values, "sequence"),
+                Optional.ofNullable(values.get("btrfs"))));
     }
 
     private static Optional<MountRecord.Identity> identity(Map<String, String> values) throws IOException {
