@@ -244,6 +244,16 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void theMountOfAnEarlierReleaseIsNotStoppedByRenamingItsDevice() {
+        verify("""
+                disk ext4; mkdir srv; mount link srv; legacy_mark
+                truncate -s 1M other; loops+=($(losetup --find --show other)); ln -sfn ${loops[1]} link
+                refused stop 'no longer names it'
+                umount srv; fs stop
+                """);
+    }
+
+    @Test
     void aLegacyMarkCoversStackedMountsButNoForeignOne() {
         verify("""
                 device=none; mkdir real; ln -s real srv

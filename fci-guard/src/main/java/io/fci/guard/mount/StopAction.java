@@ -62,6 +62,12 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
             throw new IOException(spec.device() + " is mounted at " + place.get()
                     + ", but not by this resource; unmount it by hand");
         }
+        var top = table.top(directory).filter(mount -> mount.type().equals(spec.type()));
+        if (top.isPresent() && store.hasLegacyMark() && !SystemDirectories.contains(directory)) {
+            // The name may have led to this mount's device when an earlier release ran the start.
+            throw new IOException(top.get().source() + " is mounted at " + directory + ", and " + spec.device()
+                    + " no longer names it; unmount it by hand");
+        }
         // A path of a multipath device, or a physical volume, is always held. Naming one is a failed start, no more.
         if (source instanceof Source.Block block
                 && ProcessEntry.list(block.number().sysfs().resolve("holders")).isEmpty()
