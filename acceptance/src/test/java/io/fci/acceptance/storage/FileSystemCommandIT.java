@@ -112,6 +112,17 @@ class FileSystemCommandIT {
                 """);
     }
 
+    @Test
+    void stackedMountsBelowABoundDirectoryStayOnTheHost() {
+        verify("""
+                mkdir -p homes/inner; mount -t tmpfs lower homes/inner; mount -t tmpfs upper homes/inner
+                touch homes/inner/file
+                device=$PWD/homes type=none options=rbind
+                fs start; fs stop
+                not mounted srv; [ -e homes/inner/file ]
+                """);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "btrfs"})
     void onlyRealUsersAreKilledInOtherNamespaces(String kind) {

@@ -41,6 +41,7 @@ public final class StorageCalls {
     private static final int STATX_MNT_ID_UNIQUE = 0x4000;
     private static final int CLONE_FS = 0x200;
     private static final int CLONE_NEWNS = 0x20000;
+    private static final int MS_REC = 0x4000;
     private static final int MS_SLAVE = 0x80000;
     private static final int UMOUNT_NOFOLLOW = 8;
     private static final int BLOCK_BYTES = 4096;
@@ -125,10 +126,11 @@ public final class StorageCalls {
         }
     }
 
-    /// Keeps unmounts below `point`, as `process` sees it, from propagating to other mounts.
+    /// Keeps unmounts below `point`, as `process` sees it, from propagating to other mounts. It is recursive
+    /// because a covered mount has no path of its own.
     public static void stopPropagation(Path process, Path point) throws IOException {
         try (var arena = Arena.ofConfined()) {
-            callInNamespace(process, "mount", 0, text(arena, point), 0, MS_SLAVE);
+            callInNamespace(process, "mount", 0, text(arena, point), 0, MS_SLAVE | MS_REC);
         }
     }
 
