@@ -311,6 +311,11 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void aFileSystemWithoutWriteIsHealthy() {
+        verify("device=none type=hugetlbfs; fs start; fs monitor; fs stop");
+    }
+
+    @Test
     void aFullFileSystemIsHealthyAndTheMonitorLeavesNoFile() {
         verify("""
                 device=none options=size=64k; fs start; not cp /dev/zero srv/full

@@ -23,6 +23,7 @@ public final class StorageCalls {
     public static final int EACCES = 13;
     public static final int EBUSY = 16;
     public static final int ENOTDIR = 20;
+    public static final int EINVAL = 22;
     public static final int ENOSPC = 28;
     public static final int EDQUOT = 122;
     public static final int ENOMEDIUM = 123;

@@ -10,9 +10,10 @@ import java.util.Set;
 
 /// Verifies that the resource's mount is the one at its directory, and that the storage completes real I/O.
 record MonitorAction(MountSpec spec, RecordStore store) {
-    /// A failover cures none of these: a full disk, a server that squashes root, no unnamed files, a bound file.
+    /// A failover cures none of these: a full disk, a server that squashes root, no unnamed files, a bound file,
+    /// no support for write or fsync.
     private static final Set<Integer> HARMLESS = Set.of(StorageCalls.ENOSPC, StorageCalls.EDQUOT, StorageCalls.EACCES,
-            SystemCallException.EPERM, SystemCallException.EOPNOTSUPP, StorageCalls.ENOTDIR);
+            SystemCallException.EPERM, SystemCallException.EOPNOTSUPP, StorageCalls.ENOTDIR, StorageCalls.EINVAL);
     private static final Set<String> NEVER_WRITABLE = Set.of("squashfs", "erofs", "iso9660", "cramfs");
     /// A failover waits for the first check. The mount has just done I/O, so that check is only a stat.
     private static final Duration JUST_MOUNTED = Duration.ofMillis(500);
