@@ -10,7 +10,7 @@ cd /run/test || exit
 mount --make-shared /run
 device=$PWD/link directory=$PWD/srv type=tmpfs options='' fsck=repair
 loops=()
-trap '[ ${#loops[@]} = 0 ] || losetup --detach "${loops[@]}"' EXIT
+trap '[ ${#loops[@]} = 0 ] || { blockdev --setrw "${loops[@]}"; losetup --detach "${loops[@]}"; }' EXIT
 
 image() { # TYPE
   type=$1

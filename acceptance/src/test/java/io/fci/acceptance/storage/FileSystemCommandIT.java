@@ -336,6 +336,19 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void aReadOnlyMountDeletesNoOrphansAndRestoresTheDevice() {
+        verify("""
+                disk ext4; mkdir srv; mount link srv; exec 3> srv/file; rm srv/file
+                fsfreeze --freeze srv; cp image dirty; fsfreeze --unfreeze srv
+                exec 3>&-; umount srv; cp dirty image; blockdev --flushbufs $loop
+                options=ro; fs start; fs monitor; fs stop
+                cmp image dirty
+                options=ro,nonsense; not fs start
+                [ $(blockdev --getro $loop) = 0 ]
+                """);
+    }
+
+    @Test
     void fsckFailuresAreToldApart() {
         verify("""
                 disk ext4

@@ -40,6 +40,11 @@ record RecordStore(Path directory, String group, String resource, String boot) {
         return directory.resolve(group + "." + resource);
     }
 
+    /// Exists while [WriteProtection] is to be lifted.
+    Path protectionMark() {
+        return Path.of(file() + ".ro");
+    }
+
     boolean hasLegacyMark() throws IOException {
         return text(mark()).filter(String::isEmpty).isPresent();
     }

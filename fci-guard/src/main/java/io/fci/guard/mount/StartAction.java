@@ -38,9 +38,12 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
         var pending = new MountRecord(store.group(), directory, spec.bind(), disk, exclusive, Optional.empty());
         store.write(pending);
         try {
-            checkAndMount(source, file, directory);
+            checkAndMount(source, file, disk, directory);
         } catch (IOException e) {
             if (MountTable.current().at(directory).equals(before.at(directory))) {
+                if (disk.isPresent()) {
+                    new WriteProtection(store, disk.get()).lift();
+                }
                 // Whatever is mounted there later is not the resource's.
                 store.remove();
             }
@@ -54,14 +57,15 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
                 : !spec.bind() && before.mounts().stream().noneMatch(old -> old.device().equals(made.device()))));
     }
 
-    private void checkAndMount(Source source, Optional<Path> file, String directory) throws IOException {
+    private void checkAndMount(Source source, Optional<Path> file, Optional<Disk> disk, String directory)
+            throws IOException {
         if (file.isPresent() && repair && !spec.options().readOnly()) {
             try (var _ = new ProgressReporter(backingDevice(source))) {
                 check(file.get());
             }
         }
         try (var _ = new ProgressReporter(backingDevice(source))) {
-            mount(file, directory);
+            mount(file, disk, directory);
         }
     }
 
@@ -158,13 +162,17 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
                 + result.output());
     }
 
-    private void mount(Optional<Path> file, String directory) throws IOException {
+    private void mount(Optional<Path> file, Optional<Disk> disk, String directory) throws IOException {
         // fsck may have taken hours.
         requireVacant(directory, MountTable.current());
         if (!Files.exists(Path.of(directory))) {
             Files.createDirectories(Path.of(directory));
         }
         var options = file.isPresent() && spec.options().readOnly() ? withoutReplay(file.get()) : spec.options();
+        // mount attaches an image to a read-only loop device by itself.
+        if (disk.isPresent() && options.readOnly() && options.has("noload")) {
+            new WriteProtection(store, disk.get()).apply();
+        }
         var arguments = new ArrayList<>(List.of("-t", spec.type()));
         if (!options.text().isEmpty()) {
             arguments.addAll(List.of("-o", options.text()));

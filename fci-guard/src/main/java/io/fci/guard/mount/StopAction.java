@@ -77,6 +77,13 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
     }
 
     void release(MountRecord record) throws IOException {
+        unmount(record);
+        if (record.disk().isPresent()) {
+            new WriteProtection(store, record.disk().get()).lift();
+        }
+    }
+
+    private void unmount(MountRecord record) throws IOException {
         var table = MountTable.current();
         var original = record.original(table);
         var others = store.others();
