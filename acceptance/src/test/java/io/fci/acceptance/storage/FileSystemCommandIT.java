@@ -173,6 +173,18 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void anImageThatWasLazilyUnmountedByHandIsNeitherCheckedNorStopped() {
+        verify("""
+                image ext4; device=$PWD/image options=loop; mkdir srv; mount -o loop image srv
+                resident 'exec 3> srv/file'; user=$!
+                umount --lazy srv
+                refused start 'in use on this node'; refused stop 'still holds'
+                kill $user; not wait $user
+                fs start; fs stop
+                """);
+    }
+
+    @Test
     void aDiskThatAnOverlayHoldsIsNotStopped() {
         verify("""
                 disk ext4; fs start; mkdir srv/upper srv/work lower merged

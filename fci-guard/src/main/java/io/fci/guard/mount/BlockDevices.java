@@ -22,6 +22,8 @@ final class BlockDevices {
     private static final Set<String> TAGS = Set.of("UUID", "LABEL", "PARTUUID", "PARTLABEL");
     /// Types that have a block device but show an anonymous number in mountinfo.
     private static final Set<String> ANONYMOUS = Set.of("btrfs", "bcachefs");
+    /// Drivers that have a directory in /sys/fs for each device that they use.
+    private static final List<String> LISTED_BY_DEVICE = List.of("ext4", "xfs", "f2fs");
     private static final Path BTRFS = Path.of("/sys/fs/btrfs");
 
     private BlockDevices() {}
@@ -148,6 +150,23 @@ final class BlockDevices {
             case "btrfs" -> btrfsMembers(device).isEmpty();
             default -> false;
         };
+    }
+
+    /// Whether sysfs shows a live file system on one of `devices`, even if it is no longer attached anywhere.
+    static boolean knownMounted(Set<DeviceNumber> devices) throws IOException {
+        for (var device : devices) {
+            Path name;
+            try {
+                name = device.sysfs().toRealPath().getFileName();
+            } catch (NoSuchFileException _) {
+                continue;
+            }
+            if (LISTED_BY_DEVICE.stream().anyMatch(driver -> Files.exists(Path.of("/sys/fs", driver).resolve(name)))
+                    || btrfsOn(device).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Set<DeviceNumber> numbersIn(List<Path> directories) throws IOException {

@@ -7,6 +7,9 @@ import java.util.Optional;
 /// Finds out whether the storage of a resource is mounted on this node, under any name and in any mount namespace.
 /// It never opens the device exclusively: that could make a concurrent mount fail.
 public final class MountProbe {
+    /// The kernel gives its initial pid namespace a fixed inode number.
+    private static final String INITIAL_PID_NAMESPACE = "pid:[4026531836]";
+
     private MountProbe() {}
 
     /// May block on a path that lies on dead storage, so the caller bounds the time.
@@ -16,16 +19,30 @@ public final class MountProbe {
     public static Optional<String> activeMount(String device, String directory, String type, String options)
             throws IOException {
         try {
-            return find(new MountSpec(device, directory, type, new MountOptions(options)))
-                    .map(place -> "has " + device + " mounted at " + place);
+            return activeMount(new MountSpec(device, directory, type, new MountOptions(options)),
+                    ProcessEntry.self().link("ns/pid").filter(INITIAL_PID_NAMESPACE::equals).isPresent());
         } catch (InvalidPathException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
+    /// @param ownKernel false in a container, where sysfs also shows the mounts of other nodes, such as the owner
+    static Optional<String> activeMount(MountSpec spec, boolean ownKernel) throws IOException {
+        var source = Source.of(spec);
+        var place = find(spec, source);
+        if (place.isEmpty() && ownKernel && BlockDevices.knownMounted(source.devices())) {
+            return Optional.of("has the file system of " + spec.device()
+                    + " in use (a lazy unmount with open files, or an overlay?)");
+        }
+        return place.map(at -> "has " + spec.device() + " mounted at " + at);
+    }
+
     /// Where the storage is mounted.
     static Optional<String> find(MountSpec spec) throws IOException {
-        var source = Source.of(spec);
+        return find(spec, Source.of(spec));
+    }
+
+    private static Optional<String> find(MountSpec spec, Source source) throws IOException {
         var table = MountTable.current();
         String directory = table.canonical(spec.directory());
         var here = find(source, table, directory);

@@ -60,6 +60,15 @@ sealed interface Source {
         return new Image(path, BlockDevices.related(loops));
     }
 
+    /// The block devices through which this storage can be mounted.
+    default Set<DeviceNumber> devices() {
+        return switch (this) {
+            case Block block -> block.related();
+            case Image image -> image.loops();
+            case Network _,Bind _,Named _,Missing _ -> Set.of();
+        };
+    }
+
     /// Whether `mount` shows this storage. A bound directory or a name such as "tmpfs" identifies no storage by itself,
     /// so it counts only at the canonical `directory`.
     default boolean shownBy(Mount mount, String directory) throws IOException {

@@ -91,7 +91,9 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
         }
         long deadline = System.nanoTime() + MAX_BUSY.toNanos();
         while (true) {
-            boolean free = disk.isEmpty() || disk.get().free();
+            boolean free = disk.isPresent()
+                    ? disk.get().free()
+                    : spec.options().readOnly() || !BlockDevices.knownMounted(source.devices());
             var place = MountProbe.find(spec);
             if (place.isPresent() && !(shareable && spec.type().equals("btrfs"))) {
                 throw new IOException(spec.device() + " is mounted at " + place.get() + " of this node already");

@@ -68,6 +68,9 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
             throw new IOException(top.get().source() + " is mounted at " + directory + ", and " + spec.device()
                     + " no longer names it; unmount it by hand");
         }
+        if (source instanceof Source.Image && BlockDevices.knownMounted(source.devices())) {
+            throw new IOException(stillHeld());
+        }
         // A path of a multipath device, or a physical volume, is always held. Naming one is a failed start, no more.
         if (source instanceof Source.Block block
                 && ProcessEntry.list(block.number().sysfs().resolve("holders")).isEmpty()
