@@ -43,32 +43,30 @@ public final class MountProbe {
     }
 
     private static Optional<String> find(MountSpec spec, Source source) throws IOException {
-        var table = MountTable.current();
-        String directory = table.canonical(spec.directory());
-        var here = find(source, table, directory);
+        var self = ProcessEntry.self();
+        // Only a name or a bound directory needs the mount point to be recognised.
+        String directory = source instanceof Source.Block || source instanceof Source.Network
+                ? spec.directory()
+                : MountTable.currentCanonical(spec.directory());
+        var here = find(source, self, directory);
         if (here.isPresent() || source instanceof Source.Bind || source instanceof Source.Named) {
             return here;
         }
         for (var process : ProcessEntry.withOtherMounts()) {
-            var there = find(source, process.mounts(), directory);
+            var there = find(source, process, directory);
             if (there.isPresent()) {
                 return Optional.of(there.get() + " in the mount namespace of process " + process.describe());
             }
         }
-        if (source instanceof Source.Missing
-                && table.at(directory).stream().anyMatch(mount -> mount.type().equals(spec.type()))) {
+        if (source instanceof Source.Missing && !self
+                .mounts(mount -> mount.point().equals(directory) && mount.type().equals(spec.type())).mounts().isEmpty()) {
             throw new IOException(spec.device() + " is missing, so the mount at " + directory
                     + " cannot be identified");
         }
         return Optional.empty();
     }
 
-    private static Optional<String> find(Source source, MountTable table, String directory) throws IOException {
-        for (var mount : table.mounts()) {
-            if (source.shownBy(mount, directory)) {
-                return Optional.of(mount.point());
-            }
-        }
-        return Optional.empty();
+    private static Optional<String> find(Source source, ProcessEntry process, String directory) throws IOException {
+        return process.mounts(mount -> source.shownBy(mount, directory)).mounts().stream().findFirst().map(Mount::point);
     }
 }

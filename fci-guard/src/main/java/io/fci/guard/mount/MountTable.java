@@ -3,6 +3,7 @@ package io.fci.guard.mount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -12,15 +13,37 @@ import java.util.Optional;
 
 /// The mounts that one process sees. Reading them touches no mounted file system.
 record MountTable(List<Mount> mounts) {
+    private static final Path SELF = Path.of("/proc/self");
     private static final int MAX_LINKS = 40;
+    private static final int CHUNK_CHARS = 8_192;
 
     static MountTable current() throws IOException {
-        return of(Path.of("/proc/self"));
+        return of(SELF, _ -> true);
     }
 
-    static MountTable of(Path process) throws IOException {
-        // Not readString: an unrelated mount point need not be valid UTF-8.
-        return parse(new String(Files.readAllBytes(process.resolve("mountinfo")), UTF_8));
+    interface Filter {
+        boolean accepts(Mount mount) throws IOException;
+    }
+
+    /// Holds only the accepted mounts in memory. The guard runs many probes at once in a small heap, and the table of a
+    /// container host has megabytes.
+    static MountTable of(Path process, Filter filter) throws IOException {
+        var accepted = new ArrayList<Mount>();
+        // Not newBufferedReader: an unrelated mount point need not be valid UTF-8.
+        try (var in = new InputStreamReader(Files.newInputStream(process.resolve("mountinfo")), UTF_8)) {
+            var chunk = new char[CHUNK_CHARS];
+            var text = new StringBuilder();
+            for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
+                int end = text.append(chunk, 0, count).lastIndexOf("\n") + 1;
+                for (var mount : parse(text.substring(0, end)).mounts) {
+                    if (filter.accepts(mount)) {
+                        accepted.add(mount);
+                    }
+                }
+                text.delete(0, end);
+            }
+        }
+        return new MountTable(accepted);
     }
 
     static MountTable parse(String mountinfo) throws IOException {
@@ -67,12 +90,26 @@ record MountTable(List<Mount> mounts) {
 
     /// Like `realpath -m`, but does not stat a mount point, which would hang or fail on dead storage.
     String canonical(String path) throws IOException {
+        return canonical(path, _ -> this);
+    }
+
+    /// [#canonical(String)] in the current table, without holding all of it in memory.
+    static String currentCanonical(String path) throws IOException {
+        return canonical(path, step -> of(SELF, mount -> Mount.within(step, mount.point())));
+    }
+
+    private interface Lookup {
+        /// A table with at least the mounts that lie on the way to `path`.
+        MountTable along(String path) throws IOException;
+    }
+
+    private static String canonical(String path, Lookup lookup) throws IOException {
         var remaining = new ArrayDeque<>(List.of(path.split("/", -1)));
         var resolved = Path.of("/");
         int links = 0;
         while (!remaining.isEmpty()) {
             var next = resolved.resolve(remaining.removeFirst()).normalize();
-            if (at(next.toString()).stream().anyMatch(this::visible) || !Files.isSymbolicLink(next)) {
+            if (lookup.along(next.toString()).top(next.toString()).isPresent() || !Files.isSymbolicLink(next)) {
                 resolved = next;
                 continue;
             }

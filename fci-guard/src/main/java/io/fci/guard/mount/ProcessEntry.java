@@ -72,8 +72,12 @@ record ProcessEntry(int pid) {
 
     /// No mounts if the process has exited.
     MountTable mounts() throws IOException {
+        return mounts(_ -> true);
+    }
+
+    MountTable mounts(MountTable.Filter filter) throws IOException {
         try {
-            return MountTable.of(directory());
+            return MountTable.of(directory(), filter);
         } catch (IOException e) {
             if (e instanceof AccessDeniedException || link("ns/mnt").isPresent()) {
                 throw e;

@@ -25,6 +25,17 @@ class MountTableTest {
     }
 
     @Test
+    void aLargeTableIsFilteredWhileItIsRead(@TempDir Path process) throws IOException {
+        var text = new StringBuilder();
+        for (int id = 1; id <= 500; id++) {
+            text.append(id + " 1 0:" + id + " / /caf\u00e9\r" + id + " rw - overlay overlay " + "x".repeat(id * 20) + "\n");
+        }
+        Files.writeString(process.resolve("mountinfo"), text);
+        assertThat(MountTable.of(process, mount -> mount.id() % 100 == 0).mounts()).hasSize(5)
+                .isEqualTo(MountTable.parse(text.toString()).mounts().stream().filter(m -> m.id() % 100 == 0).toList());
+    }
+
+    @Test
     void aMalformedLineIsAnErrorAndNotAnAbsentMount() {
         assertThatThrownBy(() -> MountTable.parse("7 1 8:1 / /srv rw\n")).isInstanceOf(IOException.class);
     }
