@@ -355,7 +355,8 @@ class FileSystemCommandIT {
                 exec 3>&-; umount srv; cp dirty image; blockdev --flushbufs $loop
                 options=ro; fs start; fs monitor; fs stop
                 cmp image dirty
-                options=ro,nonsense; not fs start
+                [ $(blockdev --getro $loop) = 0 ]
+                substitute mount 'kill -KILL $PPID'; not fs start; fs stop
                 [ $(blockdev --getro $loop) = 0 ]
                 """);
     }

@@ -41,9 +41,6 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
             checkAndMount(source, file, disk, directory);
         } catch (IOException e) {
             if (MountTable.current().at(directory).equals(before.at(directory))) {
-                if (disk.isPresent()) {
-                    new WriteProtection(store, disk.get()).lift();
-                }
                 // Whatever is mounted there later is not the resource's.
                 store.remove();
             }
@@ -171,16 +168,15 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
             Files.createDirectories(Path.of(directory));
         }
         var options = file.isPresent() && spec.options().readOnly() ? withoutReplay(file.get()) : spec.options();
-        // mount attaches an image to a read-only loop device by itself.
-        if (disk.isPresent() && options.readOnly() && options.has("noload")) {
-            new WriteProtection(store, disk.get()).apply();
-        }
         var arguments = new ArrayList<>(List.of("-t", spec.type()));
         if (!options.text().isEmpty()) {
             arguments.addAll(List.of("-o", options.text()));
         }
         arguments.addAll(List.of("--", file.map(Path::toString).orElse(spec.device()), directory));
-        var result = Tool.run("mount", arguments);
+        // mount attaches an image to a read-only loop device by itself.
+        var result = disk.isPresent() && options.readOnly() && options.has("noload")
+                ? new WriteProtection(store, disk.get()).mount(arguments)
+                : Tool.run("mount", arguments);
         if (result.status() != 0) {
             throw new IOException(result.output().isEmpty() ? "mount exited with " + result.status() : result.output());
         }

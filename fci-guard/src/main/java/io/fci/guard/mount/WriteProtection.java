@@ -4,10 +4,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/// Makes the device of a read-only ext3 or ext4 mount read-only. Despite `ro,noload`, the driver otherwise deletes
-/// orphan inodes and records errors, which corrupts a file system that another node has mounted or has yet to recover.
+/// Makes a device read-only while ext3 or ext4 is being mounted. Despite `ro,noload`, the driver otherwise deletes
+/// orphan inodes, which corrupts a file system that another node has mounted or has yet to recover.
 record WriteProtection(RecordStore store, Disk disk) {
-    void apply() throws IOException {
+    Tool.Result mount(List<String> arguments) throws IOException {
+        try {
+            apply();
+            return Tool.run("mount", arguments);
+        } finally {
+            lift();
+        }
+    }
+
+    private void apply() throws IOException {
         if (BlockDevices.attribute(disk.number().sysfs().resolve("ro")).filter("1"::equals).isPresent()) {
             return;
         }
