@@ -2,6 +2,7 @@ package io.fci.core.duty;
 
 import io.fci.core.log.Command;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupTable;
@@ -154,9 +155,16 @@ public final class ProbeSchedule {
         return new Round(group, node.life().last(), state.revision(),
                 resources.stream().filter(managed.negate())
                         .filter(spec -> probesActivity && ProbeMethod.of(spec) != ProbeMethod.NONE)
+                        .filter(spec -> resources.stream().filter(managed).noneMatch(own -> sharesStorage(spec, own)))
                         .toList(),
                 resources.stream().filter(managed).filter(spec -> spec.kind() instanceof ResourceKind.Program)
                         .toList());
+    }
+
+    /// The owner would find the group's own mount, such as another subvolume. Its start refuses a foreign one anyway.
+    private static boolean sharesStorage(ResourceSpec one, ResourceSpec other) {
+        return one.kind() instanceof FileSystem a && other.kind() instanceof FileSystem b
+                && (a.device().equals(b.device()) || (a.format().equals("btrfs") && b.format().equals("btrfs")));
     }
 
     private void put(Slot slot) {

@@ -101,12 +101,15 @@ public final class ProbeResults {
         return group.owner().filter(owner -> owner.node().equals(node)).isPresent() && !group.probes().holds(resource);
     }
 
-    /// The findings that the state stores when a node reports `found`.
+    /// The findings that the state stores when a node reports `found`. Those that keep a start held are dropped last.
     public static List<ProbeFinding> toStore(Group group, NodeName node, List<ProbeFinding> found) {
+        var order = Comparator
+                .comparing((ProbeFinding finding) -> !(finding.blocksStart() && group.probes().holds(finding.resource())))
+                .thenComparing(ProbeFinding::kind);
         return found.stream().filter(finding -> group.resources().containsKey(finding.resource()))
                 .filter(finding -> isManagedOn(group, finding.resource(),
                         node) == (finding.kind() == ProbeFinding.Kind.UNCONTAINED))
-                .map(finding -> classify(group, node, finding)).sorted(Comparator.comparing(ProbeFinding::kind))
+                .map(finding -> classify(group, node, finding)).sorted(order)
                 .limit(ProbeFinding.MAX_PER_NODE).toList();
     }
 
