@@ -121,7 +121,7 @@ public final class Cluster {
             }
             var before = turn.state();
             run(turn, proposal.command());
-            ProbeRules.settle(turn, proposal.command());
+            ProbeRules.settle(before, turn, proposal.command());
             WaitingGroups.settle(turn);
             DrainRules.settle(turn);
             QuotaRules.enforce(before, turn, proposal.command());

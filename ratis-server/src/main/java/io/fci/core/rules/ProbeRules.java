@@ -7,6 +7,7 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
+import io.fci.core.state.MountOrder;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
@@ -17,7 +18,10 @@ import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
 import io.fci.core.view.ProbeResults;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -139,10 +143,15 @@ public final class ProbeRules {
         return method == ProbeMethod.MOUNT || method == ProbeMethod.UNIT || method.runsProgram();
     }
 
-    /// Continues the starts that waited for a node which the command has taken out of consideration.
-    public static void settle(Turn turn, Command command) {
+    /// Holds the restarts that the command has ordered beside a known copy, and continues the starts that waited for a
+    /// node which it has taken out of consideration.
+    public static void settle(State before, Turn turn, Command command) {
         if (!Feature.ACTIVITY_PROBES.isIn(turn.state()) || !turn.changed()) {
             return;
+        }
+        for (var name : turn.state().groups().changedSince(before.groups())) {
+            turn.state().group(name).filter(group -> !group.probes().findings().isEmpty())
+                    .ifPresent(group -> before.group(name).ifPresent(earlier -> holdRestarts(turn, earlier, group)));
         }
         var affected = switch (command) {
             case Command.UpdateGroup update -> turn.state().group(update.group()).stream();
@@ -152,6 +161,42 @@ public final class ProbeRules {
         };
         affected.filter(group -> group.probes().holdsAny() || !group.probes().findings().isEmpty())
                 .forEach(group -> resume(turn, turn.group(group.name())));
+    }
+
+    /// Covers every way to start a resource within an epoch: a restart, a retry, an operator's request, and the
+    /// restart of something that it depends on. A start that is under way is left alone, because a probe program that
+    /// reads shared state would interrupt it again and again.
+    private static void holdRestarts(Turn turn, Group before, Group after) {
+        if (after.probes().startHeld() || !after.ownership().equals(before.ownership())
+                || after.owner().filter(owner -> owner.intent() instanceof Intent.Run).isEmpty()) {
+            return;
+        }
+        var ordered = new TreeSet<ResourceName>();
+        after.resources().keySet().stream().filter(name -> awaitsStart(after, name) && (!awaitsStart(before, name)
+                || after.resource(name).attempt() > before.resource(name).attempt())).forEach(ordered::add);
+        var starting = MountOrder.dependencies(after.spec().resources()).lostWith(ordered);
+        var held = new TreeSet<>(after.probes().heldResources());
+        var reporters = new ArrayList<NodeName>();
+        for (var node : standbys(turn, after)) {
+            var blocking = after.probes().findingsOf(node).stream().filter(ProbeFinding::blocksStart)
+                    .map(ProbeFinding::resource).toList();
+            // A full list may omit the resource.
+            var suspected = starting.stream()
+                    .filter(name -> blocking.contains(name) || blocking.size() >= ProbeFinding.MAX_PER_NODE).toList();
+            if (!suspected.isEmpty()) {
+                held.addAll(suspected);
+                reporters.add(node);
+            }
+        }
+        if (!reporters.isEmpty()) {
+            turn.put(after.withProbes(after.probes().withHeldResources(held).withRequests(reporters, turn.revision())));
+        }
+    }
+
+    private static boolean awaitsStart(Group group, ResourceName name) {
+        var resource = group.resources().get(name);
+        return resource != null && resource.phase() != ResourceState.Phase.ONLINE && !resource.rests()
+                && !group.kept().contains(name);
     }
 
     private static void resume(Turn turn, Group group) {
