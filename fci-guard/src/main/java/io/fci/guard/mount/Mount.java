@@ -45,6 +45,12 @@ record Mount(int id, int parent, DeviceNumber device, String root, String point,
         return options.has("ro") || superOptions.has("ro") || superOptions.has("emergency_ro");
     }
 
+    /// Whether `other` shows the same storage. Directories of one NFS export share a device number but no files.
+    boolean covers(Mount other) {
+        return Share.parse(source, type).map(share -> Share.parse(other.source, other.type).filter(share::contains)
+                .isPresent()).orElseGet(() -> other.device.equals(device));
+    }
+
     /// Whether `path` is `directory` or lies below it. Both are normalized.
     static boolean within(String path, String directory) {
         return directory.equals("/") || path.equals(directory) || path.startsWith(directory + "/");

@@ -53,7 +53,7 @@ final class RecordRecovery {
     private static boolean alone(MountSpec spec, Mount mount, MountTable table) {
         boolean btrfs = mount.type().equals("btrfs");
         return !spec.bind() && (mount.device().major() != 0 || table.mounts().stream()
-                .filter(other -> other.device().equals(mount.device()) && !other.point().equals(mount.point()))
+                .filter(other -> mount.covers(other) && !other.point().equals(mount.point()))
                 .allMatch(other -> btrfs && Mount.within(other.root(), mount.root())
                         && !SystemDirectories.contains(other.point())));
     }

@@ -51,7 +51,7 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
                 + directory));
         store.write(pending.mounted(made, after, file.isPresent()
                 ? exclusive
-                : !spec.bind() && before.mounts().stream().noneMatch(old -> old.device().equals(made.device()))));
+                : !spec.bind() && before.mounts().stream().noneMatch(made::covers)));
     }
 
     private void checkAndMount(Source source, Optional<Path> file, Optional<Disk> disk, String directory)

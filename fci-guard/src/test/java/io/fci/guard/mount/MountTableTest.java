@@ -80,6 +80,13 @@ class MountTableTest {
     }
 
     @Test
+    void anotherDirectoryOfTheExportIsOtherStorage() throws IOException {
+        var orders = Mount.parse(NFS);
+        assertThat(orders.covers(Mount.parse("41 1 0:50 / /home rw - nfs4 nas:/home rw"))).isFalse();
+        assertThat(orders.covers(Mount.parse("42 1 0:50 / /volume rw - nfs4 nas:/orders/wal rw"))).isTrue();
+    }
+
+    @Test
     void anUnmountOfNfsIsForcedUnlessThatWouldHitAnotherMount() throws IOException {
         assertThat(UnmountPass.arguments(Mount.parse(NFS), MountTable.parse(NFS))).contains("-f", "--no-canonicalize");
         assertThat(UnmountPass.arguments(Mount.parse(NFS),
