@@ -44,7 +44,8 @@ class ProbeRulesTest {
         apply(new Command.CreateGroup(SQL, spec("s1", "s2", "s3", "s4"), Sorted.empty(), Group.Desired.ONLINE));
         report(A);
         report(B);
-        apply(new Command.UpdateGroup(SQL, spec("s1", "s2", "s3", "s4", "s5"), Sorted.empty(), OptionalLong.empty(), true,
+        apply(new Command.UpdateGroup(SQL, spec("s1", "s2", "s3", "s4", "s5"), Sorted.empty(), OptionalLong.empty(),
+                true,
                 false, Sorted.empty()));
         assertThat(state.groups().get(SQL).probes().heldResources()).containsExactly(new ResourceName("s5"));
     }

@@ -59,7 +59,8 @@ public final class MountProbe {
             }
         }
         if (source instanceof Source.Missing && !self
-                .mounts(mount -> mount.point().equals(directory) && mount.type().equals(spec.type())).mounts().isEmpty()) {
+                .mounts(mount -> mount.point().equals(directory) && mount.type().equals(spec.type())).mounts()
+                .isEmpty()) {
             throw new IOException(spec.device() + " is missing, so the mount at " + directory
                     + " cannot be identified");
         }
@@ -67,6 +68,7 @@ public final class MountProbe {
     }
 
     private static Optional<String> find(Source source, ProcessEntry process, String directory) throws IOException {
-        return process.mounts(mount -> source.shownBy(mount, directory)).mounts().stream().findFirst().map(Mount::point);
+        return process.mounts(mount -> source.shownBy(mount, directory)).mounts().stream().findFirst()
+                .map(Mount::point);
     }
 }

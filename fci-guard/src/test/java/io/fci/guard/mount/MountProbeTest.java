@@ -35,7 +35,8 @@ class MountProbeTest {
                 .directory(home.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (var next = shell.getOutputStream()) {
             assertThat(shell.inputReader().readLine()).isEqualTo("mounted");
-            assertThat(MountProbe.activeMount(spec, false)).get().asString().contains("elsewhere in the mount namespace");
+            assertThat(MountProbe.activeMount(spec, false)).get().asString()
+                    .contains("elsewhere in the mount namespace");
             next.write('\n');
             next.flush();
             assertThat(shell.inputReader().readLine()).isEqualTo("detached");

@@ -28,7 +28,8 @@ class MountTableTest {
     void aLargeTableIsFilteredWhileItIsRead(@TempDir Path process) throws IOException {
         var text = new StringBuilder();
         for (int id = 1; id <= 500; id++) {
-            text.append(id + " 1 0:" + id + " / /caf\u00e9\r" + id + " rw - overlay overlay " + "x".repeat(id * 20) + "\n");
+            text.append(
+                    id + " 1 0:" + id + " / /caf\u00e9\r" + id + " rw - overlay overlay " + "x".repeat(id * 20) + "\n");
         }
         Files.writeString(process.resolve("mountinfo"), text);
         assertThat(MountTable.of(process, mount -> mount.id() % 100 == 0).mounts()).hasSize(5)

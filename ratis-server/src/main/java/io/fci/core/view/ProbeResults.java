@@ -104,7 +104,8 @@ public final class ProbeResults {
     /// The findings that the state stores when a node reports `found`. Those that keep a start held are dropped last.
     public static List<ProbeFinding> toStore(Group group, NodeName node, List<ProbeFinding> found) {
         var order = Comparator
-                .comparing((ProbeFinding finding) -> !(finding.blocksStart() && group.probes().holds(finding.resource())))
+                .comparing(
+                        (ProbeFinding finding) -> !(finding.blocksStart() && group.probes().holds(finding.resource())))
                 .thenComparing(ProbeFinding::kind);
         return found.stream().filter(finding -> group.resources().containsKey(finding.resource()))
                 .filter(finding -> isManagedOn(group, finding.resource(),
