@@ -5,7 +5,9 @@ import io.fci.guard.wire.HandsRequest;
 import io.fci.guard.wire.ProbeRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Read-only questions to the guard about resources. A search returns its finding as text that follows the node's name.
 public final class GuardProbes {
@@ -22,6 +24,21 @@ public final class GuardProbes {
     public Optional<String> findMount(String device, String directory, String type, String options)
             throws HandsRefused {
         return find(() -> new ProbeRequest.FindMount(device, directory, type, options));
+    }
+
+    /// Two resources use the same storage if they have an identity in common.
+    public Set<String> identifyStorage(String device, String directory, String type, String options)
+            throws HandsRefused {
+        return identities(
+                () -> new ProbeRequest.IdentifyStorage(new ProbeRequest.FindMount(device, directory, type, options)));
+    }
+
+    public Set<String> identifyUnit(String unit) throws HandsRefused {
+        return identities(() -> new ProbeRequest.IdentifyUnit(unit));
+    }
+
+    private Set<String> identities(Supplier<ProbeRequest> request) throws HandsRefused {
+        return find(request).orElse("").lines().collect(Collectors.toUnmodifiableSet());
     }
 
     public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program) throws HandsRefused {

@@ -48,7 +48,7 @@ public final class ProbeLoop implements AutoCloseable {
         this.journal = journal;
         this.clock = clock;
         this.fatal = fatal;
-        this.prober = new ResourceProber(self, guard, units);
+        this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock));
         this.schedule = new ProbeSchedule(self);
         this.subscription = journal.follow(change -> {
             if (!(change instanceof Change.Advanced advanced)

@@ -12,6 +12,7 @@ import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
+import io.fci.core.view.Competitors;
 import io.fci.hands.Beginning;
 import io.fci.hands.Examined;
 import io.fci.hands.GroupClaim;
@@ -32,9 +33,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Probes the resources of a group on this node. Thread-safe; each probe blocks for a bounded time.
 final class ResourceProber {
+    private static final Logger LOG = LoggerFactory.getLogger(ResourceProber.class);
     /// Running, running promoted, and their degraded forms.
     private static final Set<Integer> OCF_RUNNING = Set.of(0, 8, 190, 191);
     /// Not running, or unable to run on this node: invalid arguments, not installed, not configured.
@@ -44,6 +48,7 @@ final class ResourceProber {
     private final NodeName self;
     private final GuardProbes guard;
     private final UnitStates units;
+    private final DuplicateFinder duplicates;
 
     /// The probe could not tell whether the resource is active.
     private static final class Inconclusive extends Exception {
@@ -52,21 +57,28 @@ final class ResourceProber {
         }
     }
 
-    ResourceProber(NodeName self, GuardProbes guard, UnitStates units) {
+    ResourceProber(NodeName self, GuardProbes guard, UnitStates units, DuplicateFinder duplicates) {
         this.self = self;
         this.guard = guard;
         this.units = units;
+        this.duplicates = duplicates;
     }
 
     /// @throws HandsRefused if the guard is unavailable, so that the round has no result
     List<ProbeFinding> probe(Round round) throws HandsRefused {
+        for (var resource : round.leftovers()) {
+            stopLeftover(round, resource);
+        }
         var findings = new ArrayList<ProbeFinding>();
         for (var resource : round.activity()) {
             try {
-                activity(round, resource)
+                var duplicate = Competitors.mustCompare(round.group(), resource)
+                        ? duplicates.find(resource, round.competitors())
+                        : Optional.<String>empty();
+                (duplicate.isPresent() ? duplicate : activity(round, resource))
                         .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.ACTIVE, message)));
             } catch (HandsRefused e) {
-                if (e.reason() == HandsRefused.Reason.UNREACHABLE || e.reason() == HandsRefused.Reason.BUSY) {
+                if (isTemporary(e)) {
                     throw e;
                 }
                 findings.add(unknown(resource, e));
@@ -79,6 +91,38 @@ final class ResourceProber {
                     .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.UNCONTAINED, message)));
         }
         return findings;
+    }
+
+    static boolean isTemporary(HandsRefused refusal) {
+        return refusal.reason() == HandsRefused.Reason.UNREACHABLE || refusal.reason() == HandsRefused.Reason.BUSY;
+    }
+
+    /// The probe that follows decides whether this has helped.
+    private void stopLeftover(Round round, ResourceSpec resource) throws HandsRefused {
+        if (!(resource.kind() instanceof ResourceKind.Program program) || program.process().stopCommand().isEmpty()) {
+            return;
+        }
+        String result;
+        try {
+            result = run(round, resource, program.process(), program.process().stopCommand(),
+                    resource.policy().stopTimeoutMillis()).map(exit -> "exit status " + exit.status())
+                    .orElse("not installed");
+        } catch (HandsRefused | Inconclusive e) {
+            if (e instanceof HandsRefused refusal && isTemporary(refusal)) {
+                throw refusal;
+            }
+            result = e.getMessage();
+        }
+        LOG.warn("Ran the stop action that was owed since this node was lost: group={} resource={} result={}",
+                round.group().name(), resource.name(), result);
+    }
+
+    /// @param evidence why the resource counts as active
+    private Optional<String> leftover(Round round, ResourceSpec resource, String evidence) {
+        return round.group().probes().uncleanNodes().contains(self)
+                ? Optional.of("still has " + resource.name() + " active from before the node was lost (" + evidence
+                        + "; FCI runs its stop action once, and if that does not help, stop it there)")
+                : Optional.empty();
     }
 
     private static ProbeFinding unknown(ResourceSpec resource, Exception cause) {
@@ -132,8 +176,9 @@ final class ResourceProber {
         }
         var result = agent.exit(command, exit.get().status()).words();
         if (OCF_RUNNING.contains(exit.get().status())) {
-            return Optional.of("runs " + resource.name() + " outside of the group (" + result
-                    + "; stop it there, or set probe: PROBE_SKIP if the agent reads shared state)");
+            return leftover(round, resource, result).or(() -> Optional.of("runs " + resource.name()
+                    + " outside of the group (" + result
+                    + "; stop it there, or set probe: PROBE_SKIP if the agent reads shared state)"));
         }
         var output = exit.get().said();
         throw new Inconclusive(result + (output.isBlank()
@@ -149,7 +194,8 @@ final class ResourceProber {
                 return Optional.empty();
             }
         }
-        return Optional.of("has " + resource.name() + " active outside of the group (its exec checks pass there)");
+        return leftover(round, resource, "its exec checks pass").or(() -> Optional
+                .of("has " + resource.name() + " active outside of the group (its exec checks pass there)"));
     }
 
     /// @return empty if this node lacks the program, its user, directory or environment file, and so cannot run it

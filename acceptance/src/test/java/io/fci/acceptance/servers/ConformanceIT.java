@@ -176,6 +176,49 @@ class ConformanceIT {
     }
 
     @Test
+    @Order(13)
+    void aSecondGroupWithTheSameDiskOrUnitStartsNothingEvenWhileTheFirstIsNotRunning() {
+        var owner = gather();
+        var otherNames = Map.of(FILE_SYSTEM, "file_system: {device: /dev/data, directory: /srv/twin, type: ext4}",
+                UNIT, "systemd_unit: {unit: subject-alias.service}");
+        var types = List.of(FILE_SYSTEM, UNIT);
+        each(types, type -> {
+            repairs.add(() -> operator.fci("delete --force twin-" + type.group()).orFail());
+            assertFailsNaming("group '" + type.group() + "'", create("""
+                    name: twin-%s
+                    spec:
+                      safety: {takeover: TAKEOVER_MANUAL}
+                      resources:
+                        - id: twin
+                          %s
+                    """.formatted(type.group(), otherNames.get(type)), ""));
+        });
+        // The disk's group now waits for an operator, and no node that is up has the disk mounted.
+        repairs.addAll(0, List.of(() -> machines.powerOn(owner), machines::awaitNodes));
+        machines.powerOff(owner);
+        awaitEach(List.of(UNIT), (type, deadline) -> awaitRunningWithout(owner, type, deadline));
+        throughout(WINDOW, List.of(FILE_SYSTEM), type -> assertThat(observer.nodesWith(type.footprint())).isEmpty());
+        repair();
+        awaitRunningWithout("");
+    }
+
+    @Test
+    @Order(14)
+    void aCrashedOwnerStopsWhatSurvivedItsReboot() {
+        repairs.add(() -> operator.fci("delete --force link").orFail());
+        operator.fci("create link --ocf 'heartbeat:symlink link=/etc/conformance-link target=/srv'").orFail();
+        var owner = machines.owner("n1", "link");
+        machines.powerOff(owner);
+        machines.powerOn(owner);
+        machines.awaitNodes();
+        operator.awaitOnline(List.of("link"));
+        new Deadline().await("only one machine has the link", () -> DebianMachines.NODES.stream()
+                .filter(node -> machines.on(node, "test -L /etc/conformance-link").code() == 0).toList(),
+                nodes -> nodes.size() == 1);
+        new Deadline().await("the cluster is healthy", this::status, text -> text.startsWith("OK"));
+    }
+
+    @Test
     @Order(20)
     void aGroupMovesOnlyWhenTheKernelHasNothingLeftOfIt() throws IOException {
         var owner = restartWithChildren("orphan");
@@ -350,9 +393,9 @@ class ConformanceIT {
         assertThat(operator.failuresSince(failures)).as("resource failures").isEmpty();
     }
 
-    private static void assertFailsNaming(String node, Answer answer) {
+    private static void assertFailsNaming(String name, Answer answer) {
         assertThat(answer.code()).as("%s", answer).isNotZero();
-        assertThat(answer.out() + answer.err()).contains(node);
+        assertThat(answer.out() + answer.err()).contains(name);
     }
 
     /// Brings all groups online on one node, and returns it.

@@ -5,12 +5,14 @@ import io.fci.guard.machine.GroupEpoch;
 import io.fci.guard.machine.LoopbackMachine;
 import io.fci.guard.machine.Machine;
 import io.fci.guard.machine.RefusedException;
+import io.fci.guard.machine.UnitFiles;
 import io.fci.guard.mount.MountProbe;
 import io.fci.guard.wire.HandsAnswer;
 import io.fci.guard.wire.HandsRequest;
 import io.fci.guard.wire.ProbeRequest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +56,10 @@ final class ResourceProbes {
                 reply.accept(said(demo ? Optional.empty() : address(literal)));
             case ProbeRequest.FindMount(var device, var directory, var type, var options) -> reply.accept(
                     bounded(request, device, () -> MountProbe.activeMount(device, directory, type, options)));
+            case ProbeRequest.IdentifyStorage(var at) -> reply.accept(bounded(request, at.device(), () -> Optional.of(
+                    String.join("\n", MountProbe.identities(at.device(), at.directory(), at.type(), at.options())))));
+            case ProbeRequest.IdentifyUnit(var unit) -> reply.accept(
+                    bounded(request, unit, () -> Optional.of(new UnitFiles(Path.of("/")).resolveAlias(unit))));
             case ProbeRequest.FindProcess(var program) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(List.of(program.claim().group(), program.resource(), program.argv()),

@@ -97,7 +97,7 @@ public record UnitFiles(Path root) {
     }
 
     /// An alias is a link to another unit in the search path. A link to a file elsewhere keeps its own name.
-    private String resolveAlias(String name) throws IOException {
+    public String resolveAlias(String name) throws IOException {
         var link = find(name).filter(Files::isSymbolicLink);
         if (link.isEmpty()) {
             return name;

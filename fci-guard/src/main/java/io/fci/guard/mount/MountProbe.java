@@ -2,7 +2,9 @@ package io.fci.guard.mount;
 
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds out whether the storage of a resource is mounted on this node, under any name and in any mount namespace.
 /// It never opens the device exclusively: that could make a concurrent mount fail.
@@ -21,6 +23,25 @@ public final class MountProbe {
         try {
             return activeMount(new MountSpec(device, directory, type, new MountOptions(options)),
                     ProcessEntry.self().link("ns/pid").filter(INITIAL_PID_NAMESPACE::equals).isPresent());
+        } catch (InvalidPathException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /// Two resources use the same storage if they have an identity in common. May block like [#activeMount].
+    public static List<String> identities(String device, String directory, String type, String options)
+            throws IOException {
+        try {
+            var spec = new MountSpec(device, directory, type, new MountOptions(options));
+            var source = Source.of(spec);
+            var name = switch (source) {
+                case Source.Image image -> Stream.of(image.path() + "@" + spec.options().value("offset").orElse("0"));
+                case Source.Network network -> Stream.of(network.share().toString());
+                case Source.Named _ when type.equals("zfs") -> Stream.of(device);
+                case Source.Missing _ -> Stream.of(device);
+                case Source.Block _,Source.Bind _,Source.Named _ -> Stream.<String>empty();
+            };
+            return Stream.concat(name, source.devices().stream().map(DeviceNumber::toString)).toList();
         } catch (InvalidPathException e) {
             throw new IOException(e.getMessage(), e);
         }

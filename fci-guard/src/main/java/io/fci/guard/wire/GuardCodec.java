@@ -122,24 +122,35 @@ public final class GuardCodec {
     private static void probe(Packer out, ProbeRequest request) {
         switch (request) {
             case ProbeRequest.FindAddress r -> out.tag(1).text(r.literal());
-            case ProbeRequest.FindMount r ->
-                out.tag(2).text(r.device()).text(r.directory()).text(r.type()).text(r.options());
+            case ProbeRequest.FindMount r -> storage(out.tag(2), r);
             case ProbeRequest.FindProcess r -> spawn(out.tag(3), r.program());
             case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
+            case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
+            case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit());
         }
+    }
+
+    private static void storage(Packer out, ProbeRequest.FindMount r) {
+        out.text(r.device()).text(r.directory()).text(r.type()).text(r.options());
+    }
+
+    private static ProbeRequest.FindMount storage(Unpacker in) throws WireException {
+        return new ProbeRequest.FindMount(in.text(), in.text(), in.text(), in.text());
     }
 
     private static ProbeRequest probe(Unpacker in) throws WireException {
         return switch (in.tag()) {
             case 1 -> new ProbeRequest.FindAddress(in.text());
-            case 2 -> new ProbeRequest.FindMount(in.text(), in.text(), in.text(), in.text());
+            case 2 -> storage(in);
             case 3 -> new ProbeRequest.FindProcess(spawn(in));
             case 4 -> new ProbeRequest.FindUncontained(in.text(), in.text());
             case 5 -> {
                 int limit = in.i32();
                 yield new ProbeRequest.Run(new HandsRequest.Examine(spawn(in), limit));
             }
+            case 6 -> new ProbeRequest.IdentifyStorage(storage(in));
+            case 7 -> new ProbeRequest.IdentifyUnit(in.text());
             default -> throw new WireException("unknown kind of probe");
         };
     }

@@ -61,6 +61,7 @@ final class ProbeCodec {
         probes.findings()
                 .forEach((node, found) -> out.addFindingsBuilder().setNode(node.value()).addAllFindings(encode(found)));
         probes.heldResources().forEach(name -> out.addHeldResources(name.value()));
+        probes.uncleanNodes().forEach(node -> out.addUncleanNodes(node.value()));
         return out.build();
     }
 
@@ -71,7 +72,8 @@ final class ProbeCodec {
                         ProbeCodec::revision),
                 at.map("findings", in.getFindingsList(), (each, place) -> NODE.apply(each.getNode(), place.in("node")),
                         ProbeCodec::findings),
-                in.getStartHeld(), new TreeSet<>(at.list("held_resources", in.getHeldResourcesList(), RESOURCE)));
+                in.getStartHeld(), new TreeSet<>(at.list("held_resources", in.getHeldResourcesList(), RESOURCE)),
+                new TreeSet<>(at.list("unclean_nodes", in.getUncleanNodesList(), NODE)));
     }
 
     private static long revision(ProbeProto.ProbeState.Request in, At at) {

@@ -11,8 +11,12 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.view.Competitors;
+import io.fci.core.view.Competitors.Competitor;
 import io.fci.core.view.ProbeResults;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +45,8 @@ public final class ProbeSchedule {
     private final SortedSet<Slot> queue = new TreeSet<>(Comparator.comparingLong(Slot::due).thenComparing(Slot::group));
     private final SortedSet<GroupName> requested = new TreeSet<>();
     private final SortedSet<GroupName> running = new TreeSet<>();
+    /// A stop action is tried once, so that one that does not help leaves the resource to the operator.
+    private final SortedMap<GroupName, SortedSet<ResourceName>> stopped = new TreeMap<>();
     private GroupTable seen = State.EMPTY.groups();
     private long totalCost;
 
@@ -50,11 +56,14 @@ public final class ProbeSchedule {
     ///
     /// @param activity resources that must not be active on this node
     /// @param containment resources that this node runs, and whose processes the lease must cover
+    /// @param leftovers resources to stop before they are probed
     public record Round(Group group, long incarnation, long revision, List<ResourceSpec> activity,
-            List<ResourceSpec> containment) {
+            List<ResourceSpec> containment, List<ResourceSpec> leftovers, List<Competitor> competitors) {
         public Round {
             activity = List.copyOf(activity);
             containment = List.copyOf(containment);
+            leftovers = List.copyOf(leftovers);
+            competitors = List.copyOf(competitors);
         }
     }
 
@@ -90,6 +99,8 @@ public final class ProbeSchedule {
 
     /// The command that records a round's findings; empty if the cluster neither awaits them nor knows otherwise.
     public Optional<Command.ReportProbes> report(State state, Round round, List<ProbeFinding> findings) {
+        round.leftovers().forEach(
+                spec -> stopped.computeIfAbsent(round.group().name(), _ -> new TreeSet<>()).add(spec.name()));
         return state.group(round.group().name())
                 .filter(group -> group.probes().requests().containsKey(self)
                         || !ProbeResults.toStore(group, self, findings).equals(group.probes().findingsOf(self)))
@@ -122,6 +133,9 @@ public final class ProbeSchedule {
         for (var name : state.groups().changedSince(seen)) {
             long due = remove(name).map(Slot::due).orElse(Long.MAX_VALUE);
             requested.remove(name);
+            if (state.group(name).filter(group -> group.probes().uncleanNodes().contains(self)).isEmpty()) {
+                stopped.remove(name);
+            }
             state.group(name).filter(group -> group.desired() == Group.Desired.ONLINE && group.spec().mayRunOn(self))
                     .ifPresent(group -> {
                         put(new Slot(name, Math.min(due, now + interval(group)), cost(group)));
@@ -158,7 +172,11 @@ public final class ProbeSchedule {
                         .filter(spec -> resources.stream().filter(managed).noneMatch(own -> sharesStorage(spec, own)))
                         .toList(),
                 resources.stream().filter(managed).filter(spec -> spec.kind() instanceof ResourceKind.Program)
-                        .toList());
+                        .toList(),
+                ProbeResults.leftovers(state, group, self).stream().filter(managed.negate())
+                        .filter(spec -> !stopped.getOrDefault(group.name(), Sorted.emptySet()).contains(spec.name()))
+                        .toList(),
+                Competitors.of(state, group, self));
     }
 
     /// The owner would find the group's own mount, such as another subvolume. Its start refuses a foreign one anyway.

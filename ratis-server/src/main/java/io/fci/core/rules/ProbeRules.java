@@ -20,6 +20,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
 import io.fci.core.view.ProbeResults;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,19 @@ public final class ProbeRules {
                 .isPresent()
                 && (!before.resources().containsKey(name)
                         || after.resource(name).attempt() > before.resource(name).attempt());
+    }
+
+    /// A crash skips the stop actions, and their effects may survive a reboot. Only a guard's own report of its end
+    /// proves that they have run.
+    static Group ownerLost(Turn turn, Group group, TakeoverRules.Loss loss) {
+        if (!Feature.ACTIVITY_PROBES.isIn(turn.state()) || (loss.proof() == Takeover.Proof.STOPPED && !loss.isBack())
+                || group.probes().startHeld()
+                || group.spec().resources().stream().noneMatch(resource -> ProbeMethod.of(resource).runsProgram())) {
+            return group;
+        }
+        var marked = group.withProbes(group.probes().withUncleanNode(loss.node()));
+        turn.put(marked);
+        return marked;
     }
 
     /// A node that has joined may have booted with a unit enabled or a disk in its fstab.

@@ -48,7 +48,7 @@ public final class TakeoverRules {
         for (var group : Placement.inOrder(turn.state())) {
             switch (group.ownership()) {
                 case Owned owned when owned.node().equals(loss.node()) && owned.incarnation() == loss.incarnation() ->
-                    end(turn, group, owned, loss);
+                    end(turn, ProbeRules.ownerLost(turn, group, loss), owned, loss);
                 case Waiting waiting when waiting.isOf(loss.node(), loss.incarnation())
                         && waiting.takeover().accepts(loss.proof()) ->
                     resume(turn, group, waiting, loss);

@@ -22,7 +22,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     }
 
     private enum By {
-        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME
+        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME, FILE_SYSTEM_OR_UNIT
     }
 
     private record Key(By by, String value) implements Comparable<Key> {
@@ -146,6 +146,11 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         return find(By.NETWORK_NAME, backwards(fqdn));
     }
 
+    /// In what is specified or in what still runs.
+    public Stream<Group> withFileSystemOrUnit() {
+        return find(By.FILE_SYSTEM_OR_UNIT, "");
+    }
+
     /// Those with a name below that one, in any order and perhaps more than once.
     public Stream<Group> withNetworkNameBelow(String domain) {
         var key = backwards(domain);
@@ -194,6 +199,10 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
                     ? List.of(group.spec())
                     : List.of(group.spec(), group.inEffect())) {
                 spec.ips().forEach(ip -> keys.add(new Key(By.ADDRESS, address(ip))));
+                if (spec.resources().stream().map(ResourceSpec::kind)
+                        .anyMatch(kind -> kind instanceof FileSystem || kind instanceof ResourceKind.SystemdUnit)) {
+                    keys.add(new Key(By.FILE_SYSTEM_OR_UNIT, ""));
+                }
                 spec.networkName()
                         .ifPresent(name -> name.names()
                                 .forEach(fqdn -> keys.add(new Key(By.NETWORK_NAME, backwards(fqdn)))));

@@ -11,14 +11,17 @@ import java.util.function.Predicate;
 /// @param findings by node; nodes without findings are omitted
 /// @param startHeld the owner has started nothing in this epoch, and waits for the results
 /// @param heldResources resources that were added to or changed in the running group, and wait for the results
+/// @param uncleanNodes former owners that were lost before they ran the stop actions, until their probes pass
 public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName, List<ProbeFinding>> findings,
-        boolean startHeld, SortedSet<ResourceName> heldResources) {
-    public static final ProbeState NONE = new ProbeState(Sorted.empty(), Sorted.empty(), false, Sorted.emptySet());
+        boolean startHeld, SortedSet<ResourceName> heldResources, SortedSet<NodeName> uncleanNodes) {
+    public static final ProbeState NONE = new ProbeState(Sorted.empty(), Sorted.empty(), false, Sorted.emptySet(),
+            Sorted.emptySet());
 
     public ProbeState {
         requests = Sorted.copyOf(requests);
         findings = Sorted.copyOf(findings);
         heldResources = Sorted.copyOf(heldResources);
+        uncleanNodes = Sorted.copyOf(uncleanNodes);
     }
 
     public List<ProbeFinding> findingsOf(NodeName node) {
@@ -38,12 +41,18 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         for (var node : nodes) {
             next = Sorted.with(next, node, revision);
         }
-        return new ProbeState(next, findings, startHeld, heldResources);
+        return new ProbeState(next, findings, startHeld, heldResources, uncleanNodes);
     }
 
     public ProbeState withResult(NodeName node, List<ProbeFinding> result) {
         return new ProbeState(Sorted.without(requests, node), Sorted.withList(findings, node, result), startHeld,
-                heldResources);
+                heldResources, result.stream().anyMatch(ProbeFinding::blocksStart)
+                        ? uncleanNodes
+                        : Sorted.without(uncleanNodes, node));
+    }
+
+    public ProbeState withUncleanNode(NodeName node) {
+        return new ProbeState(requests, findings, startHeld, heldResources, Sorted.with(uncleanNodes, node));
     }
 
     public ProbeState retainFindings(Predicate<ProbeFinding> keep) {
@@ -51,14 +60,14 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         for (var node : findings.keySet()) {
             next = Sorted.withList(next, node, findingsOf(node).stream().filter(keep).toList());
         }
-        return new ProbeState(requests, next, startHeld, heldResources);
+        return new ProbeState(requests, next, startHeld, heldResources, uncleanNodes);
     }
 
     public ProbeState withStartHeld(boolean held) {
-        return new ProbeState(requests, findings, held, Sorted.emptySet());
+        return new ProbeState(requests, findings, held, Sorted.emptySet(), uncleanNodes);
     }
 
     public ProbeState withHeldResources(SortedSet<ResourceName> held) {
-        return new ProbeState(requests, findings, startHeld, held);
+        return new ProbeState(requests, findings, startHeld, held, uncleanNodes);
     }
 }

@@ -1,12 +1,14 @@
 package io.fci.core.view;
 
 import io.fci.core.state.Group;
+import io.fci.core.state.MountOrder;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.List;
@@ -90,6 +92,19 @@ public final class ProbeResults {
                         .filter(node -> !node.equals(owner.node()) && !probes.requests().containsKey(node))
                         .anyMatch(node -> probes.findingsOf(node).isEmpty()))
                 .isPresent();
+    }
+
+    /// The resources that a lost owner still has from its time as owner, dependents first. Their stop action is still owed.
+    public static List<ResourceSpec> leftovers(State state, Group group, NodeName node) {
+        if (!group.probes().uncleanNodes().contains(node)) {
+            return List.of();
+        }
+        var active = group.probes().findingsOf(node).stream()
+                .filter(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE && runsProgram(group, finding.resource())
+                        && isConfirmed(state, group, new Report(node, finding)))
+                .map(ProbeFinding::resource).toList();
+        return MountOrder.dependencies(group.spec().resources()).startOrder().reversed().stream()
+                .filter(active::contains).map(name -> group.spec().resource(name).orElseThrow()).toList();
     }
 
     public static boolean runsProgram(Group group, ResourceName resource) {
