@@ -154,4 +154,18 @@ class ContainmentIT {
         assertThat(lines("systemctl is-active other same-command; systemctl stop other same-command"))
                 .containsExactly("active", "active");
     }
+
+    @Test
+    void aSocketThatAUnitPullsInStopsWithIt() {
+        run("""
+                cd /etc/systemd/system
+                printf '[Unit]\\nRequires=web.socket\\n[Service]\\nExecStart=/bin/sleep 7600\\n' > web.service
+                printf '[Socket]\\nListenStream=127.0.0.1:7600\\n' > web.socket
+                systemctl daemon-reload
+                """);
+        create("--unit web.service", "");
+        awaitServices(1, 0);
+        deleteLeavesNothing();
+        assertThat(lines("systemctl is-active web.socket")).containsExactly("inactive");
+    }
 }
