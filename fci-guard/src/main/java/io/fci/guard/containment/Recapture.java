@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 final class Recapture {
     private static final int KILL = 9;
     private static final int MAX_PASSES = 8;
-    private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
+    /// The cgroup of an OCI container has its id in the name. LXC creates its own, without systemd.
+    private static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{64}|^lxc\\.payload\\.");
 
     private final Path mount;
     private final Optional<Path> units;
@@ -111,7 +112,7 @@ final class Recapture {
         for (var part : mount.relativize(cgroup)) {
             var name = part.toString();
             path = path.resolve(part);
-            if (name.endsWith(".scope") || CONTAINER_ID.matcher(name).find()) {
+            if (name.endsWith(".scope") || CONTAINER.matcher(name).find()) {
                 return Optional.of(path);
             }
             if (!exact && !name.endsWith(".slice") && !name.startsWith("user@") && !name.equals("libpod_parent")) {
@@ -135,7 +136,7 @@ final class Recapture {
     /// Whether the scope is empty or an unrelated process has joined it. What enters a container (`podman exec`) is
     /// part of the container.
     boolean mustRelease(AdoptedCgroups.Adopted scope) throws IOException {
-        return !Cgroups.isPopulated(scope.cgroup()) || (!CONTAINER_ID.matcher(Cgroups.name(scope.cgroup())).find()
+        return !Cgroups.isPopulated(scope.cgroup()) || (!CONTAINER.matcher(Cgroups.name(scope.cgroup())).find()
                 && !holdsOnly(Cgroups.processesBelow(scope.cgroup()), scope.origin()));
     }
 

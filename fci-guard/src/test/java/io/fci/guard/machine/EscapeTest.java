@@ -136,6 +136,18 @@ class EscapeTest {
     }
 
     @Test
+    void anLxcContainerKeepsItsOwnCgroups() throws Exception {
+        var service = "lxc.payload.db/system.slice/db.service";
+        int pid = escape("db", service);
+        assertThat(processes.members(ORDERS, "db")).containsExactly(pid);
+        int attached = start(daemonIn("lxc.payload.db/.lxc"));
+        assertThat(processes.members(ORDERS, "db")).containsExactlyInAnyOrder(pid, attached);
+        assertThat(in(service)).containsExactly(pid);
+        stop("db");
+        assertThat(in(service)).isEmpty();
+    }
+
+    @Test
     void whatEscapesFromACheckEndsWithTheCheck() throws Exception {
         int main = escape("db", "own.scope");
         start(processes.examining(ORDERS, "db", daemonIn("check.scope")));
