@@ -168,4 +168,22 @@ class ContainmentIT {
         deleteLeavesNothing();
         assertThat(lines("systemctl is-active web.socket")).containsExactly("inactive");
     }
+
+    @Test
+    void requestedServicesAndTimersAreStoppedAfterACrashOfFci() {
+        var active = "systemctl list-units --plain --no-legend --state=active,activating other.service later.timer";
+        for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
+            // Only the first start requests anything, so whatever is active afterwards is a leftover.
+            run("rm -rf /run/requested");
+            create(ONE_SHOT + " --stop-command /bin/true", "mkdir /run/requested || exit 0\n"
+                    + "systemd-run --on-active=1h --unit later sleep 7700; systemctl start --wait other &");
+            awaitServices(0, 1);
+            eventually("both are recorded", LIMIT, () -> lines("ls /run/fci/delegated"), units -> units.size() == 2);
+            machines.on("n1", crash);
+            eventually("both are stopped", LIMIT, () -> run(active), String::isBlank);
+            machines.awaitNodes();
+            machines.owner("n1", "g");
+            deleteLeavesNothing();
+        }
+    }
 }

@@ -52,13 +52,8 @@ public final class Containment implements AutoCloseable {
         this.adopted = new AdoptedCgroups(run, markers.retired);
         this.watch = new CgroupWatch(mount, this::isOfResources, notes);
         this.recapture = new Recapture(mount, units, markers, adopted, worker, notes);
-        this.delegations = new Delegations(new Managers(run), units, worker, this::inspectUnit, notes);
-        for (var inherited : adopted.all()) {
-            changed.add(inherited.cgroup());
-            if (Managers.manages(Cgroups.name(inherited.cgroup()))) {
-                delegations.inherit(Cgroups.name(inherited.cgroup()), markers.retired);
-            }
-        }
+        this.delegations = new Delegations(run, units, markers.retired, worker, this::inspectUnit, notes);
+        adopted.all().forEach(inherited -> changed.add(inherited.cgroup()));
     }
 
     /// Starts watching, and kills what has escaped from an earlier guard of this node.

@@ -1,6 +1,7 @@
 package io.fci.guard.containment;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,9 @@ final class Delegations {
     /// Each holds a command line of at most 64 KiB.
     private static final int MAX_PENDING = 128;
 
+    /// Has an empty file for each unit, for the next guard and for `fci-unit clear`. A timer, or a service that awaits
+    /// its restart, has no cgroup by which they could find it.
+    private final Path directory;
     private final Managers managers;
     private final Optional<String> slice;
     private final Executor worker;
@@ -39,13 +43,19 @@ final class Delegations {
 
     /// @param units the slice that the lease covers
     /// @param found receives each unit that turns out to belong to a resource
-    Delegations(Managers managers, Optional<Path> units, Executor worker, Consumer<String> found,
-            Consumer<String> notes) {
-        this.managers = managers;
+    /// @param retired gets the units that an earlier guard had found
+    Delegations(Path run, Optional<Path> units, Origin retired, Executor worker, Consumer<String> found,
+            Consumer<String> notes) throws IOException {
+        this.directory = Files.createDirectories(run.resolve("delegated"));
+        this.managers = new Managers(run);
         this.slice = units.map(Cgroups::name);
         this.worker = worker;
         this.found = found;
         this.notes = notes;
+        try (var files = Files.list(directory)) {
+            files.map(Cgroups::name).filter(Managers::manages)
+                    .forEach(unit -> byUnit.put(unit, new Delegation(retired, 0)));
+        }
     }
 
     Optional<Origin> originOf(String unit) {
@@ -62,9 +72,21 @@ final class Delegations {
         return false;
     }
 
-    /// A unit that an earlier guard had found.
-    void inherit(String unit, Origin retired) {
-        byUnit.put(unit, new Delegation(retired, 0));
+    private synchronized void add(String unit, Delegation delegation) {
+        byUnit.put(unit, delegation);
+        try {
+            Files.write(directory.resolve(unit), new byte[0]);
+        } catch (IOException e) {
+            notes.accept("cannot record " + unit + ", so a later guard would not stop it: " + e);
+        }
+    }
+
+    private synchronized void remove(String unit, Delegation delegation) throws IOException {
+        if (delegation.equals(byUnit.get(unit))) {
+            Files.deleteIfExists(directory.resolve(unit));
+            byUnit.remove(unit);
+            delegation.origin.problems.remove(unit);
+        }
     }
 
     /// Determines whether the request has started the unit. Called by one thread.
@@ -117,7 +139,7 @@ final class Delegations {
         if (!requested) {
             return;
         }
-        byUnit.put(unit, new Delegation(origin, client));
+        add(unit, new Delegation(origin, client));
         found.accept(unit);
         // Podman runs the health checks of its containers through timers.
         if (!covered && !request.setsTimer() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
@@ -170,8 +192,8 @@ final class Delegations {
                 managers.stop(unit);
                 active = managers.isActive(unit);
             }
-            if (!active && byUnit.remove(unit, delegation)) {
-                delegation.origin.problems.remove(unit);
+            if (!active) {
+                remove(unit, delegation);
             }
         } catch (IOException e) {
             if (!delegation.warned) {
