@@ -129,6 +129,29 @@ class ContainmentIT {
         fails(UNIT, "systemctl start --wait other", "make it a systemd_unit");
     }
 
+    @Test
+    void aRequestIsNoticedAlthoughItsClientHasExitedBeforeTheUnitStarts() {
+        run("""
+                cd /etc/systemd/system
+                printf '[Service]\\nType=oneshot\\nExecStart=/bin/sleep 1\\n' > delay.service
+                printf '[Unit]\\nWants=delay.service\\nAfter=delay.service\\n' > late.service
+                printf '[Service]\\nExecStart=/bin/sleep 7302\\n' >> late.service
+                systemctl daemon-reload
+                """);
+        create(PROCESS, "mkdir /run/asked && systemctl start --no-block late; exec sleep infinity");
+        eventually("the reason is shown", LIMIT, () -> run("fci history g"),
+                history -> history.contains("runs late.service outside"));
+        deleteLeavesNothing();
+        fails(PROCESS, "systemd-run --no-block --unit named sleep 7303; exec sleep infinity", "runs named.service");
+    }
+
+    @Test
+    void aRequestToAUserManagerDegradesTheCluster() {
+        create(PROCESS, "systemctl --user start other; exec sleep infinity");
+        eventually("the status names it", LIMIT, () -> machines.on("n1", "fci status").out(),
+                status -> status.contains("DEGRADED") && status.contains("systemd --user"));
+    }
+
     private void fails(String options, String script, String reason) {
         create(options, script);
         eventually("the reason is shown", LIMIT, () -> run("fci history g"), history -> history.contains(reason));

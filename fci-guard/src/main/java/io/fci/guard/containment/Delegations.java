@@ -135,6 +135,7 @@ final class Delegations {
             // Stopping a one-shot unit could undo configuration of the host, such as its firewall.
             case SYSTEMCTL -> !covered && !described.isOneShot() && described.names().stream().anyMatch(request::names);
             case DOCKER, COMPOSE -> managers.container(unit).filter(request::names).isPresent();
+            case MACHINECTL, AT -> false;
         };
         if (!requested) {
             return;

@@ -1,24 +1,27 @@
 package io.fci.guard.containment;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /// The command line of a client that asks systemd or Docker to start something. These managers do not record who
-/// asked, so a new unit belongs to a resource only if a running client of that resource names it.
+/// asked, so a new unit belongs to a resource only if a recent client of that resource names it.
 ///
 /// @param words the arguments, without the program
 /// @param directory the client's working directory
 record Request(Client client, List<String> words, String directory) {
     enum Client {
-        SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE;
+        SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE, MACHINECTL, AT;
 
         static Optional<Client> named(String program) {
             return Optional.ofNullable(switch (program) {
-                case "systemd-run" -> SYSTEMD_RUN;
+                case "systemd-run", "run0" -> SYSTEMD_RUN;
                 case "systemctl" -> SYSTEMCTL;
                 case "docker" -> DOCKER;
                 case "docker-compose" -> COMPOSE;
+                case "machinectl" -> MACHINECTL;
+                case "at" -> AT;
                 default -> null;
             });
         }
@@ -29,14 +32,56 @@ record Request(Client client, List<String> words, String directory) {
 
     private static final Set<String> START_VERBS = Set.of("start", "restart", "reload-or-restart", "--now", "run",
             "up");
+    /// Options of systemd-run whose value may be the next word.
+    private static final Set<String> WITH_VALUE = Set.of("-u", "--unit", "-p", "--property", "-E", "--setenv", "-M",
+            "--machine", "--uid", "--gid", "--slice", "--description", "--working-directory", "--service-type");
+    private static final Set<String> AT_QUERIES = Set.of("-l", "-c", "-d", "-r", "-V");
 
     /// Whether the request can start a unit of this kind at all.
     boolean mayStart(String unit) {
+        boolean ofDocker = client == Client.DOCKER || client == Client.COMPOSE;
+        return mayStartAny() && (ofDocker ? Managers.containerOf(unit).isPresent() : unit.endsWith(".service"));
+    }
+
+    boolean mayStartAny() {
         return switch (client) {
-            case SYSTEMD_RUN -> unit.endsWith(".service") && !words.contains("--scope");
-            case SYSTEMCTL -> unit.endsWith(".service") && hasStartVerb();
-            case DOCKER, COMPOSE -> Managers.containerOf(unit).isPresent() && hasStartVerb();
+            case SYSTEMD_RUN -> !words.contains("--scope") && !isForUserManager();
+            case SYSTEMCTL -> hasStartVerb() && !isForUserManager();
+            case DOCKER, COMPOSE -> hasStartVerb();
+            case MACHINECTL, AT -> false;
         };
+    }
+
+    /// The problem and its remedy, if the request starts something that FCI can neither find nor stop.
+    Optional<String> untracked() {
+        boolean untracked = switch (client) {
+            case SYSTEMD_RUN -> isForUserManager() && !words.contains("--scope") && !setsTimer();
+            case SYSTEMCTL -> isForUserManager() && hasStartVerb();
+            case DOCKER, COMPOSE -> false;
+            case MACHINECTL -> words.contains("shell") || words.contains("start");
+            case AT -> Collections.disjoint(words, AT_QUERIES);
+        };
+        if (!untracked) {
+            return Optional.empty();
+        }
+        var manager = client == Client.AT ? "at" : client == Client.MACHINECTL ? "machinectl" : "systemd --user";
+        return Optional.of("has started work through " + manager + ", outside the lease, and FCI cannot stop it;"
+                + " run the program directly or as a systemd_unit, then restart the resource");
+    }
+
+    private boolean isForUserManager() {
+        if (client == Client.SYSTEMCTL) {
+            return words.contains("--user");
+        }
+        // The options of systemd-run end where the command begins.
+        int i = 0;
+        while (i < words.size() && words.get(i).startsWith("-")) {
+            if (words.get(i).equals("--user")) {
+                return true;
+            }
+            i += WITH_VALUE.contains(words.get(i)) ? 2 : 1;
+        }
+        return false;
     }
 
     private boolean hasStartVerb() {
@@ -115,7 +160,7 @@ record Request(Client client, List<String> words, String directory) {
         var name = Managers.containerOf(unit).map(id -> "Docker container " + id.substring(0, 12))
                 .orElse(unit.length() > 60 ? unit.substring(0, 57) + "..." : unit);
         return "runs " + name + " outside the lease; " + switch (client) {
-            case SYSTEMD_RUN -> "run the program directly or with systemd-run --scope";
+            case SYSTEMD_RUN, MACHINECTL, AT -> "run the program directly or with systemd-run --scope";
             case SYSTEMCTL -> "make it a systemd_unit resource instead of calling systemctl";
             case DOCKER, COMPOSE -> "use podman, heartbeat:docker, or a systemd_unit with --cgroup-parent=fci.slice";
         };

@@ -2,38 +2,44 @@ package io.fci.guard.containment;
 
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Inotify;
+import io.fci.guard.linux.SystemCallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// When systemd creates or starts a unit, finds the clients that resources run at that moment. A client exits a few
-/// milliseconds later, so this has its own thread, which takes no lock.
+/// Matches the units that systemd creates or starts with the clients that resources run. A client lives for only a few
+/// milliseconds, so the search for it begins when it is executed, on a thread that takes no lock.
 final class RequestWatch {
     static final Path TRANSIENT = Path.of("/run/systemd/transient");
     private static final Path RUNNING = Path.of("/run/systemd/units");
     private static final String RUNNING_PREFIX = "invocation:";
-    private static final int RECENT_PIDS = 48;
+    /// Docker's clients are missing because they live long enough to be found when the container starts.
+    private static final List<String> PROGRAMS = List.of("systemctl", "systemd-run", "machinectl", "at");
+    /// The kernel reports that a program is opened before the process has its name, and also if it is only read.
+    private static final long SEARCH_NANOS = 50_000_000;
+    private static final int SEARCH_INTERVAL_MILLIS = 1;
     private static final int MAX_STOPS = 256;
 
     private final Markers markers;
     private final Delegations delegations;
-    private final List<Path> trees;
+    private final Clients clients;
     private final Consumer<String> notes;
     /// When units of the host last stopped. A resource that merely restarts one does not become its owner.
     private final LinkedHashMap<String, Long> stops = new LinkedHashMap<>();
+    /// Executions whose process has not been found yet.
+    private int missing;
+    private long searchUntil;
 
     /// @param trees the cgroups that hold the processes of resources
     RequestWatch(Markers markers, Delegations delegations, List<Path> trees, Consumer<String> notes) {
         this.markers = markers;
         this.delegations = delegations;
-        this.trees = trees;
+        this.clients = new Clients(markers, trees, notes);
         this.notes = notes;
     }
 
@@ -45,24 +51,61 @@ final class RequestWatch {
         var inotify = new Inotify();
         inotify.add(RUNNING, Inotify.CREATE | Inotify.MOVED_TO | Inotify.DELETE);
         inotify.add(Files.createDirectories(TRANSIENT), Inotify.CREATE);
+        watchPrograms(inotify);
         Thread.ofPlatform().daemon().name("unit-watch").start(() -> run(inotify));
+    }
+
+    private void watchPrograms(Inotify inotify) {
+        for (var program : PROGRAMS) {
+            var file = Path.of("/usr/bin", program);
+            try {
+                inotify.add(Files.exists(file) ? file : Path.of("/bin", program), Inotify.OPEN | Inotify.ATTRIBUTES);
+            } catch (SystemCallException e) {
+                if (e.errno() != SystemCallException.ENOENT) {
+                    notes.accept("cannot watch " + program + ", so requests through it may go unnoticed: " + e);
+                }
+            }
+        }
     }
 
     private void run(Inotify inotify) {
         // Loading these classes later would take longer than a client lives.
         var warmUp = List.of(new Inotify.Event(0, Inotify.CREATE, "warm-up.service"));
-        new Request(Request.Client.SYSTEMCTL, Proc.arguments(1), Proc.link(1, "cwd")).mayStart("warm-up.service");
+        new Request(Request.Client.SYSTEMCTL, Proc.arguments(1), Proc.link(1, "cwd")).mayStartAny();
         try {
+            clients.searchNewest();
             findClients(started(warmUp));
             while (true) {
-                var units = started(inotify.read());
+                var events = inotify.read();
+                findExecuted(events, inotify);
+                var units = started(events);
                 if (!units.isEmpty() && !markers.isEmpty()) {
                     findClients(units);
                 }
-                inotify.descriptor().readable(-1);
+                inotify.descriptor().readable(missing > 0 ? SEARCH_INTERVAL_MILLIS : -1);
             }
         } catch (IOException e) {
             notes.accept("services that resources start through systemd or Docker are no longer detected: " + e);
+        }
+    }
+
+    private void findExecuted(List<Inotify.Event> events, Inotify inotify) {
+        long now = BootClock.now();
+        for (var event : events) {
+            if (event.is(Inotify.OPEN)) {
+                missing++;
+                searchUntil = now + SEARCH_NANOS;
+            } else if (event.is(Inotify.ATTRIBUTES)) {
+                // The link count changes when a package upgrade replaces the file.
+                watchPrograms(inotify);
+            }
+        }
+        try {
+            boolean search = missing > 0 && now <= searchUntil && !markers.isEmpty();
+            missing = search ? Math.max(0, missing - clients.searchNewest()) : 0;
+        } catch (IOException e) {
+            missing = 0;
+            notes.accept("cannot tell whether a resource has called systemd: " + e);
         }
     }
 
@@ -90,55 +133,20 @@ final class RequestWatch {
     }
 
     private void findClients(Set<String> units) {
-        var seen = new HashSet<Integer>();
         try {
-            // The client is nearly always among the newest processes.
-            int last = Proc.lastPid();
-            for (int pid = last; pid > Math.max(0, last - RECENT_PIDS); pid--) {
-                seen.add(pid);
-                examine(pid, units);
-            }
-            var others = new ArrayList<Integer>();
-            for (var tree : trees) {
-                others.addAll(Cgroups.processesBelow(tree));
-            }
-            for (int pid : others) {
-                if (seen.add(pid)) {
-                    examine(pid, units);
-                }
-            }
+            clients.forEach(client -> examine(client, units));
         } catch (IOException e) {
             notes.accept("cannot tell whether a resource has started " + units + ": " + e);
         }
     }
 
-    private void examine(int pid, Set<String> units) throws IOException {
-        var client = Request.Client.named(Proc.name(pid));
-        if (client.isEmpty()) {
-            return;
-        }
-        var words = Proc.arguments(pid);
-        var match = markers.identify(pid);
-        if (match.isEmpty() || words.isEmpty() || isThread(pid)) {
-            return;
-        }
-        var origin = match.get().origin();
-        var request = new Request(client.get(), words.subList(1, words.size()), Proc.link(pid, "cwd"));
-        boolean installed = client.get() == Request.Client.SYSTEMCTL;
-        // Installed units that checks, stop commands and fci-unit itself start are meant to outlive them.
-        if (installed && (origin.policy.isEmpty()
-                || (origin.is(EscapePolicy.Kind.UNIT) && Cgroups.processes(origin.cgroup).contains(pid)))) {
-            return;
-        }
+    private void examine(Clients.Client client, Set<String> units) {
+        boolean installed = client.request().client() == Request.Client.SYSTEMCTL;
         for (var unit : units) {
-            if (request.mayStart(unit) && !(installed && stops.getOrDefault(unit, 0L) > origin.createdNanos)) {
-                delegations.examine(unit, origin, pid, request);
+            if (client.request().mayStart(unit)
+                    && !(installed && stops.getOrDefault(unit, 0L) > client.origin().createdNanos)) {
+                delegations.examine(unit, client.origin(), client.pid(), client.request());
             }
         }
-    }
-
-    private static boolean isThread(int pid) {
-        var status = Proc.read(pid, "status");
-        return !status.isEmpty() && !status.contains("\nTgid:\t" + pid + "\n");
     }
 }

@@ -16,6 +16,8 @@ import java.util.List;
 /// has happened. One thread reads at a time.
 public final class Inotify {
     public static final int MODIFY = 0x2;
+    public static final int ATTRIBUTES = 0x4;
+    public static final int OPEN = 0x20;
     public static final int MOVED_TO = 0x80;
     public static final int CREATE = 0x100;
     public static final int DELETE = 0x200;

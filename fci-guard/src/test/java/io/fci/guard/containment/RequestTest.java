@@ -33,6 +33,18 @@ class RequestTest {
     }
 
     @Test
+    void workForAManagerThatFciCannotFollowIsReported() {
+        assertThat(List.of("systemctl --user start db", "systemd-run --unit db --user sleep 1", "at now",
+                "machinectl shell app@ /srv/db")).allMatch(line -> request(line).untracked().isPresent())
+                .noneMatch(line -> request(line).mayStart("db.service"));
+        assertThat(List.of("systemctl --user status db", "systemd-run -q mysqld --user mysql", "at -l",
+                "systemd-run --user --scope sleep 1", "systemd-run --user --on-unit-inactive=30s podman healthcheck",
+                "machinectl list")).noneMatch(line -> request(line).untracked().isPresent());
+        assertThat(List.of("systemd-run -q mysqld --user mysql", "run0 -u app /srv/db"))
+                .allMatch(line -> request(line).mayStart("run-1.service"));
+    }
+
+    @Test
     void aContainerIsRecognisedByImageNameOrProject() {
         assertThat(List.of("docker run postgres:15 --name x", "docker run --name=db postgres:15", "docker start db",
                 "docker start 0123456789ab", "docker-compose up", "docker-compose -f ./compose.yaml up"))
