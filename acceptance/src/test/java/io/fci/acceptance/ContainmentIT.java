@@ -112,6 +112,19 @@ class ContainmentIT {
     }
 
     @Test
+    void aUnitThatAsksForASessionGetsOne() {
+        run("""
+                cd /etc/systemd/system
+                { cat pam.service; echo Environment=XDG_SESSION_CLASS=background; } > session.service
+                systemctl daemon-reload
+                """);
+        create("--unit session.service", "");
+        awaitServices(0, 1);
+        assertThat(run("grep -z XDG_RUNTIME_DIR /proc/$(" + SERVICES + ")/environ")).contains("/run/user/");
+        deleteLeavesNothing();
+    }
+
+    @Test
     void theLauncherKillsThemWhileTheGuardHangs() {
         create(PROCESS, ESCAPES + "exec sleep infinity");
         awaitServices(4, 4);

@@ -149,7 +149,7 @@ final class Examinations {
         var program = request.program();
         var user = ProcessHands.user(program.user());
         var given = starts.given(program);
-        var environment = ProcessHands.environment(given, user.flatMap(Users.User::account), leaseFile);
+        var environment = starts.environment(given, user.flatMap(Users.User::account), leaseFile);
         check.now();
         var command = place.joining(ProcessHands.command(program, user, given));
         check.now();

@@ -35,6 +35,7 @@ final class ProcessHands {
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     /// Known to the guard alone, so nobody else may say it.
     private static final String LEASE_FILE = "FCI_LEASE_FILE";
+    private static final String CONTAINMENT = "FCI_CONTAINMENT";
     /// Said by a service manager alone.
     private static final Set<String> OF_SERVICES = Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID");
     private static final int NOBODY = 65_534;
@@ -85,7 +86,7 @@ final class ProcessHands {
         }
         var resource = request.resource();
         return new EscapePolicy(kind, kind == EscapePolicy.Kind.UNIT ? request.argv() : List.of(),
-                "enforce".equals(request.env().get("FCI_CONTAINMENT")),
+                "enforce".equals(request.env().get(CONTAINMENT)),
                 reason -> fail(of, open, resource, output, reason));
     }
 
@@ -269,9 +270,13 @@ final class ProcessHands {
     }
 
     /// What is given counts, whatever the system or the account says.
-    static List<String> environment(Map<String, String> given, Optional<Users.Account> account, Path leaseFile) {
-        // With this class pam_systemd registers no login session, so su and runuser stay in their cgroup.
-        var usual = new TreeMap<>(Map.of("PATH", PATH, "XDG_SESSION_CLASS", "none"));
+    List<String> environment(Map<String, String> given, Optional<Users.Account> account, Path leaseFile) {
+        var usual = new TreeMap<>(Map.of("PATH", PATH));
+        // A group from an earlier release may depend on its login session, for example for XDG_RUNTIME_DIR.
+        if (!("warn".equals(given.get(CONTAINMENT)) && processes.followsSessions())) {
+            // With this class pam_systemd registers no login session, so su and runuser stay in their cgroup.
+            usual.put("XDG_SESSION_CLASS", "none");
+        }
         account.ifPresent(who -> usual.putAll(Map.of("HOME", who.home(), "USER", who.name(), "LOGNAME", who.name(),
                 "SHELL", who.shell())));
         usual.keySet().removeAll(given.keySet());

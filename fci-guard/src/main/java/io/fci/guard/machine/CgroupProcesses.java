@@ -85,6 +85,12 @@ final class CgroupProcesses extends PlaceTree {
     }
 
     @Override
+    public boolean followsSessions() {
+        // Only the machine's own service uses the second marker.
+        return units.isPresent();
+    }
+
+    @Override
     public void supervise(GroupEpoch of, String resource, EscapePolicy policy) {
         if (containment.isPresent()) {
             containment.get().supervise(place(of, resource), of.group(), resource, policy);

@@ -48,6 +48,11 @@ public interface Processes extends Places {
         return Optional.empty();
     }
 
+    /// Whether a process that enters a login session is always recognised, even if PAM resets its limits.
+    default boolean followsSessions() {
+        return false;
+    }
+
     /// Sets the reaction to escapes of a resource that is about to start. Only cgroups can detect them.
     default void supervise(GroupEpoch of, String resource, EscapePolicy policy) {}
 

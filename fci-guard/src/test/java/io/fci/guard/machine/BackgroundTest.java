@@ -84,8 +84,8 @@ class BackgroundTest {
         var permission = new Permission();
         permission.until(1, Long.MAX_VALUE);
         var plain = LoopbackMachine.in(home);
-        hands = new GuardHands(new LoopbackMachine(new CgroupProcesses(cgroup), plain.daemon(), plain.undoing(),
-                plain.addresses()),
+        var processes = new CgroupProcesses(cgroup, Optional.of(new UnitSlice(home.resolve("absent.slice"))));
+        hands = new GuardHands(new LoopbackMachine(processes, plain.daemon(), plain.undoing(), plain.addresses()),
                 Profile.LAN, permission, new Reaper(_ -> {}), home, home, new LeaseFiles(home, permission, _ -> {}),
                 events::add, Optional.empty(), _ -> {});
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
@@ -202,6 +202,19 @@ class BackgroundTest {
         var pid = Files.readString(home.resolve("pid.new"));
         Files.writeString(pidFile, pid);
         assertThat(main()).isEqualTo(Long.parseLong(pid.strip()));
+    }
+
+    @Test
+    void onlyAGroupFromAnEarlierReleaseKeepsItsLoginSessions() throws Exception {
+        for (var mode : List.of("enforce", "warn")) {
+            ask(new HandsRequest.Spawn(ORDERS, "web",
+                    List.of("/bin/sh", "-c", "echo $FCI_CONTAINMENT:$XDG_SESSION_CLASS"),
+                    Map.of("FCI_CONTAINMENT", mode), Optional.empty(), Optional.empty(), new HandsRequest.Started(),
+                    HandsRequest.Terms.usual()));
+            assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+            assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        }
+        assertThat(Files.readAllLines(home.resolve("output/orders/web.log"))).contains("enforce:none", "warn:");
     }
 
     @Test
