@@ -35,6 +35,13 @@ class UnitsIT {
               sh -c 'trap "echo box >> /log/stops; exit 0" TERM; sleep 9999 & wait'
             ExecStop=podman stop --ignore box
             END
+            cat > /usr/local/bin/scoped <<'END'
+            #!/bin/sh
+            trap 'echo $1 >> /var/log/stops; exit 0' TERM
+            echo $$ > /run/$1.pid
+            sleep 9999 & wait
+            END
+            chmod 755 /usr/local/bin/scoped
             cat > host-service.service <<'END'
             [Service]
             ExecStart=/bin/sleep infinity
@@ -96,7 +103,16 @@ class UnitsIT {
                     command: [/bin/mount, -t, tmpfs, shop, /srv]
                     stop_command: [/bin/umount, /srv]
                     remain_after_exit: true
-                - {id: box, depends_on: [{any_of: [disk]}], systemd_unit: {unit: box}}
+                - id: scope
+                  depends_on: [{any_of: [disk]}]
+                  process: {command: [/usr/bin/systemd-run, --scope, scoped, scope]}
+                - id: session
+                  depends_on: [{any_of: [scope]}]
+                  process:
+                    command: [/usr/bin/env, -i, /bin/su, -c, setsid -f /usr/local/bin/scoped session]
+                    forking: true
+                    pid_file: /run/session.pid
+                - {id: box, depends_on: [{any_of: [session]}], systemd_unit: {unit: box}}
                 - {id: back, depends_on: [{any_of: [box]}], systemd_unit: {unit: slow-stop@back}}
                 - {id: front, depends_on: [{any_of: [back]}], systemd_unit: {unit: slow-stop@front}}
                 - {id: early, systemd_unit: {unit: early}}
@@ -107,7 +123,7 @@ class UnitsIT {
         machines.reboot("n3");
 
         assertThat(run("n3", "cat /var/log/stops").lines()).containsExactly("front begins", "front done",
-                "back begins", "back done", "box", "host-service");
+                "back begins", "back done", "box", "session", "scope", "host-service");
         assertThat(run("n3", "journalctl -b -1 -o cat")).doesNotContain("ordering cycle");
         assertThat(machines.owner("n1", "shop")).isNotEqualTo("n3");
         machines.awaitNodes();
