@@ -26,6 +26,7 @@ import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
+import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
@@ -60,7 +61,7 @@ public final class GroupRules {
         var bare = new Group(new Group.Meta(c.group(), Long.toHexString(turn.revision()), versions, c.labels(),
                 Feature.CONTAINMENT.isIn(turn.state())),
                 new Group.Specified(c.spec(), c.desired(), Sorted.empty()), new Unowned(Optional.empty()),
-                Sorted.empty(), Group.Administration.NONE, Group.History.NONE);
+                Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE);
         var group = Assignment.fresh(turn, bare);
         turn.put(group);
         turn.event(Severity.INFO, "GROUP_CREATED", group, Optional.empty(), "group " + c.group() + " is created");

@@ -19,12 +19,6 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
         resources = Sorted.copyOf(resources);
     }
 
-    /// A group without probe results.
-    public Group(Meta meta, Specified specified, Ownership ownership, SortedMap<ResourceName, ResourceState> resources,
-            Administration administration, History history) {
-        this(meta, specified, ownership, resources, administration, history, ProbeState.NONE);
-    }
-
     /// What tells it from other groups, and from itself at other times.
     ///
     /// @param uid the revision of its creation in hex; tells a re-created group from the old one
