@@ -161,7 +161,7 @@ final class Replica extends BaseStateMachine {
         if (log.getIndex() <= applied.value()) {
             return Message.EMPTY;
         }
-        recovery.ifPresent(present -> present.acknowledge(log.getTerm(), log.getIndex()));
+        recovery.ifPresent(present -> present.commit(log.getTerm(), log.getIndex()));
         snapshots().applied(log.getSerializedSize());
         var entry = EntryCodec.decodeEntry(log.getStateMachineLogEntry().getLogData().toByteArray());
         var next = rules.apply(published.state(), entry);

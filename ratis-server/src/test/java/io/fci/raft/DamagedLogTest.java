@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real nodes that start from torn and damaged logs.
 @Tag("thorough")
@@ -92,13 +94,14 @@ class DamagedLogTest {
         create("afterwards");
     }
 
-    @Test
-    void aSingleNodeDiscardsCommittedEntriesOnlyWhenTheOperatorAgrees() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSingleNodeDiscardsCommittedEntriesOnlyWhenTheOperatorAgrees(boolean withoutTrace) throws Exception {
         lab = Lab.alone(data, 20_000);
         create(GROUP);
         Lab.await("a commit record", () -> lab.endsWithACommitRecord(N1));
         lab.kill(N1);
-        LogFiles.erase(lab.directory(N1, "current"), GROUP, false);
+        LogFiles.erase(lab.directory(N1, "current"), GROUP, withoutTrace);
         var watermark = lab.directory(N1, "acknowledged");
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> lab.start(N1)).isInstanceOf(CannotStart.class)

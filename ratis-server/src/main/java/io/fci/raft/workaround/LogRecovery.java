@@ -80,12 +80,12 @@ public final class LogRecovery implements AutoCloseable {
         }
         if (required.compareTo(last) > 0) {
             // The repair removes the evidence, so the next start depends on this record.
-            watermark.write(required.getTerm(), required.getIndex(), commitIndex);
+            watermark.advance(required.getTerm(), required.getIndex(), commitIndex);
             watermark.sync();
         }
         repair.apply(current.resolveSibling("damaged"));
         Durable.syncDirectory(current);
-        watermark.advance(last.getTerm(), last.getIndex());
+        watermark.advance(last.getTerm(), last.getIndex(), commitIndex);
         return new LogRecovery(watermark, new VoteFloor(last, required, commitIndex, peers), repair.lastClosedIndex());
     }
 
@@ -112,8 +112,17 @@ public final class LogRecovery implements AutoCloseable {
 
     /// Call when an entry is flushed, before any other node or client can rely on this node's copy.
     public void acknowledge(long term, long index) {
+        advance(term, index, -1);
+    }
+
+    /// Call before an entry is applied. From then on, only the operator can accept its loss.
+    public void commit(long term, long index) {
+        advance(term, index, index);
+    }
+
+    private void advance(long term, long index, long commitIndex) {
         try {
-            watermark.advance(term, index);
+            watermark.advance(term, index, commitIndex);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + watermark.file(), e);
         }

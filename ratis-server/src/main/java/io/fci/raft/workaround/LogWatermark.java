@@ -31,11 +31,12 @@ final class LogWatermark implements AutoCloseable {
     private @Nullable RandomAccessFile output;
     private long term;
     private long index = -1;
+    private long commitIndex = -1;
     private boolean dirty;
     private boolean closed;
     private volatile boolean directorySynced;
 
-    /// @param commitIndex an index that is known to be committed and was missing at a start; otherwise -1
+    /// @param commitIndex the highest index that is known to be committed, or -1
     /// @param exact no later entry was acknowledged
     record Mark(TermIndex entry, long commitIndex, boolean exact) {
         static final Mark UNKNOWN = new Mark(TermIndex.INITIAL_VALUE, -1, false);
@@ -65,13 +66,17 @@ final class LogWatermark implements AutoCloseable {
     }
 
     /// The entry must be flushed, or a power loss would look like damage.
-    synchronized void advance(long newTerm, long newIndex) throws IOException {
+    ///
+    /// @param committed an index that is known to be committed, or -1
+    synchronized void advance(long newTerm, long newIndex, long committed) throws IOException {
         if (newTerm > term || (newTerm == term && newIndex > index)) {
-            write(newTerm, newIndex, -1);
+            write(newTerm, newIndex, Math.max(commitIndex, committed));
+        } else if (committed > commitIndex) {
+            write(term, index, committed);
         }
     }
 
-    synchronized void write(long newTerm, long newIndex, long commitIndex) throws IOException {
+    private void write(long newTerm, long newIndex, long newCommitIndex) throws IOException {
         if (closed) {
             throw new IOException(file + " is closed");
         }
@@ -79,11 +84,12 @@ final class LogWatermark implements AutoCloseable {
             output = new RandomAccessFile(file.toFile(), "rw");
         }
         var bytes = ByteBuffer.allocate(CONTENT_BYTES + Integer.BYTES).putLong(newTerm).putLong(newIndex)
-                .putLong(commitIndex).putLong(boot.getMostSignificantBits()).putLong(boot.getLeastSignificantBits());
+                .putLong(newCommitIndex).putLong(boot.getMostSignificantBits()).putLong(boot.getLeastSignificantBits());
         output.seek(0);
         output.write(bytes.putInt(checksum(bytes)).array());
         term = newTerm;
         index = newIndex;
+        commitIndex = newCommitIndex;
         dirty = true;
     }
 

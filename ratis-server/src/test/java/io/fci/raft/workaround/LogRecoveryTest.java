@@ -106,6 +106,24 @@ class LogRecoveryTest {
     }
 
     @Test
+    void anAppliedEntryThatNoNodeHasIsNotDiscarded() throws IOException {
+        LogFiles.write(current, List.of(named(0), named(1), named(2)), true);
+        try (var recovery = LogRecovery.run(current, PEERS, BOOT)) {
+            recovery.commit(1, 1);
+        }
+        LogFiles.erase(current, "entry-1", true);
+        for (int start = 0; start < 2; start++) {
+            try (var recovery = LogRecovery.run(current, PEERS, NEXT_BOOT)) {
+                recovery.commit(1, 0);
+                PEERS.forEach(peer -> recovery.floor().peerReported(peer, TermIndex.valueOf(1, 0)));
+                assertThat(recovery.missingEntries().orElseThrow()).contains("committed entries");
+                recovery.floor().peerReported("n3", TermIndex.valueOf(1, 1));
+                assertThat(recovery.floor().admits(TermIndex.valueOf(1, 1))).as("entry 2 was not committed").isTrue();
+            }
+        }
+    }
+
+    @Test
     void damageThatTheSnapshotCoversLosesNothing() throws IOException {
         LogFiles.write(current, List.of(named(0), named(1), named(2), named(3)), true);
         snapshotAt(named(2));
@@ -147,7 +165,7 @@ class LogRecoveryTest {
         }
         int acknowledged = random.nextInt(Math.max(0, openStart - 1), entries.size());
         try (var watermark = new LogWatermark(current.resolveSibling("acknowledged"), BOOT)) {
-            watermark.advance(entries.get(acknowledged).getTerm(), acknowledged);
+            watermark.advance(entries.get(acknowledged).getTerm(), acknowledged, -1);
         }
         int snapshot = random.nextBoolean() ? -1 : random.nextInt(acknowledged + 1);
         if (snapshot >= 0) {
