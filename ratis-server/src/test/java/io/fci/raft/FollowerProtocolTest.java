@@ -40,6 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The test plays the peers of one real Ratis server over gRPC, and forces each interleaving from the state machine.
 @Tag("thorough")
@@ -123,8 +125,9 @@ class FollowerProtocolTest {
         assertThat(granted).isCompletedWithValue(true);
     }
 
-    @Test
-    void aNewLeaderCannotOvertakeAnAppendInProgress() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewLeaderCannotOvertakeAnAppendInProgress(boolean heartbeat) {
         var entered = new CompletableFuture<Void>();
         var point = "RaftServerImpl.appendEntries";
         var first = append("n2", 1, 1, 1);
@@ -138,7 +141,8 @@ class FollowerProtocolTest {
         try {
             send(first);
             entered.orTimeout(20, TimeUnit.SECONDS).join();
-            succeedsOnlyAfterRelease(send(append("n3", 2, 1, 1)));
+            var second = append("n3", 2, 1, 1);
+            succeedsOnlyAfterRelease(send(heartbeat ? second.clearEntries() : second));
         } finally {
             CodeInjectionForTesting.remove(point);
         }

@@ -23,7 +23,7 @@ import org.apache.ratis.util.ProtoUtils;
 /// Makes a follower's acknowledgement mean what Raft requires: the entries are on disk, and were appended in the
 /// leader's term. Ratis breaks this in three ways.
 ///
-/// - It checks the term under its lock and appends outside of it, so a vote or another leader's append fits between.
+/// - It checks the term under its lock and appends outside of it, so a vote or another leader's request fits between.
 /// - It acknowledges a repeated entry from its cache, possibly before the flush.
 /// - After a truncation it takes the flush of a removed entry for the flush of the replacement.
 ///
@@ -41,6 +41,8 @@ final class SafeAppends {
     /// Completes when all queued truncations have run. Until then the flush index may refer to removed entries.
     private CompletableFuture<?> truncations = CompletableFuture.completedFuture(null);
     private long syncedTerm;
+    /// No append of an earlier term is in progress, or will be accepted.
+    private volatile long heartbeatTerm;
 
     SafeAppends(RaftServer server, Optional<LogRecovery> recovery) {
         this.server = server;
@@ -49,11 +51,21 @@ final class SafeAppends {
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
-            return server.appendEntriesAsync(request);
+            return request.getLeaderTerm() > heartbeatTerm
+                    ? firstHeartbeat(request)
+                    : server.appendEntriesAsync(request);
         }
         var division = division(request.getServerRequest());
         backlog.awaitRoom(division);
         return append(division, request);
+    }
+
+    /// A heartbeat commits entries, which the previous leader's append could still replace.
+    private synchronized CompletableFuture<AppendEntriesReplyProto> firstHeartbeat(AppendEntriesRequestProto request)
+            throws IOException {
+        var reply = server.appendEntriesAsync(request);
+        heartbeatTerm = Math.max(heartbeatTerm, request.getLeaderTerm());
+        return reply;
     }
 
     private synchronized CompletableFuture<AppendEntriesReplyProto> append(Division division,
