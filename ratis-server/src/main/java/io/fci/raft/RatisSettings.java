@@ -85,8 +85,9 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setHeartbeatChannel(p, false);
         GrpcConfigKeys.Server.setLogMessageBatchDuration(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
         GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf("8MB"));
-        // By default larger than a message may be: then no large snapshot ever arrives.
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("2MB"));
+        // A transfer starts over unless all outstanding chunks are acknowledged within 3 s. This needs 3 Mbit/s.
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("256KB"));
+        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, 4);
     }
 
     private static void elections(RaftProperties p, Timing timing) {

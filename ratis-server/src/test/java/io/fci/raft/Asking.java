@@ -43,10 +43,24 @@ final class Asking {
                         Optional.of("service"),
                         Optional.of("/var/lib/service"), ResourceKind.Process.SIGTERM)))
                 .toList();
+        return create(group, specs);
+    }
+
+    private static Proposal create(String group, List<ResourceSpec> specs) {
         return new Proposal(Optional.of(new Proposal.Request("request-" + group, "digest")), "tester",
                 new Command.CreateGroup(new GroupName(group),
                         new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT, specs, ""),
                         Sorted.empty(), Group.Desired.OFFLINE));
+    }
+
+    /// A group of 420 kB.
+    static Proposal createLarge(String group) {
+        var environment = new TreeMap<String, String>();
+        IntStream.range(0, 15).forEach(i -> environment.put("V" + i, "x".repeat(4_000)));
+        var process = new ResourceKind.Process(List.of("/bin/cat"), environment, Optional.empty(), Optional.empty(),
+                ResourceKind.Process.SIGTERM);
+        return create(group, IntStream.range(0, 7).mapToObj(
+                i -> new ResourceSpec(new ResourceName("p" + i), List.of(), ResourcePolicy.DEFAULT, process)).toList());
     }
 
     /// Changes nothing but fills the log, which is purged in whole segments only.

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -52,6 +53,11 @@ final class Wires implements AutoCloseable {
 
     void cut(NodeName node) {
         of(node).forEach(wire -> wire.cut = true);
+    }
+
+    /// Limits each connection to and from the node.
+    void throttle(NodeName node, int bytesPerSecond) {
+        of(node).forEach(wire -> wire.nanosPerByte = 1_000_000_000L / bytesPerSecond);
     }
 
     void mend(NodeName node) {
@@ -98,6 +104,7 @@ final class Wires implements AutoCloseable {
         private final InetAddress address;
         private volatile boolean cut;
         private volatile boolean met;
+        private volatile long nanosPerByte;
         /// Of each connection to the Raft port, in their order.
         private final List<AtomicBoolean> silent = new CopyOnWriteArrayList<>();
 
@@ -150,6 +157,9 @@ final class Wires implements AutoCloseable {
                     met |= cut;
                     if (cut || silenced.get()) {
                         Thread.sleep(Long.MAX_VALUE);
+                    }
+                    if (nanosPerByte > 0) {
+                        Thread.sleep(Duration.ofNanos(nanosPerByte * length));
                     }
                     sink.getOutputStream().write(bytes, 0, length);
                 }

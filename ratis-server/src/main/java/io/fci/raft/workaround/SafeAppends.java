@@ -135,10 +135,16 @@ final class SafeAppends {
     synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         var reply = server.installSnapshot(request);
         var chunk = request.getSnapshotChunk();
-        if (chunk.getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+        if (reply.getResult() != InstallSnapshotResult.SUCCESS) {
+            return reply;
+        }
+        var storage = division(request.getServerRequest()).getRaftStorage().getStorageDir();
+        if (chunk.getRequestIndex() == 0) {
+            SnapshotDirectory.removeAbandoned(storage.getTmpDir().toPath(), chunk.getRequestId());
+        }
+        if (chunk.getDone()) {
             // Ratis has dropped its queued writes without completing their futures.
             truncations = CompletableFuture.completedFuture(null);
-            var storage = division(request.getServerRequest()).getRaftStorage().getStorageDir();
             Durable.syncDirectory(storage.getRoot().toPath());
             recovery.ifPresent(log -> log.acknowledge(chunk.getTermIndex().getTerm(), chunk.getTermIndex().getIndex()));
         }

@@ -1,5 +1,6 @@
 package io.fci.raft.workaround;
 
+import io.fci.raft.support.Causes;
 import io.fci.raft.support.Durable;
 import java.io.File;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.MD5FileUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,21 @@ public final class SnapshotDirectory {
             Durable.syncDirectory(group);
             LOG.info("{} is back in its place: this node crashed while it took over a snapshot of the leader",
                     snapshots);
+        }
+    }
+
+    /// Ratis keeps the chunks of every interrupted transfer, and each retry has a new id.
+    ///
+    /// @param current the id of the transfer in progress
+    static void removeAbandoned(Path received, String current) {
+        try {
+            for (var transfer : named(received, "snapshot-")) {
+                if (!transfer.endsWith("snapshot-" + current)) {
+                    FileUtils.deleteFully(transfer);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot remove incomplete snapshots from {}: {}", received, Causes.sentence(e));
         }
     }
 
