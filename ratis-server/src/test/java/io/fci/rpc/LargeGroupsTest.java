@@ -7,6 +7,7 @@ import com.google.protobuf.util.Durations;
 import io.fci.core.state.Footprint;
 import io.fci.v1.Change;
 import io.fci.v1.CreateGroupRequest;
+import io.fci.v1.CreateGroupResponse;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.DrainNodeRequest;
 import io.fci.v1.Group;
@@ -21,9 +22,14 @@ import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
 import io.fci.v1.WatchServiceGrpc;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +121,31 @@ class LargeGroupsTest {
                 .isEqualTo("LIMIT_EXCEEDED");
         String small = limits.reserve(all, () -> limits.reserve(new Footprint(2_000, 100), () -> "done"));
         assertThat(small).isEqualTo("done");
+    }
+
+    @Test
+    void largeRequestsInProgressAreBoundedByTheirEncodedSize() throws Exception {
+        var request = CreateGroupRequest.newBuilder().setGroup(group("big", 7)).setValidateOnly(true).build();
+        int admitted = RequestSize.MAX_PENDING_BYTES / request.getSerializedSize();
+        var released = new CompletableFuture<Void>();
+        node.lacks = (state, name, spec) -> {
+            released.join();
+            return LackProbe.NONE.lacks(state, name, spec);
+        };
+        try (var callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            var calls = new ExecutorCompletionService<CreateGroupResponse>(callers);
+            try {
+                IntStream.rangeClosed(0, admitted).forEach(_ -> calls.submit(() -> groups.createGroup(request)));
+                assertThat(calls.poll(1, TimeUnit.MINUTES)).failsWithin(Duration.ZERO).withThrowableThat()
+                        .withMessageContaining("too many large requests");
+            } finally {
+                released.complete(null);
+            }
+            for (int i = 0; i < admitted; i++) {
+                assertThat(calls.take().get().getGroup().getName()).isEqualTo("groups/big");
+            }
+        }
+        create("big");
     }
 
     private Iterator<WatchResponse> watch(long start) {
