@@ -3,10 +3,12 @@ package io.fci.raft;
 import io.fci.base.Clock;
 import io.fci.config.NodeConfig;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
 import io.fci.raft.forward.Forwarder;
 import io.fci.raft.forward.PeerClient;
 import io.fci.raft.forward.PeerClient.Log;
 import io.netty.handler.ssl.SslContext;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
 /// most.
 final class Peers implements AutoCloseable {
     private final NodeConfig config;
+    private final Supplier<State> state;
     private final Supplier<Optional<SslContext>> tls;
     private final Executor threads;
     private final Clock clock;
@@ -45,8 +48,9 @@ final class Peers implements AutoCloseable {
 
     /// @param tls asked for each connection; empty: plain text
     /// @param threads may be blocked
-    Peers(NodeConfig config, Supplier<Optional<SslContext>> tls, Executor threads, Clock clock) {
+    Peers(NodeConfig config, Supplier<State> state, Supplier<Optional<SslContext>> tls, Executor threads, Clock clock) {
         this.config = config;
+        this.state = state;
         this.tls = tls;
         this.threads = threads;
         this.clock = clock;
@@ -71,8 +75,14 @@ final class Peers implements AutoCloseable {
         return new Forwarder(config.clusterId().toString(), this::address, tls, clock);
     }
 
+    /// The log has the address of a leader that was removed from the configuration file, so the mismatch can be reported.
     private InetSocketAddress address(NodeName node) {
-        return new InetSocketAddress(config.nodes().get(node), config.ports().api());
+        var host = config.nodes().get(node);
+        if (host == null) {
+            host = state.get().node(node).map(member -> member.addresses().api())
+                    .map(api -> InetAddress.ofLiteral(api.substring(0, api.lastIndexOf(':')))).orElse(null);
+        }
+        return new InetSocketAddress(host, config.ports().api());
     }
 
     /// The newest feature level that each of them knows, of those who answer.

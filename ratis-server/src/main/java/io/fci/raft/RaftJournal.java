@@ -7,6 +7,7 @@ import io.fci.core.log.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.view.Handover;
+import io.fci.core.view.MemberList;
 import io.fci.journal.Elections;
 import io.fci.journal.Journal;
 import io.fci.raft.forward.Decision;
@@ -106,7 +107,7 @@ public final class RaftJournal implements Journal, Elections {
         this.duties = new Duties(new ClusterInitialisation(config, this, duties), this.fatal);
         this.replica = new Replica(rules, clock, config.clusterId().toString(), client, this.duties, this.fatal);
         this.groupCommit = new GroupCommit(this::append, this::state, threads);
-        this.peers = new Peers(config, Credentials.forPeers(credentials), threads, clock);
+        this.peers = new Peers(config, this::state, Credentials.forPeers(credentials), threads, clock);
         this.help = new PeerHelp(config, peers, this::state, clock);
         this.forwarder = peers.forwarder();
         this.route = new ProposalRoute(config.node(), this::leader, groupCommit, forwarder, replica.applied(), timing,
@@ -281,7 +282,9 @@ public final class RaftJournal implements Journal, Elections {
         return member().filter(present -> present.leader().isEmpty())
                 .flatMap(present -> present.recovery().missingEntries())
                 .map(text -> "node " + config.node() + " " + text)
-                .or(lostLogs::known);
+                .or(lostLogs::known)
+                .or(() -> MemberList.mismatch(state(), config.nodes().keySet().stream().map(NodeName::value).toList())
+                        .map(text -> "node " + config.node() + " may not reach the leader, because " + text));
     }
 
     @Override

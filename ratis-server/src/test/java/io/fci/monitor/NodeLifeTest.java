@@ -26,6 +26,7 @@ import io.fci.hands.HandsRefused.Reason;
 import io.fci.hands.LeaseStanding;
 import io.fci.journal.NotDecided.MaybeDone;
 import io.fci.journal.NotDecided.NotDone;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -422,6 +424,16 @@ class NodeLifeTest {
 
         station.hands.welcome(OTHER);
         awaitAdopted();
+    }
+
+    @Test
+    void aMismatchOfLongNamesIsReportedBeforeTheNodeIsReady() {
+        var members = new ArrayList<>(List.of("n1", "n2", "n3"));
+        IntStream.range(0, 6).forEach(i -> members.add("x".repeat(62) + i));
+        station.life.welcome(GUARD, 0, "lan", true, List.of(), members);
+        station.await("a reason", () -> !station.journal.state().node(N1).orElseThrow().concerns().isEmpty());
+        assertThat(station.journal.state().node(N1).orElseThrow().concerns()).singleElement().asString()
+                .contains("takes no lease", members.get(3));
     }
 
     /// Long enough for a repetition that must not be.

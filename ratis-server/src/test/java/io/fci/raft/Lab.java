@@ -143,7 +143,18 @@ final class Lab implements AutoCloseable {
 
     /// Returns when the node has opened its log; the first start of a node waits for all of them.
     void start(NodeName name) throws CannotStart {
-        var config = config(name);
+        start(config(name));
+    }
+
+    /// As if `omitted` had been deleted from its configuration file.
+    void startWithout(NodeName name, NodeName omitted) throws CannotStart {
+        var nodes = addresses(names);
+        nodes.remove(omitted);
+        start(config(nodes, name.value(), cluster, data.resolve(name.value()), ports, tls.get(name), profile));
+    }
+
+    private void start(NodeConfig config) throws CannotStart {
+        var name = config.node();
         var credentials = credentials(config);
         var journal = new RaftJournal(config, rules, new SystemClock(), NO_DUTIES, cause -> fatal.put(name, cause),
                 credentials, snapshotEvery);

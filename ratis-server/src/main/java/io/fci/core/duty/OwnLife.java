@@ -7,10 +7,10 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
+import io.fci.core.view.MemberList;
 import io.fci.core.view.Waits;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /// Keeps this node's life in the log: asks for an incarnation when the guard has none, nothing of an old one is left and a
 /// majority could acknowledge a new one; has the guard take it once the log has it, and tells the guard what the log says of all
@@ -215,13 +215,18 @@ public final class OwnLife {
             return first ? new Deed.End() : REST;
         }
         var node = state.node(self);
-        if (!ready || guard.isEmpty() || node.isEmpty()) {
+        if (guard.isEmpty() || node.isEmpty()) {
             return REST;
         }
         if (adopted != 0) {
             return new Deed.Live(adopted, news(state, now));
         }
-        return clean ? begin(state, node.get(), guard.get(), now) : REST;
+        // Does not wait for readiness: a node that does not admit the leader never becomes ready.
+        var mismatch = MemberList.mismatch(state, guard.get().voters());
+        if (mismatch.isPresent()) {
+            return new Deed.RefuseLease(node.get().life().last(), "it takes no lease, because " + mismatch.get());
+        }
+        return ready && clean ? begin(state, node.get(), guard.get(), now) : REST;
     }
 
     private Optional<List<Standing>> news(State state, long now) {
@@ -235,13 +240,6 @@ public final class OwnLife {
     }
 
     private Deed begin(State state, Node node, Guard by, long now) {
-        var configured = new TreeSet<>(by.voters());
-        var voters = new TreeSet<>(state.nodes().values().stream().filter(Node::voter).map(n -> n.name().value()).toList());
-        if (!configured.equals(voters)) {
-            return new Deed.RefuseLease(node.life().last(), "it takes no lease, because 'nodes' in its configuration file lists "
-                    + String.join(", ", configured) + " and the cluster's members are " + String.join(", ", voters)
-                    + "; restore the list and restart the node");
-        }
         if (unsure != 0) {
             return adopt(state, node, by, unsure);
         }
