@@ -3,6 +3,7 @@ package io.fci.clients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -115,17 +116,24 @@ final class IsolationDetector {
     }
 
     private Verdict judge(Segment.Reach reach, Replies replies) throws IOException, InterruptedException {
-        var unreachable = new ArrayList<Segment.Reach>();
+        var unreachable = new ArrayList<PeerView>();
         for (var peer : replies.views()) {
             if (!segment.anyAnswers(peer.known().members())) {
-                unreachable.add(peer.reach());
+                unreachable.add(peer);
             }
         }
         boolean reachesMember = unreachable.size() < replies.views().size();
         memberHasAnswered |= reachesMember;
         routerHasAnswered |= reach == Segment.Reach.ROUTER;
-        if (unreachable.stream().anyMatch(theirs -> theirs.compareTo(reach) > 0)) {
-            return Verdict.CUT_OFF;
+        var better = unreachable.stream().filter(peer -> peer.reach().compareTo(reach) > 0)
+                .max(Comparator.comparing(PeerView::reach));
+        if (better.isPresent()) {
+            // A link that is congested by a group's own traffic would be so on the next owner, too. The first
+            // suspicion is not worth the wait.
+            boolean suspected = observed == Verdict.CUT_OFF || verdict == Verdict.CUT_OFF;
+            return suspected && segment.anyAnswersLate(better.get().known().members())
+                    ? Verdict.CONNECTED
+                    : Verdict.CUT_OFF;
         }
         if (reachesMember || reach == Segment.Reach.ROUTER) {
             return Verdict.CONNECTED;
@@ -135,7 +143,7 @@ final class IsolationDetector {
         if (verdict == Verdict.CUT_OFF && (!replies.complete() || (deaf && !unreachable.isEmpty()))) {
             return Verdict.CUT_OFF;
         }
-        boolean lostMembers = memberHasAnswered && unreachable.contains(reach);
+        boolean lostMembers = memberHasAnswered && unreachable.stream().anyMatch(peer -> peer.reach() == reach);
         boolean lostRouters = routerHasAnswered && deaf && !targets.routers().isEmpty();
         return lostMembers || lostRouters ? Verdict.SILENT : Verdict.CONNECTED;
     }

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 /// answers these, so neither its CPU load nor a firewall rule for its ports affects the result.
 final class LocalSegment implements Segment {
     private static final int ATTEMPTS = 3;
+    /// The guard listens for 50 ms after each probe and accepts an answer to an earlier one, so this waits for 1 s.
+    private static final int LATE_ATTEMPTS = 20;
 
     private final String network;
     private final Hands hands;
@@ -77,7 +79,7 @@ final class LocalSegment implements Segment {
         var own = links.getFirst().getInterfaceAddresses().stream().filter(each -> networkOf(each).equals(network))
                 .toList().getLast().getAddress();
         boolean ipv4 = own instanceof Inet4Address;
-        var routers = neighbours.routers(ipv4).stream().filter(router -> isOn(router.iface()))
+        var routers = neighbours.allRouters(ipv4).stream().filter(router -> isOn(router.iface()))
                 .map(Neighbourhood.Router::address).filter(this::mayProbe).toList();
         var hosts = neighbours.hosts(ipv4).stream().filter(this::contains).filter(this::mayProbe).toList();
         return new Targets(routers, List.of(own), hosts);
@@ -94,10 +96,19 @@ final class LocalSegment implements Segment {
 
     @Override
     public boolean anyAnswers(List<InetAddress> machines) throws IOException, InterruptedException {
+        return anyAnswers(machines, ATTEMPTS);
+    }
+
+    @Override
+    public boolean anyAnswersLate(List<InetAddress> machines) throws IOException, InterruptedException {
+        return anyAnswers(machines, LATE_ATTEMPTS);
+    }
+
+    private boolean anyAnswers(List<InetAddress> machines, int attempts) throws IOException, InterruptedException {
         var tasks = machines.stream().filter(this::mayProbe).<Callable<Boolean>>map(each -> () -> answers(each))
                 .toList();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            for (int attempt = 0; attempt < attempts; attempt++) {
                 for (var answered : threads.invokeAll(tasks)) {
                     if (answered.get()) {
                         return true;

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,7 @@ final class Neighbourhood {
     /// A machine with a full Internet routing table is not read to the end.
     private static final int MAX_LINES = 10_000;
     private static final long IP_TIMEOUT_SECONDS = 2;
+    private static final Pattern NEXT_HOP = Pattern.compile(" via (\\S+) dev (\\S+)");
 
     private final Path net;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
@@ -46,13 +49,33 @@ final class Neighbourhood {
 
     /// The kernel has no file for this table.
     private static List<InetAddress> ipv6Hosts() throws IOException {
-        var ip = new ProcessBuilder("ip", "-6", "neighbour", "show").redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        return ip("-6", "neighbour", "show").stream().filter(line -> line.contains(" lladdr "))
+                .map(line -> line.substring(0, line.indexOf(' '))).filter(Networks::isLiteral)
+                .map(InetAddress::ofLiteral).distinct().toList();
+    }
+
+    private static List<String> ip(String... arguments) throws IOException {
+        var ip = new ProcessBuilder(Stream.concat(Stream.of("ip"), Stream.of(arguments)).toList())
+                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
         CompletableFuture.delayedExecutor(IP_TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(ip::destroyForcibly);
         try (var output = ip.inputReader(StandardCharsets.ISO_8859_1)) {
-            return output.lines().limit(MAX_LINES).filter(line -> line.contains(" lladdr "))
-                    .map(line -> line.substring(0, line.indexOf(' '))).filter(Networks::isLiteral)
-                    .map(InetAddress::ofLiteral).distinct().toList();
+            return output.lines().limit(MAX_LINES).toList();
+        }
+    }
+
+    /// Like [#routers], but of all routing tables and with every hop of a multipath route. The router of a second
+    /// network is often known only to a policy routing table. Starts a program.
+    List<Router> allRouters(boolean ipv4) {
+        return Stream.concat(routers(ipv4).stream(), listedRouters(ipv4).stream()).distinct().toList();
+    }
+
+    private List<Router> listedRouters(boolean ipv4) {
+        try {
+            return ip(ipv4 ? "-4" : "-6", "route", "show", "table", "all").stream().map(NEXT_HOP::matcher)
+                    .filter(hop -> hop.find() && Networks.isLiteral(hop.group(1)))
+                    .map(hop -> new Router(InetAddress.ofLiteral(hop.group(1)), hop.group(2))).toList();
+        } catch (IOException | UncheckedIOException e) {
+            return unreadable("policy routing tables", e);
         }
     }
 

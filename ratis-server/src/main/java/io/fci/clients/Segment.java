@@ -19,6 +19,9 @@ interface Segment {
     /// @throws IOException if the node cannot probe, which says nothing about the network
     boolean anyAnswers(List<InetAddress> machines) throws IOException, InterruptedException;
 
+    /// Like [#anyAnswers], but waits long enough for a congested link.
+    boolean anyAnswersLate(List<InetAddress> machines) throws IOException, InterruptedException;
+
     default Reach reach(Targets targets) throws IOException, InterruptedException {
         if (anyAnswers(targets.routers())) {
             return Reach.ROUTER;

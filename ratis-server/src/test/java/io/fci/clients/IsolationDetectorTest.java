@@ -21,6 +21,7 @@ class IsolationDetectorTest {
     private final Map<InetAddress, Integer> vlans = new HashMap<>();
     private final List<Machine> nodes = new ArrayList<>(List.of(new Machine(1), new Machine(2), new Machine(3)));
     private final Machine owner = nodes.getFirst();
+    private Set<InetAddress> congested = Set.of();
     private boolean daemonsReply = true;
     private int probes;
 
@@ -41,6 +42,12 @@ class IsolationDetectorTest {
 
         @Override
         public boolean anyAnswers(List<InetAddress> machines) {
+            return anyAnswersLate(machines.stream()
+                    .filter(each -> !congested.contains(each) && !congested.contains(own)).toList());
+        }
+
+        @Override
+        public boolean anyAnswersLate(List<InetAddress> machines) {
             probes += machines.size();
             return machines.stream().anyMatch(
                     each -> !each.equals(own) && vlans.getOrDefault(each, 0).equals(vlans.getOrDefault(own, 0)));
@@ -121,6 +128,20 @@ class IsolationDetectorTest {
         vlans.keySet().retainAll(Set.of(owner.own));
         assertThat(after(IsolationDetector.ROUNDS_AFTER_OUTAGE - 1)).isEqualTo("SILENT CONNECTED CONNECTED");
         assertThat(after(1)).isEqualTo("CUT_OFF CONNECTED CONNECTED");
+    }
+
+    @Test
+    void aCongestedLinkIsNotALostOne() throws Exception {
+        owner.routers = List.of(address(ROUTER));
+        settled();
+        congested = Set.of(owner.own);
+        for (int i = 0; i < IsolationDetector.REFRESH_ROUNDS; i++) {
+            assertThat(after(1)).isEqualTo("CONNECTED CONNECTED CONNECTED");
+        }
+        separate(1);
+        assertThat(settled()).isEqualTo("CUT_OFF CONNECTED CONNECTED");
+        vlans.clear();
+        assertThat(settled()).isEqualTo("CONNECTED CONNECTED CONNECTED");
     }
 
     @Test
