@@ -3,6 +3,7 @@ package io.fci.clients;
 import io.fci.proto.journal.ReachabilityGrpc;
 import io.fci.proto.journal.ReachabilityProto.ProbeNetworkReply;
 import io.fci.proto.journal.ReachabilityProto.ProbeNetworkRequest;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -25,6 +26,11 @@ final class ReachabilityService extends ReachabilityGrpc.ReachabilityImplBase {
                     .asRuntimeException());
             return;
         }
+        // Probes that outlive their caller's deadline would pile up on a node that is cut off from many networks.
+        var call = Context.current();
+        var thread = Thread.currentThread();
+        Context.CancellationListener interrupt = _ -> thread.interrupt();
+        call.addListener(interrupt, Runnable::run);
         try {
             var targets = Targets.decode(request.getTargets());
             var segment = segments.apply(request.getNetwork());
@@ -40,7 +46,9 @@ final class ReachabilityService extends ReachabilityGrpc.ReachabilityImplBase {
             caller.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            caller.onError(Status.UNAVAILABLE.withDescription("this node is stopping").asRuntimeException());
+            caller.onError(Status.UNAVAILABLE.withDescription("the probe was interrupted").asRuntimeException());
+        } finally {
+            call.removeListener(interrupt);
         }
     }
 }
