@@ -34,7 +34,7 @@ final class Retries {
         for (var group : List.copyOf(turn.state().groups().keySet())) {
             for (var name : turn.group(group).resources().keySet()) {
                 var now = turn.group(group);
-                var due = Deadlines.retry(turn.state(), now, name);
+                var due = Deadlines.retryAnywhere(turn.state(), now, name);
                 if (due.isPresent() && due.getAsLong() <= turn.now()) {
                     if (now.resource(name).past().cutOff().isPresent()) {
                         Severed.decide(turn, now, name);

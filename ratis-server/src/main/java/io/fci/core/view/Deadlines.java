@@ -46,7 +46,7 @@ public final class Deadlines {
 
     private static LongStream retries(State state, Group group) {
         return group.resources().keySet().stream()
-                .map(name -> retry(state, group, name))
+                .map(name -> retryAnywhere(state, group, name))
                 .filter(OptionalLong::isPresent)
                 .mapToLong(OptionalLong::getAsLong);
     }
@@ -80,5 +80,12 @@ public final class Deadlines {
         return runs
                 ? group.resource(name).due(group.spec().resource(name).orElseThrow().policy())
                 : OptionalLong.empty();
+    }
+
+    /// When it is tried again on its owner or, if that is paused, on another node.
+    public static OptionalLong retryAnywhere(State state, Group group, ResourceName name) {
+        var due = retry(group, name);
+        return due.isEmpty() || retry(state, group, name).isPresent()
+                || RetryTarget.of(state, group, name, due.getAsLong()).isPresent() ? due : OptionalLong.empty();
     }
 }

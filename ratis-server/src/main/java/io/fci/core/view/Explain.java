@@ -71,7 +71,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     private static OptionalLong nextIn(State state, Group group, long now) {
         var due = LongStream.concat(
-                group.resources().keySet().stream().map(name -> Deadlines.retry(state, group, name))
+                group.resources().keySet().stream().map(name -> Deadlines.retryAnywhere(state, group, name))
                         .filter(OptionalLong::isPresent).mapToLong(OptionalLong::getAsLong),
                 // When a window opens is told by the time of day.
                 Failbacks.of(state, group).filter(back -> group.spec().failback().window().isEmpty()).stream()
@@ -204,7 +204,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static String retries(State state, Group group, long now) {
-        var retry = group.resources().keySet().stream().map(name -> Deadlines.retry(state, group, name))
+        var retry = group.resources().keySet().stream().map(name -> Deadlines.retryAnywhere(state, group, name))
                 .filter(OptionalLong::isPresent).mapToLong(OptionalLong::getAsLong).min();
         return retry.isPresent()
                 ? "what was given up is tried again in " + Times.about(Math.max(0, retry.getAsLong() - now))

@@ -66,10 +66,14 @@ public final class Placement {
 
     private static List<NodeName> successors(State state, GroupName group, GroupSpec spec, NodeName owner,
             boolean nodeLost) {
+        return lastResortsLast(state, group, spec, spec.preferredNodes().isEmpty() && nodeLost
+                ? fewestGroupsFirst(state, group, candidates(state, group, spec, List.of(owner)))
+                : inRotation(state, group, spec, owner));
+    }
+
+    /// The eligible nodes that follow the owner in a fixed cycle: preferred nodes, then the others by name.
+    static List<NodeName> inRotation(State state, GroupName group, GroupSpec spec, NodeName owner) {
         var candidates = candidates(state, group, spec, List.of(owner));
-        if (spec.preferredNodes().isEmpty() && nodeLost) {
-            return lastResortsLast(state, group, spec, fewestGroupsFirst(state, group, candidates));
-        }
         var walk = new ArrayList<>(spec.preferredNodes());
         state.nodes().keySet().stream().filter(n -> !walk.contains(n)).forEach(walk::add);
         int start = walk.indexOf(owner);
@@ -80,7 +84,7 @@ public final class Placement {
                 order.add(node);
             }
         }
-        return lastResortsLast(state, group, spec, order);
+        return order;
     }
 
     /// Where it would go now, best first: of a group with an owner, if that node were lost; of another, if it started.

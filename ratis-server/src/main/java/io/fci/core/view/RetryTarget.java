@@ -14,26 +14,42 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Chooses the node for the scheduled retry of a failed resource whose group has exhausted its failover budget. The budget
-/// limits how fast a group moves; it must not keep the group on a sick node while another one could run it.
+/// Chooses the node for the scheduled retry of a failed resource whose group has exhausted its failover budget, or
+/// whose owner is paused. The budget limits how fast a group moves; it must not keep the group on a sick node while
+/// another one could run it.
 public final class RetryTarget {
     private RetryTarget() {}
 
     /// @return empty if the resource is retried on its present owner
     public static Optional<NodeName> of(State state, Group group, ResourceName name, long now) {
-        var resource = group.resource(name);
-        var onFailure = group.spec().resource(name).orElseThrow().policy().onFailure();
         var budget = FailoverBudget.of(state, group, now);
-        boolean mayMove = Feature.RETRY_ON_OTHER_NODE.isIn(state) && resource.abandoned() && !resource.past().added()
-                && (onFailure == OnFailure.FAIL_OVER || onFailure == OnFailure.RESTART_THEN_FAIL_OVER)
-                && group.spec().startsByItself() && !group.holds().maintains(name)
-                && Deadlines.retry(state, group, name).isPresent() && budget.limit() > 0 && budget.isSpent();
-        // A resource that is broken everywhere must not interrupt the group's working services forever.
-        if (!mayMove || budget.used().size() >= maxRecorded(budget) && hasWorkingService(group, name)) {
+        if (budget.limit() == 0 || !mayMove(state, group, name)) {
             return Optional.empty();
         }
-        return group.owner().filter(owner -> state.nodes().get(owner.node()).maintenance().isEmpty())
-                .flatMap(owner -> Placement.afterFailure(state, group.name(), group.spec(), owner.node(), false));
+        var owner = state.nodes().get(group.owner().orElseThrow().node());
+        if (owner.maintenance().isPresent()) {
+            return Optional.empty();
+        }
+        // A paused node retries nothing. No group moves to one, so this needs no limit.
+        if (owner.pauseState().paused().isPresent()) {
+            return Placement.afterFailure(state, group.name(), group.spec(), owner.name(), false);
+        }
+        // A resource that is broken everywhere must not interrupt the group's working services forever.
+        if (!budget.isSpent() || (budget.used().size() >= maxRecorded(budget) && hasWorkingService(group, name))) {
+            return Optional.empty();
+        }
+        // Soft anti-affinity must yield, or the group could alternate between two sick nodes.
+        return Placement.inRotation(state, group.name(), group.spec(), owner.name()).stream().findFirst();
+    }
+
+    private static boolean mayMove(State state, Group group, ResourceName name) {
+        var resource = group.resource(name);
+        var onFailure = group.spec().resource(name).orElseThrow().policy().onFailure();
+        return Feature.RETRY_ON_OTHER_NODE.isIn(state) && resource.abandoned() && !resource.past().added()
+                && resource.past().cutOff().isEmpty()
+                && (onFailure == OnFailure.FAIL_OVER || onFailure == OnFailure.RESTART_THEN_FAIL_OVER)
+                && group.spec().startsByItself() && !group.holds().maintains(name)
+                && Deadlines.retry(group, name).isPresent();
     }
 
     /// The number of failovers that this rule needs to remember.
