@@ -64,8 +64,11 @@ class ClientNetworkIT {
 
     private void awaitNetworks() {
         eventually("every node is in both networks", LIMIT, () -> lab.look("get nodes").out(),
-                nodes -> Stream.of("\"10.78.0.0/24\"", "\"fd78::/64\"").allMatch(
-                        network -> Pattern.compile(network, Pattern.LITERAL).matcher(nodes).results().count() == 3));
+                nodes -> Stream.of("10.78.0.0/24", "fd78::/64").allMatch(network -> members(nodes, network) == 3));
+    }
+
+    private static long members(String nodes, String network) {
+        return Pattern.compile('"' + network + '"', Pattern.LITERAL).matcher(nodes).results().count();
     }
 
     private void awaitStatus(String what, Predicate<String> good) {
@@ -98,12 +101,25 @@ class ClientNetworkIT {
             awaitStatus("the status names the cause", status -> status.contains("cut off from 10.78.0.0/24, fd78"));
             awaitStatus("the named interface is ruled out", status -> status.contains("on interface"));
             GROUPS.forEach(group -> assertThat(lab.fci("move", group, node).code()).isNotZero());
+            staysExcludedAfterALinkReset(node);
         } finally {
-            on("sw", "ip link set q" + node + " master br1");
+            on("sw", "ip link set q" + node + " up master br1");
         }
         awaitNetworks();
         lab.fci("move", "four", node).orFail();
         awaitServed(IPV4);
+    }
+
+    private void staysExcludedAfterALinkReset(String node) {
+        var concern = "cut off from 10.78.0.0/24";
+        on("sw", "ip link set q" + node + " down");
+        eventually("the verdict is withdrawn", LIMIT, () -> lab.look("get nodes").out(),
+                nodes -> !nodes.contains(concern));
+        on("sw", "ip link set q" + node + " up");
+        eventually("the verdict is back", LIMIT, () -> lab.look("get nodes").out(), nodes -> {
+            assertThat(members(nodes, "10.78.0.0/24")).isEqualTo(2);
+            return nodes.contains(concern);
+        });
     }
 
     @Test

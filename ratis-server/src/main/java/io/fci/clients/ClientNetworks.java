@@ -50,7 +50,8 @@ public final class ClientNetworks implements AutoCloseable {
     private final Neighbourhood neighbours = new Neighbourhood(Path.of("/proc/net"));
     private final Semaphore probes = new Semaphore(MAX_PROBES);
     private final Map<String, Watched> watched = new ConcurrentSkipListMap<>();
-    /// Networks that the previous daemon may have been cut off from. They are not reported before they are probed.
+    /// Networks that this node may have been cut off from when its daemon restarted or the link went down. They are
+    /// not reported before they are probed.
     private final Set<String> unverified = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean firstReport = new AtomicBoolean(true);
     private volatile List<String> attached = List.of();
@@ -151,9 +152,11 @@ public final class ClientNetworks implements AutoCloseable {
                         : IDLE_MILLIS);
                 var now = state.get();
                 var before = concerns();
-                var used = usage.of(attached, now.groups());
+                var present = attached;
+                var used = usage.of(present, now.groups());
+                with(Verdict.CUT_OFF).stream().filter(network -> !present.contains(network)).forEach(unverified::add);
                 watched.keySet().retainAll(used.keySet());
-                unverified.retainAll(used.keySet());
+                unverified.removeIf(network -> present.contains(network) && !used.containsKey(network));
                 var peers = peers(now).stream().map(peer -> List.of(peer.name(), peer.life(), peer.networks()))
                         .toList();
                 if (!peers.equals(lastPeers)) {
