@@ -1,6 +1,7 @@
 package io.fci.clients;
 
 import io.fci.clients.IsolationDetector.Verdict;
+import io.fci.core.state.Isolation;
 import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -95,7 +96,7 @@ public final class ClientNetworks implements AutoCloseable {
     }
 
     public List<String> concerns() {
-        return Stream.concat(named(with(Verdict.CUT_OFF)).map(ClientNetworks::cutOffFrom),
+        return Stream.concat(named(with(Verdict.CUT_OFF)).map(Isolation::concern),
                 named(with(Verdict.SILENT)).map(networks -> "no other node and no router answers in " + networks
                         + " although the link is up; groups stay, since no node is known to be better connected;"
                         + " check the switch and its VLANs"))
@@ -113,7 +114,7 @@ public final class ClientNetworks implements AutoCloseable {
                 .filter(network -> peers(now).stream().anyMatch(peer -> peer.networks().contains(network)
                         && peer.pauseState().paused().isEmpty()
                         && now.groups().withAddress(address.ip()).anyMatch(its -> its.spec().mayRunOn(peer.name()))))
-                .findFirst().map(network -> "this node is " + cutOffFrom(network));
+                .findFirst().map(network -> "this node is " + Isolation.concern(network));
     }
 
     /// Why an interface is of no use to groups, in words that follow the node's name.
@@ -122,11 +123,6 @@ public final class ClientNetworks implements AutoCloseable {
                 .map(Map.Entry::getKey).toList();
         return networks.stream().findFirst().filter(_ -> with(Verdict.CUT_OFF).containsAll(networks))
                 .map(network -> "is cut off from " + network + " on interface '" + iface + "'");
-    }
-
-    private static String cutOffFrom(String networks) {
-        return "cut off from " + networks + " although the link is up: machines there answer another node, but not"
-                + " this one; check the switch port and its VLANs";
     }
 
     private static Stream<String> named(List<String> networks) {

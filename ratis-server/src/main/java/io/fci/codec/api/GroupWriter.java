@@ -168,7 +168,7 @@ public final class GroupWriter {
     private static Optional<String> leftOut(State state, Group group, ResourceSpec spec) {
         return Foreign.where(state, group).contains(spec.name())
                 ? group.owner().flatMap(owner -> state.node(owner.node()))
-                        .map(node -> node.name() + " " + Foreign.words(node, group.inEffect(), spec))
+                        .map(node -> node.name() + " " + Foreign.cause(state, node, group.inEffect(), spec))
                 : Optional.empty();
     }
 
@@ -207,7 +207,7 @@ public final class GroupWriter {
                             "resource '" + e.getKey() + "' was given up: "
                                     + e.getValue().failure().orElse("it failed")));
             case ONLINE -> group.owner().flatMap(owner -> state.node(owner.node()))
-                    .flatMap(node -> Foreign.obstacle(node, group.inEffect()).map(why -> node.name() + " " + why))
+                    .flatMap(node -> Foreign.cause(state, node, group.inEffect()).map(why -> node.name() + " " + why))
                     .map(why -> OperationWriter.failure("OWNER_CUT_OFF", "clients cannot reach it: " + why));
             case OFFLINE, PARTIAL, STARTING, STOPPING -> Optional.empty();
         };

@@ -52,7 +52,7 @@ final class Severed {
 
     /// Empty: it need not go, may not, or nobody else has the network.
     private static Optional<WayOut> wayOut(Turn turn, Group group, Node from) {
-        return Foreign.obstacle(from, group.inEffect()).filter(_ -> mayGo(group, from))
+        return Foreign.cause(turn.state(), from, group.inEffect()).filter(_ -> mayGo(group, from))
                 .flatMap(why -> Placement.afterFailure(turn.state(), group.name(), group.spec(), from.name(), false)
                         .map(to -> new WayOut(to, from.name() + " " + why)));
     }

@@ -59,6 +59,8 @@ public enum Feature {
     CONTAINMENT(3),
     /// A group that is down is retried on another node, even if its failover budget is exhausted.
     RETRY_ON_OTHER_NODE(3),
+    /// A node that is cut off from a network while the link is up is not said to have no interface there.
+    ISOLATION_NAMED(3),
     /// A stop that asked for more time and then finished is not reported as forced.
     EXTENDED_STOPS(3),
     /// A drained node that stops with no groups is reported as information, not as an error.

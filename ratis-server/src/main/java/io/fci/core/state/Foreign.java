@@ -37,6 +37,22 @@ public final class Foreign {
 
     /// Why the node is no place for the group; empty: it is, with some of its addresses at least.
     public static Optional<String> obstacle(Node node, GroupSpec spec) {
+        return unplaceable(node, spec).map(resource -> words(node, spec, resource));
+    }
+
+    /// Like [#obstacle], but tells a network that has failed from one that is missing.
+    public static Optional<String> cause(State state, Node node, GroupSpec spec) {
+        return unplaceable(node, spec).map(resource -> cause(state, node, spec, resource));
+    }
+
+    /// Why a foreign resource cannot be on the node, in words that follow the node's name.
+    public static String cause(State state, Node node, GroupSpec spec, ResourceSpec resource) {
+        return Feature.ISOLATION_NAMED.isIn(state) && resource.kind() instanceof ResourceKind.Address address
+                ? Isolation.of(node, address).orElseGet(() -> words(node, spec, resource))
+                : words(node, spec, resource);
+    }
+
+    private static Optional<ResourceSpec> unplaceable(Node node, GroupSpec spec) {
         var foreign = on(node, spec);
         if (foreign.isEmpty()) {
             return Optional.empty();
@@ -46,12 +62,11 @@ public final class Foreign {
                 && spec.resource(name).flatMap(spec::ip).isPresent());
         return dispensable
                 ? Optional.empty()
-                : spec.resources().stream().filter(resource -> isForeign(node, resource)).findFirst()
-                        .map(resource -> words(node, spec, resource));
+                : spec.resources().stream().filter(resource -> isForeign(node, resource)).findFirst();
     }
 
     /// To follow the node's name.
-    public static String words(Node node, GroupSpec spec, ResourceSpec resource) {
+    private static String words(Node node, GroupSpec spec, ResourceSpec resource) {
         var network = resource.kind() instanceof ResourceKind.Address address
                 ? address.ifaceNetwork()
                 : Optional.<String>empty();

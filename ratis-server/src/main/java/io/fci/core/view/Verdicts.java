@@ -40,7 +40,7 @@ public final class Verdicts {
         life(node).ifPresent(findings::add);
         node.quiet().filter(quiet -> node.isUp()).ifPresent(quiet -> findings.add(new Finding(Rule.DOES_NOT_REPORT,
                 "does not report (" + quiet + ")", "")));
-        Foreign.obstacle(node, spec).ifPresent(words -> findings.add(new Finding(Rule.NO_NETWORK, words, "")));
+        Foreign.cause(state, node, spec).ifPresent(words -> findings.add(new Finding(Rule.NO_NETWORK, words, "")));
         if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
             findings.add(new Finding(Rule.NO_TUNNEL, "cannot make IPv6 tunnels (its guard finds no /dev/net/tun)", ""));
         }
