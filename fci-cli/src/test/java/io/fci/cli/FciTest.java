@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
+import io.fci.client.FailoverInstance;
 import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.DescribeOcfAgentRequest;
@@ -304,6 +305,20 @@ class FciTest {
                   GROUPS  STATE   OWNER  EPOCH  SINCE   STANDBY  ADDRESS     LAST CHANGE
                   orders  online  n1     40     %s  n2       10.77.0.50  -
                 """.formatted(sinceTheEpoch()));
+    }
+
+    @Test
+    void aGroupWithoutANameShowsItsAddresses() {
+        var group = FailoverInstance.named("web").address("10.77.0.61/24").address("fd77::61/64").process("/bin/true");
+        assertThat(Tables.groups("", List.of(group.toGroup())).getLast()).contains(" 10.77.0.61,fd77::61 ");
+    }
+
+    @Test
+    void plaintextOverridesACertificateDirectoryButNotCertificateOptions() {
+        assertThat(fci("status", "--tls-dir", "/nonexistent")).isEqualTo(2);
+        assertThat(fci("status", "--tls-dir", "/nonexistent", "--plaintext")).isZero();
+        assertThat(fci("status", "--tls-ca", "ca.pem", "--plaintext")).isEqualTo(2);
+        assertThat(err.toString()).contains("give either --plaintext or the --tls options");
     }
 
     /// The fake's resources are in their state since 1970.
