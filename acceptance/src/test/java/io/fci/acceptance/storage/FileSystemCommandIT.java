@@ -237,6 +237,18 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void aProcessWithOnlyASocketOnTheMountIsAUser() {
+        verify("""
+                device=none; fs start; mkfifo bound
+                listen='import socket, sys, time
+                server = socket.socket(socket.AF_UNIX); server.bind(sys.argv[1]); print(flush=True); time.sleep(1000)'
+                python3 -Sc "$listen" "$PWD/srv/a socket" > bound & user=$!; read -r < bound
+                mkfifo beside; python3 -Sc "$listen" "$PWD/srv.socket" > beside & bystander=$!; read -r < beside
+                fs stop; not mounted srv; not alive $user; alive $bystander
+                """);
+    }
+
+    @Test
     void aBusyMountNamesItsUsersAndSparesTheCallers() {
         verify("""
                 device=none; fs start; exec 7> srv/file

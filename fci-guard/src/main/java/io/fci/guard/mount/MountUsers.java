@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Finds the processes that keep mounts busy. It compares mount ids: a path means something else in each namespace,
 /// and a bind mount shares its device with unrelated files.
@@ -22,10 +23,29 @@ record MountUsers(Set<Integer> targets, Set<Integer> attached, MountRecord recor
     record User(ProcessHandle handle, String description) {}
 
     List<User> find() throws IOException {
+        var users = find(process -> references(process).stream().anyMatch(this::holds));
+        if (!users.isEmpty() || targets.isEmpty()) {
+            return users;
+        }
+        // Only as a last resort: the path of a socket may have led elsewhere when it was bound.
+        var sockets = new BoundSockets();
+        return find(process -> sockets.of(process).stream().anyMatch(this::isOnTarget));
+    }
+
+    private boolean isOnTarget(Path socket) {
+        try {
+            return targets.contains(StorageCalls.mountId(socket));
+        } catch (IOException _) {
+            // Removed meanwhile.
+            return false;
+        }
+    }
+
+    private List<User> find(Predicate<ProcessEntry> isUser) throws IOException {
         var users = new ArrayList<User>();
         for (var process : ProcessEntry.all()) {
             var handle = ProcessHandle.of(process.pid());
-            if (handle.isPresent() && references(process).stream().anyMatch(this::holds)) {
+            if (handle.isPresent() && isUser.test(process)) {
                 users.add(new User(handle.get(), process.describe()
                         + process.parent().map(parent -> ", child of " + parent.describe()).orElse("")));
             }

@@ -156,7 +156,7 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
             throw new IOException("fsck." + spec.type() + " is not installed; install it, or set fsck: FSCK_SKIP");
         }
         throw new IOException(((result.status() & ~FSCK_CORRECTED) == FSCK_UNCORRECTED
-                ? spec.device() + " has errors that need a manual fsck: "
+                ? spec.device() + " has errors that need a manual fsck, or this node's path to it has failed: "
                 : "fsck could not check " + spec.device() + " (exit code " + result.status() + "): ")
                 + result.output());
     }
