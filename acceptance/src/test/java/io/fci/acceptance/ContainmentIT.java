@@ -206,6 +206,34 @@ class ContainmentIT {
     }
 
     @Test
+    void processesThatAStoppedUnitLeftBehindBlockItsStart() {
+        run("""
+                set -e
+                printf '[Service]\\nExecStart=/bin/sh -c "setsid -f sleep 7800; exec sleep infinity"\\n' > /tmp/unit
+                printf 'KillMode=process\\n' | cat /tmp/unit - > /etc/systemd/system/jobs.service
+                systemctl daemon-reload; systemctl start jobs
+                """);
+        var leftover = eventually("the job runs", LIMIT, () -> lines(SERVICES), pids -> pids.size() == 1);
+        run("systemctl stop jobs");
+        create("--unit jobs.service", "");
+        eventually("the status names the remedy", LIMIT, () -> run("fci status g"),
+                text -> text.contains("runs jobs.service outside of the group") && text.contains("systemctl kill"));
+        assertThat(lines(SERVICES)).isEqualTo(leftover);
+        run("systemctl kill jobs");
+        awaitServices(1, 0);
+        deleteLeavesNothing();
+    }
+
+    @Test
+    void aUnitWhoseConfigurationTestFailsNamesThatCommand() {
+        run("printf '[Service]\\nExecStartPre=/bin/sh -c \"exit 3\"\\nExecStart=/bin/sleep 7900\\n'"
+                + " > /etc/systemd/system/tested.service; systemctl daemon-reload");
+        create("--unit tested.service", "");
+        eventually("the history has the true status", LIMIT, () -> run("fci history g"),
+                text -> text.contains("ExecStartPre=/bin/sh exited with status 3"));
+    }
+
+    @Test
     void requestedServicesAndTimersAreStoppedAfterACrashOfFci() {
         var active = "systemctl list-units --plain --no-legend --state=active,activating other.service later.timer";
         for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {

@@ -52,7 +52,7 @@ public final class Stock {
     /// Of a unit that this node cannot use anyway enough is said. Nor does a bus that is lost keep a group away: a start looks itself.
     private Optional<String> running(String unit) throws HandsRefused {
         return hands.lack(Need.Kind.UNIT.name(), unit).isEmpty() && units.runs(unit).orElse(false)
-                ? Optional.of("runs " + unit + " outside of the group (systemctl stop " + unit + ")")
+                ? Optional.of(UnitStates.describeCopy(unit))
                 : Optional.empty();
     }
 }

@@ -154,7 +154,7 @@ final class ResourceProber {
         var unit = service.unit();
         var overBus = units.runs(unit);
         return (overBus.isPresent() ? overBus.get() : isActiveWithoutBus(round, resource, service))
-                ? Optional.of("runs " + unit + " outside of the group (systemctl stop " + unit + ")")
+                ? Optional.of(UnitStates.describeCopy(unit))
                 : Optional.empty();
     }
 

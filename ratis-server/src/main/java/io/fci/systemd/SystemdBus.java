@@ -21,6 +21,7 @@ import org.freedesktop.dbus.messages.DBusSignal;
 final class SystemdBus implements AutoCloseable {
     private static final String SYSTEMD = "org.freedesktop.systemd1";
     private static final String UNIT = SYSTEMD + ".Unit";
+    private static final String SERVICE = SYSTEMD + ".Service";
     private static final String STATE = "ActiveState";
     private static final Set<String> IDLE = Set.of("inactive", "failed");
 
@@ -103,13 +104,14 @@ final class SystemdBus implements AutoCloseable {
             var path = manager.loadUnit(unit).getPath();
             // Before the question, so that no signal falls between it and its answer.
             idle.put(unit, path);
-            String state = connection.getRemoteObject(SYSTEMD, path, Properties.class, false).Get(UNIT, STATE);
-            if (IDLE.contains(state)) {
+            var properties = connection.getRemoteObject(SYSTEMD, path, Properties.class, false);
+            if (IDLE.contains(properties.<String>Get(UNIT, STATE))
+                    && !UnitCgroups.hasProcesses(properties.Get(SERVICE, "ControlGroup"))) {
                 return false;
             }
             idle.remove(unit);
             return true;
-        } catch (DBusException | DBusExecutionException e) {
+        } catch (DBusException | DBusExecutionException | IOException e) {
             close();
             throw new IOException(e.getMessage(), e);
         }

@@ -52,7 +52,14 @@ public final class UnitStates implements AutoCloseable {
         listeners.add(started);
     }
 
-    /// Whether it runs, starts or stops; empty: systemd does not say.
+    /// The finding for a unit that [#runs], as text that follows the node's name.
+    public static String describeCopy(String unit) {
+        String word = unit.contains("\\") ? "'" + unit + "'" : unit;
+        return "runs " + unit + " outside of the group (systemctl stop " + word
+                + "; use systemctl kill if it leaves processes behind)";
+    }
+
+    /// Whether it runs, starts, stops or has left processes behind; empty: systemd does not say.
     public Optional<Boolean> runs(String unit) {
         if (!overdue.isDone()) {
             return Optional.empty();

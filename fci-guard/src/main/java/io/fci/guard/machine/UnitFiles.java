@@ -56,6 +56,11 @@ public record UnitFiles(Path root) {
         }
         if (setting(unit, "Service", "Type").equals("oneshot")
                 || TRUE.matcher(setting(unit, "Service", "RemainAfterExit")).matches()) {
+            var script = setting(unit, "Unit", "SourcePath");
+            if (script.startsWith("/etc/init.d/")) {
+                throw lacking(name, "cannot supervise " + unit + ", which wraps an init script; run '" + script
+                        + " start' as a process with forking, pid_file and SYSTEMCTL_SKIP_REDIRECT=1");
+            }
             throw lacking(name, "cannot supervise " + unit + " (Type=oneshot or RemainAfterExit=yes); "
                     + (find(stem(unit) + "@.service").isPresent()
                             ? "name an instance: " + stem(unit) + "@INSTANCE.service"

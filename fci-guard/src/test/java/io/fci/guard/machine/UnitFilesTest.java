@@ -99,6 +99,13 @@ class UnitFilesTest {
     }
 
     @Test
+    void theWrapperOfAnInitScriptIsRefusedWithAMonitoredAlternative() throws IOException {
+        Files.writeString(packaged.resolve(PAGE),
+                "[Unit]\nSourcePath=/etc/init.d/page\n[Service]\nRemainAfterExit=yes");
+        assertThat(lack(PAGE)).contains("'/etc/init.d/page start'", "SYSTEMCTL_SKIP_REDIRECT=1");
+    }
+
+    @Test
     void aUnitWithoutALastingProcessIsRefusedUnlessADropInChangesThat() throws IOException {
         Files.writeString(packaged.resolve(PAGE), "[Service]\nRemainAfterExit=on");
         assertThat(lack(PAGE)).endsWith("remain_after_exit");
