@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Ten thousand groups of five resources: more than one message of the Raft port may hold.
@@ -33,6 +34,7 @@ class LargeSnapshotTest {
     }
 
     @Test
+    @Timeout(300)
     void aLargeSnapshotArrives() throws Exception {
         lab = Lab.start(data, 100);
         var behind = lab.follower();

@@ -357,7 +357,7 @@ class ConformanceIT {
 
     @Test
     @Order(60)
-    void aRebootStopsInDependencyOrderWaitsAndCountsNoFailure() throws Exception {
+    void aRebootStopsInDependencyOrderWaitsAndCountsNoFailure() throws IOException {
         var owner = gather();
         var failures = operator.failures();
         var control = machines.root(owner).orElseThrow().resolve("run/conformance");
@@ -385,7 +385,7 @@ class ConformanceIT {
             Files.delete(control.resolve(type.group() + ".hold"));
         }
         awaitMarks(PROGRAMS, type -> type.group() + ".stopped");
-        shutdown.get();
+        shutdown.join();
 
         // The groups with manual takeover move only if the node has proved that it stopped them.
         awaitRunningWithout(owner);
