@@ -9,11 +9,11 @@ import io.fci.hands.GuardProbes;
 import io.fci.hands.HandsRefused;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Finds a resource of another group that is the same disk or unit on this node, under any name. Thread-safe.
 final class DuplicateFinder {
@@ -22,8 +22,8 @@ final class DuplicateFinder {
 
     private final GuardProbes guard;
     private final Clock clock;
-    private final Map<ResourceKind, Set<String>> cache = new HashMap<>();
-    private long cacheCleared;
+    private final Map<ResourceKind, Set<String>> cache = new ConcurrentHashMap<>();
+    private volatile long cacheCleared;
 
     DuplicateFinder(GuardProbes guard, Clock clock) {
         this.guard = guard;
@@ -45,10 +45,11 @@ final class DuplicateFinder {
         return Optional.empty();
     }
 
-    private synchronized Set<String> identities(ResourceKind kind) throws HandsRefused {
+    /// Holds no lock while it waits for the guard, which merges concurrent requests for one name.
+    private Set<String> identities(ResourceKind kind) throws HandsRefused {
         if (clock.monotonicNanos() - cacheCleared > CACHE_NANOS) {
-            cache.clear();
             cacheCleared = clock.monotonicNanos();
+            cache.clear();
         }
         var identities = cache.get(kind);
         if (identities == null) {

@@ -89,7 +89,11 @@ public final class ProbeLoop implements AutoCloseable {
         try {
             try {
                 var findings = prober.probe(round);
-                commit(schedule.report(journal.state(), round, findings));
+                Optional<Command.ReportProbes> report;
+                synchronized (schedule) {
+                    report = schedule.report(journal.state(), round, findings);
+                }
+                commit(report);
             } catch (HandsRefused e) {
                 LOG.debug("Probe postponed: group={} error={}", round.group().name(), e.getMessage());
                 Thread.sleep(RETRY_MILLIS);

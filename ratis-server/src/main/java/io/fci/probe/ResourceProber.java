@@ -21,7 +21,9 @@ import io.fci.hands.HandsRefused;
 import io.fci.hands.MainProcess;
 import io.fci.hands.Terms;
 import io.fci.health.HealthAnswer;
+import io.fci.systemd.UnitCgroups;
 import io.fci.systemd.UnitStates;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,7 +123,8 @@ final class ResourceProber {
     private Optional<String> leftover(Round round, ResourceSpec resource, String evidence) {
         return round.group().probes().uncleanNodes().contains(self)
                 ? Optional.of("still has " + resource.name() + " active from before the node was lost (" + evidence
-                        + "; FCI runs its stop action once, and if that does not help, stop it there)")
+                        + "; FCI runs its stop action once, at the latest before the next start; if the probe reads"
+                        + " shared state, set probe: PROBE_SKIP)")
                 : Optional.empty();
     }
 
@@ -162,9 +165,17 @@ final class ResourceProber {
     private boolean isActiveWithoutBus(Round round, ResourceSpec resource, ResourceKind.SystemdUnit service)
             throws HandsRefused, Inconclusive {
         var answer = run(round, resource, service.process(),
-                List.of("/bin/systemctl", "show", "--property=ActiveState", "--", service.unit()), SYSTEMCTL_MILLIS)
+                List.of("/bin/systemctl", "show", "--property=ActiveState,ControlGroup", "--", service.unit()),
+                SYSTEMCTL_MILLIS)
                 .filter(exit -> exit.status() == 0).orElseThrow(() -> new Inconclusive("systemd does not respond"));
-        return answer.said().lines().noneMatch(Set.of("ActiveState=inactive", "ActiveState=failed")::contains);
+        var cgroup = answer.said().lines().filter(line -> line.startsWith("ControlGroup="))
+                .map(line -> line.substring(line.indexOf('=') + 1)).findFirst().orElse("");
+        try {
+            return answer.said().lines().noneMatch(Set.of("ActiveState=inactive", "ActiveState=failed")::contains)
+                    || UnitCgroups.hasProcesses(cgroup);
+        } catch (IOException e) {
+            throw new Inconclusive("cannot read the cgroup " + cgroup + ": " + e);
+        }
     }
 
     private Optional<String> monitor(Round round, ResourceSpec resource, OcfAgent agent)

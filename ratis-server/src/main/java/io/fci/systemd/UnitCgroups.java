@@ -6,13 +6,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// Asks the kernel about a unit's cgroup: with `KillMode=process`, an inactive unit may still have processes.
-final class UnitCgroups {
+public final class UnitCgroups {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
     private UnitCgroups() {}
 
     /// @param cgroup the unit's `ControlGroup` property, which is empty if it has none
-    static boolean hasProcesses(String cgroup) throws IOException {
+    public static boolean hasProcesses(String cgroup) throws IOException {
         var root = Files.exists(ROOT.resolve("cgroup.procs")) ? ROOT : ROOT.resolve("unified");
         try {
             return !cgroup.isEmpty()

@@ -25,6 +25,7 @@ import io.fci.core.view.Competitors;
 import io.fci.core.view.ProbeResults;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +82,20 @@ class ProbeRoundTest {
     }
 
     @Test
+    void aBlockedAdditionToARunningGroupDoesNotBlockTheOlderGroup() {
+        create(OLD, UNIT);
+        create(NEW, AGENT);
+        report(NEW, A, List.of());
+        report(NEW, B, List.of());
+        apply(new Command.UpdateGroup(NEW, spec(UNIT), Sorted.empty(), OptionalLong.empty(), true, false,
+                Sorted.empty()));
+        assertThat(competitors(NEW)).containsExactly(OLD);
+        assertThat(competitors(OLD)).containsExactly(NEW);
+        report(NEW, B, ACTIVE);
+        assertThat(competitors(OLD)).isEmpty();
+    }
+
+    @Test
     void aRebootedOwnerStopsItsLeftoverOnce() {
         startAgent();
         boot(A);
@@ -113,7 +128,7 @@ class ProbeRoundTest {
     }
 
     private List<GroupName> competitors(GroupName group) {
-        return Competitors.of(state, state.groups().get(group), B).stream().map(Competitors.Competitor::group).toList();
+        return Competitors.of(state, state.groups().get(group)).stream().map(Competitors.Competitor::group).toList();
     }
 
     private void startAgent() {
@@ -123,11 +138,12 @@ class ProbeRoundTest {
     }
 
     private void create(GroupName name, ResourceKind kind) {
-        apply(new Command.CreateGroup(name,
-                new GroupSpec(List.of(), List.of(A), GroupSpec.FailoverPolicy.DEFAULT,
-                        List.of(new ResourceSpec(RESOURCE, List.of(), ResourcePolicy.DEFAULT, kind)), "",
-                        Takeover.LEASE),
-                Sorted.empty(), Group.Desired.ONLINE));
+        apply(new Command.CreateGroup(name, spec(kind), Sorted.empty(), Group.Desired.ONLINE));
+    }
+
+    private static GroupSpec spec(ResourceKind kind) {
+        return new GroupSpec(List.of(), List.of(A), GroupSpec.FailoverPolicy.DEFAULT,
+                List.of(new ResourceSpec(RESOURCE, List.of(), ResourcePolicy.DEFAULT, kind)), "", Takeover.LEASE);
     }
 
     private void release(GroupName name) {

@@ -16,8 +16,14 @@ final class BoundSockets {
     private static final int INODE = 6;
     private static final int PATH = 7;
 
+    private final String directory;
     /// By network namespace, then by the text of a descriptor's link.
     private final Map<String, Map<String, String>> tables = new HashMap<>();
+
+    /// @param directory only sockets below it are returned: a lookup of the others could hang on unrelated storage
+    BoundSockets(String directory) {
+        this.directory = directory;
+    }
 
     /// Empty if the process has exited or may not be inspected. If it does hold a mount, the unmount fails.
     List<Path> of(ProcessEntry process) {
@@ -36,11 +42,11 @@ final class BoundSockets {
     }
 
     /// The columns are those of proc_pid_net(5).
-    private static Map<String, String> read(ProcessEntry process) throws IOException {
+    private Map<String, String> read(ProcessEntry process) throws IOException {
         var table = new HashMap<String, String>();
         new String(Files.readAllBytes(process.directory().resolve("net/unix")), UTF_8).lines()
                 .map(line -> line.split(" +", PATH + 1))
-                .filter(fields -> fields.length > PATH && fields[PATH].startsWith("/"))
+                .filter(fields -> fields.length > PATH && Mount.within(fields[PATH], directory))
                 .forEach(fields -> table.put("socket:[" + fields[INODE] + "]", fields[PATH]));
         return table;
     }

@@ -28,7 +28,7 @@ record MountUsers(Set<Integer> targets, Set<Integer> attached, MountRecord recor
             return users;
         }
         // Only as a last resort: the path of a socket may have led elsewhere when it was bound.
-        var sockets = new BoundSockets();
+        var sockets = new BoundSockets(record.directory());
         return find(process -> sockets.of(process).stream().anyMatch(this::isOnTarget));
     }
 

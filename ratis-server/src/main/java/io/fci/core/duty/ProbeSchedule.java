@@ -176,7 +176,7 @@ public final class ProbeSchedule {
                 ProbeResults.leftovers(state, group, self).stream().filter(managed.negate())
                         .filter(spec -> !stopped.getOrDefault(group.name(), Sorted.emptySet()).contains(spec.name()))
                         .toList(),
-                Competitors.of(state, group, self));
+                Competitors.of(state, group));
     }
 
     /// The owner would find the group's own mount, such as another subvolume. Its start refuses a foreign one anyway.

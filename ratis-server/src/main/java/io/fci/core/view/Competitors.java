@@ -2,7 +2,6 @@ package io.fci.core.view;
 
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
-import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ResourceName;
@@ -20,23 +19,35 @@ public final class Competitors {
 
     private Competitors() {}
 
-    /// Whether the resource must be compared. One that has been started is never interrupted for this.
+    /// Whether the resource must be compared. One that runs as specified is never interrupted for this.
     public static boolean mustCompare(Group group, ResourceSpec resource) {
-        return isComparable(resource) && !isStarted(group, resource.name());
+        boolean started = group.owner().isPresent() && !group.probes().holds(resource.name())
+                && group.inEffect().resource(resource.name()).filter(running -> running.kind().equals(resource.kind()))
+                        .isPresent();
+        return isComparable(resource) && !started;
     }
 
-    /// Only groups that may run on `node` count, because a name may mean something else on other nodes.
-    public static List<Competitor> of(State state, Group group, NodeName node) {
+    /// Only groups with a possible owner in common count, because a name may mean something else on other nodes.
+    public static List<Competitor> of(State state, Group group) {
         if (group.spec().resources().stream().noneMatch(resource -> mustCompare(group, resource))) {
             return List.of();
         }
-        return state.groups().withFileSystemOrUnit()
-                .filter(other -> !other.name().equals(group.name()) && other.spec().mayRunOn(node))
+        return state.groups().withFileSystemOrUnit().filter(other -> !other.name().equals(group.name()))
+                .filter(other -> state.nodes().keySet().stream()
+                        .anyMatch(node -> group.spec().mayRunOn(node) && other.spec().mayRunOn(node)))
                 .filter(other -> !(other.ownership() instanceof Ownership.Unowned)
                         || (other.desired() == Group.Desired.ONLINE && isOlder(other, group)))
                 .flatMap(other -> Stream.of(other.spec(), other.inEffect()).flatMap(spec -> spec.resources().stream())
-                        .filter(Competitors::isComparable).map(resource -> new Competitor(other.name(), resource)))
+                        .filter(Competitors::isComparable)
+                        .filter(resource -> isOlder(other, group) || !isBlocked(state, other, resource.name()))
+                        .map(resource -> new Competitor(other.name(), resource)))
                 .distinct().toList();
+    }
+
+    /// A resource that was added to a running group and never started. It must not block the group that blocks it.
+    private static boolean isBlocked(State state, Group group, ResourceName resource) {
+        return group.probes().heldResources().contains(resource) && ProbeResults.blocking(state, group).stream()
+                .anyMatch(report -> report.finding().resource().equals(resource));
     }
 
     /// Groups that one entry created have the same revision.
@@ -48,9 +59,5 @@ public final class Competitors {
     private static boolean isComparable(ResourceSpec resource) {
         var method = ProbeMethod.of(resource);
         return method == ProbeMethod.MOUNT || method == ProbeMethod.UNIT;
-    }
-
-    private static boolean isStarted(Group group, ResourceName resource) {
-        return group.waiting().isPresent() || (group.owner().isPresent() && !group.probes().holds(resource));
     }
 }

@@ -102,7 +102,11 @@ public final class ProbeResults {
         var active = group.probes().findingsOf(node).stream()
                 .filter(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE && runsProgram(group, finding.resource())
                         && isConfirmed(state, group, new Report(node, finding)))
-                .map(ProbeFinding::resource).toList();
+                .map(ProbeFinding::resource)
+                // A standby that cannot run the agent finds nothing, which does not show that the activity is local.
+                .filter(name -> group.owner().isEmpty() || group.probes().holds(name)
+                        || probers(state, group).stream().allMatch(other -> group.lacksOf(other).isEmpty()))
+                .toList();
         return MountOrder.dependencies(group.spec().resources()).startOrder().reversed().stream()
                 .filter(active::contains).map(name -> group.spec().resource(name).orElseThrow()).toList();
     }
