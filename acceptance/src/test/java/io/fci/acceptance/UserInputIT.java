@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 
 /// What users type and store arrives intact at real daemons, which run without a locale.
 @Tag("long")
@@ -79,7 +82,8 @@ class UserInputIT {
     }
 
     @Test
-    void aClusterWithAFullQuotaRestartsAndAcceptsDeletes() throws IOException {
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void aClusterWithAFullQuotaAndABusyWriterRestartsAndAcceptsDeletes() throws IOException {
         assertThat(lab.fci("create", "-f", largeGroup("oversized", 9)).code()).isEqualTo(2);
         int created = 0;
         Answer answer;
@@ -87,6 +91,14 @@ class UserInputIT {
             assertThat(++created).isLessThan(100);
         }
         assertThat(answer.err()).contains("would exceed the state quota");
+
+        // Changes without growth. The short form passes one snapshot; the full one writes more than the heap holds.
+        var file = Path.of(largeGroup("g1", 7));
+        var text = Files.readString(file);
+        for (int i = 0; i < (Boolean.getBoolean("fci.full") ? 2_100 : 100); i++) {
+            Files.writeString(file, text.replace("&value xxxxx", "&value v%04d".formatted(i)));
+            lab.look("update -f " + file).orFail();
+        }
 
         lab.plan.nodes().forEach(lab::kill);
         // Together: a node that starts alone waits for a quorum.
