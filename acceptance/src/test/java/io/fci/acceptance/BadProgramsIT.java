@@ -113,8 +113,13 @@ class BadProgramsIT {
     @Test
     void anOcfAgentWhoseMonitorHangsIsNotOnline() throws IOException {
         Files.createDirectories(Path.of("/run/resource-agents"));
-        create(Map.of("ocf", Map.of("agent", "heartbeat:Delay", "parameters",
-                Map.of("startdelay", "0", "stopdelay", "0", "mondelay", "1000"), "monitor_timeout", "300ms")));
+        var agent = Map.of("agent", "heartbeat:Delay", "parameters",
+                Map.of("startdelay", "0", "stopdelay", "0", "mondelay", "1000"), "monitor_timeout", "300ms");
+        create(Map.of("ocf", agent));
+        eventually("the probe blocks the start", LIMIT, this::history,
+                said -> said.contains("cannot verify that it is stopped") && said.contains("timed out after 300 ms"));
+        lab.fci("delete", NAME, "--force").orFail();
+        create(Map.of("ocf", agent, "probe", "PROBE_SKIP"));
         eventually("it is said what hangs", LIMIT, this::history,
                 said -> said.contains("heartbeat:Delay monitor: no answer within 300 ms"));
     }
