@@ -29,7 +29,7 @@ class CleanupIT {
 
     private void create(String group, String node, String... resources) throws IOException {
         var file = Files.writeString(lab.file(group + ".yaml"),
-                "{name: %s, spec: {possible_owners: [%s], resources: [%s]}}".formatted(group, node,
+                "{name: %s, spec: {placement: {possible_nodes: [%s]}, resources: [%s]}}".formatted(group, node,
                         String.join(", ", resources)));
         lab.fci("create", "-f", file.toString(), "--no-wait").orFail();
     }

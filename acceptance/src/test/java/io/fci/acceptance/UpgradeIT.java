@@ -68,7 +68,13 @@ class UpgradeIT {
         assertThat(containment(orders)).as("a group from before the upgrade").isEqualTo("FCI_CONTAINMENT=warn");
         assertThat(containment(Instance.create(lab, "later", 51))).isEqualTo("FCI_CONTAINMENT=enforce");
 
-        // Whoever goes back too late must not go on by rules that the others have left.
+        if (FULL) {
+            downgradeTooLate();
+        }
+    }
+
+    /// A node that is downgraded after the level was raised must not go on by rules that the others have left.
+    private void downgradeTooLate() {
         install("n2", old, false);
         eventually("the old release does not follow", SOON, () -> said("n2"), text -> text.contains("unknown field")
                 || text.contains("needs a newer release"));
