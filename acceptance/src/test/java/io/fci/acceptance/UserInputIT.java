@@ -94,9 +94,9 @@ class UserInputIT {
 
         // Changes without growth. The short form passes one snapshot; the full one writes more than the heap holds.
         var file = Path.of(largeGroup("g1", 7));
-        var text = Files.readString(file);
+        var original = Files.readString(file);
         for (int i = 0; i < (Boolean.getBoolean("fci.full") ? 2_100 : 100); i++) {
-            Files.writeString(file, text.replace("&value xxxxx", "&value v%04d".formatted(i)));
+            Files.writeString(file, original.replace("&value xxxxx", "&value v%04d".formatted(i)));
             lab.look("update -f " + file).orFail();
         }
 
