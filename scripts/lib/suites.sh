@@ -4,14 +4,17 @@
 # Every later version must stay compatible with these commits.
 releases=(6eb0f17 18084d3)
 
-# The short form lists what it omits, so that a new class runs in CI by default.
-short_omits=(KernelsIT SafetyIT QueriesPerSecondIT)
-short_options=("-Dit.test=*IT$(printf ',!%s' "${short_omits[@]}")" -Dagents.faults=2)
+# The short form lists what it omits, so that a new class runs in CI by default. Each suite keeps at least one
+# class, and the whole CI run must stay within 45 minutes.
+short_omits=(ForetoldIT FullOutageIT KernelsIT ManyAddressesIT NameServerIT OrdersIT OrdinaryNetworksIT OtherNamesIT
+  OutsideProgramsIT PostgresIT ProcessesIT QueriesPerSecondIT RedisIT RestartsIT RetriedRequestIT SafetyIT)
+short_options=("-Dit.test=*IT$(printf ',!%s' "${short_omits[@]}")")
 
 need_suites() {
   need ip:iproute2 nft:nftables jq:jq dig:bind9-dnsutils curl:curl socat:socat ping:iputils-ping named:bind9 \
     nginx:nginx-light redis-server:redis-server keepalived:keepalived ocf-tester:resource-agents psql:postgresql-client \
-    mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod || return
+    mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
+    mmdebstrap:mmdebstrap || return
   # The server's programs are not on the path.
   ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql
 }
