@@ -18,7 +18,7 @@ class ConfigurationCheckTest {
     Path directory;
 
     @Test
-    void everyMissingFileIsNamed() throws Exception {
+    void everyMissingFileIsNamed() throws IOException, InterruptedException {
         assertThat(check("{n1: 127.0.0.1}", """
                 tls: {ca: DIR/ca.pem, certificate: DIR/node.pem, key: DIR/node.key}
                 cluster_key: DIR/cluster.key
@@ -27,14 +27,14 @@ class ConfigurationCheckTest {
     }
 
     @Test
-    void everyWrongValueIsNamedOnce() throws Exception {
+    void everyWrongValueIsNamedOnce() throws IOException, InterruptedException {
         assertThat(check("{n1: a, n2: b, n3: c}", "profil: lan\ninsecure: maybe\n").errors()).zipSatisfy(
                 List.of("profil", "nodes.n1", "nodes.n2", "nodes.n3", "insecure"),
                 (error, key) -> assertThat(error).contains(key));
     }
 
     @Test
-    void theClusterKeyMustBePrivate() throws Exception {
+    void theClusterKeyMustBePrivate() throws IOException, InterruptedException {
         var key = chmod(Files.writeString(directory.resolve("key"), "ab".repeat(32)), "rw-r--r--");
         assertThat(check("{n1: 127.0.0.1}", "cluster_key: DIR/key").errors()).singleElement().asString()
                 .contains("chmod 600");
@@ -44,7 +44,7 @@ class ConfigurationCheckTest {
 
     @Test
     @Tag("thorough")
-    void theTlsKeyIsCheckedAsTheOwnerOfTheDataDirectory() throws Exception {
+    void theTlsKeyIsCheckedAsTheOwnerOfTheDataDirectory() throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
         chmod(directory, "rwxr-xr-x");
         Files.setAttribute(Files.createDirectory(directory.resolve("data")), "unix:uid", 65_534);
@@ -60,7 +60,7 @@ class ConfigurationCheckTest {
         assertThat(report.warnings()).anyMatch(warning -> warning.startsWith("every user can read"));
     }
 
-    private ConfigurationCheck.Report check(String nodes, String more) throws Exception {
+    private ConfigurationCheck.Report check(String nodes, String more) throws IOException, InterruptedException {
         var text = """
                 cluster: {name: lab, id: 2f1c52e0-6d3b-4c0a-9a55-0e6f3f9d7a10}
                 node: n1

@@ -2,6 +2,7 @@ package io.fci.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,7 +71,7 @@ class IsolationDetectorTest {
         IntStream.of(machines).forEach(each -> vlans.put(address(each), machines[0]));
     }
 
-    private String after(int rounds) throws Exception {
+    private String after(int rounds) throws IOException, InterruptedException {
         for (int i = 0; i < rounds; i++) {
             for (var node : nodes) {
                 node.detector.round(node.own.equals(owner.own));
@@ -79,12 +80,12 @@ class IsolationDetectorTest {
         return nodes.stream().map(node -> node.detector.verdict().name()).collect(Collectors.joining(" "));
     }
 
-    private String settled() throws Exception {
+    private String settled() throws IOException, InterruptedException {
         return after(2 * IsolationDetector.ROUNDS_AFTER_OUTAGE);
     }
 
     @Test
-    void aHealthyRoundCostsOneProbe() throws Exception {
+    void aHealthyRoundCostsOneProbe() throws IOException, InterruptedException {
         after(1);
         probes = 0;
         after(IsolationDetector.REFRESH_ROUNDS);
@@ -92,7 +93,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void onlyTheSeparatedNodeIsCutOffEvenIfItNeverHadTheNetwork() throws Exception {
+    void onlyTheSeparatedNodeIsCutOffEvenIfItNeverHadTheNetwork() throws IOException, InterruptedException {
         separate(2);
         assertThat(settled()).isEqualTo("CONNECTED CUT_OFF CONNECTED");
         vlans.clear();
@@ -101,7 +102,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void aNodeThatStartsWithoutTheNetworkIsNeverSettledAsConnected() throws Exception {
+    void aNodeThatStartsWithoutTheNetworkIsNeverSettledAsConnected() throws IOException, InterruptedException {
         separate(1);
         for (int i = 0; i < 10 && !owner.detector.settled(); i++) {
             after(1);
@@ -111,7 +112,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void shortInterruptionsDoNotAddUp() throws Exception {
+    void shortInterruptionsDoNotAddUp() throws IOException, InterruptedException {
         for (int i = 0; i < 5; i++) {
             vlans.clear();
             after(1);
@@ -121,7 +122,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void aSwitchThatRestartsMovesNothingEvenIfTheOwnersPortIsLast() throws Exception {
+    void aSwitchThatRestartsMovesNothingEvenIfTheOwnersPortIsLast() throws IOException, InterruptedException {
         settled();
         IntStream.of(1, 2, 3).forEach(this::separate);
         assertThat(settled()).isEqualTo("SILENT SILENT SILENT");
@@ -131,7 +132,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void aCongestedLinkIsNotALostOne() throws Exception {
+    void aCongestedLinkIsNotALostOne() throws IOException, InterruptedException {
         owner.routers = List.of(address(ROUTER));
         settled();
         congested = Set.of(owner.own);
@@ -145,7 +146,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void aPeersOwnContainerIsNoReasonToMove() throws Exception {
+    void aPeersOwnContainerIsNoReasonToMove() throws IOException, InterruptedException {
         nodes.get(1).hosts = List.of(address(20));
         settled();
         separate(2, 20);
@@ -154,7 +155,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void overloadedOrDeadPeersAreNoEvidence() throws Exception {
+    void overloadedOrDeadPeersAreNoEvidence() throws IOException, InterruptedException {
         settled();
         daemonsReply = false;
         separate(2);
@@ -163,7 +164,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void twoNodesNeedAThirdMachineToDecide() throws Exception {
+    void twoNodesNeedAThirdMachineToDecide() throws IOException, InterruptedException {
         nodes.removeLast();
         settled();
         separate(1);
@@ -176,7 +177,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void theSideWithTheRouterWinsOverTheMajority() throws Exception {
+    void theSideWithTheRouterWinsOverTheMajority() throws IOException, InterruptedException {
         nodes.getLast().routers = List.of(address(ROUTER));
         settled();
         separate(1, 2);
@@ -187,7 +188,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void anOwnerThatReachesItsClientsStays() throws Exception {
+    void anOwnerThatReachesItsClientsStays() throws IOException, InterruptedException {
         owner.hosts = List.of(address(CLIENT));
         settled();
         separate(2, 3);
@@ -195,7 +196,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void theOnlyNodeInANetworkIsNeverExcluded() throws Exception {
+    void theOnlyNodeInANetworkIsNeverExcluded() throws IOException, InterruptedException {
         owner.routers = List.of(address(ROUTER));
         settled();
         separate(1);
@@ -205,7 +206,7 @@ class IsolationDetectorTest {
     }
 
     @Test
-    void aLinkThatNeverAnsweredProbesRaisesNoWarning() throws Exception {
+    void aLinkThatNeverAnsweredProbesRaisesNoWarning() throws IOException, InterruptedException {
         IntStream.of(1, 2, 3).forEach(this::separate);
         assertThat(settled()).isEqualTo("CONNECTED CONNECTED CONNECTED");
     }

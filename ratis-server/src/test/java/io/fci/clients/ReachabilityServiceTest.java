@@ -6,6 +6,7 @@ import io.fci.proto.journal.ReachabilityGrpc;
 import io.fci.proto.journal.ReachabilityProto.ProbeNetworkRequest;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -41,7 +42,7 @@ class ReachabilityServiceTest {
     }
 
     @Test
-    void probesEndWhenTheCallerGivesUp() throws Exception {
+    void probesEndWhenTheCallerGivesUp() throws IOException, InterruptedException {
         var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .executor(Thread::startVirtualThread)
                 .addService(new ReachabilityService("cluster", _ -> new Backlogged())).build().start();

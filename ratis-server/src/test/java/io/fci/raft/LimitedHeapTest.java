@@ -44,7 +44,7 @@ class LimitedHeapTest {
 
     @Test
     @Timeout(600)
-    void aLongLogIsReplayedCompactedAndReopened() throws Exception {
+    void aLongLogIsReplayedCompactedAndReopened() throws CannotStart, IOException, InterruptedException {
         run("128m", new Shape(110, 7, 15, 4_000, 200));
         if (Boolean.getBoolean("fci.full")) {
             // 56 MB of short values and 106 MB of long ones, with the daemon's default heap.
@@ -56,7 +56,7 @@ class LimitedHeapTest {
     /// @param ballast the number of large entries that change nothing
     private record Shape(int groups, int processes, int variables, int length, int ballast) {}
 
-    private void run(String heap, Shape shape) throws Exception {
+    private void run(String heap, Shape shape) throws CannotStart, IOException, InterruptedException {
         var directory = Files.createTempDirectory(data, "node");
         var config = config(directory);
         var marker = new DataMarker(config);

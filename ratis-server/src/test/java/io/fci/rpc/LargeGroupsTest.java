@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -124,7 +125,7 @@ class LargeGroupsTest {
     }
 
     @Test
-    void largeRequestsInProgressAreBoundedByTheirEncodedSize() throws Exception {
+    void largeRequestsInProgressAreBoundedByTheirEncodedSize() throws ExecutionException, InterruptedException {
         var request = CreateGroupRequest.newBuilder().setGroup(group("big", 7)).setValidateOnly(true).build();
         int admitted = RequestSize.MAX_PENDING_BYTES / request.getSerializedSize();
         var released = new CompletableFuture<Void>();

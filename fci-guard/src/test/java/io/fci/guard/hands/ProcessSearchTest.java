@@ -38,13 +38,13 @@ class ProcessSearchTest {
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void stop() throws IOException, InterruptedException {
         shell.getOutputStream().close();
         shell.waitFor();
     }
 
     @Test
-    void theSameCommandIsFoundUntilItExits() throws Exception {
+    void theSameCommandIsFoundUntilItExits() throws IOException, InterruptedException {
         assertThat(find("orders", "1", Optional.empty())).get().asString().contains("process " + pid);
         stop();
         assertThat(find("orders", "1", Optional.empty())).isEmpty();

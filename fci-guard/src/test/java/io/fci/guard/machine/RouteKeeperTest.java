@@ -8,6 +8,7 @@ import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.Self;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class RouteKeeperTest {
     @Test
-    void routesSurviveTheirSourceAddress(@TempDir Path run) throws Exception {
+    void routesSurviveTheirSourceAddress(@TempDir Path run) throws IOException, InterruptedException {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         Shell.run("unshare", "--net", "bash", "-ec", "\"$@\" first; \"$@\" next", "-",
                 ProcessHandle.current().info().command().orElseThrow(), "-XX:TieredStopAtLevel=1",
@@ -69,15 +70,15 @@ class RouteKeeperTest {
             }
         }
 
-        private static String ip(String... commands) throws Exception {
+        private static String ip(String... commands) throws IOException, InterruptedException {
             return Shell.run("bash", "-c", "ip -4 -batch - <<< \"$0\"", String.join("\n", commands));
         }
 
-        private static String routes() throws Exception {
+        private static String routes() throws IOException, InterruptedException {
             return ip("route show table all").replace(" linkdown", "");
         }
 
-        private static void configure() throws Exception {
+        private static void configure() throws IOException, InterruptedException {
             ip("link set lo up", "link add eth0 up type veth peer name bare", "link set bare up",
                     "link add unplugged up type veth", "address add 10.77.0.11/24 dev eth0",
                     "nexthop add id 5 via 10.77.0.5 dev eth0", "route add 10.5.0.0/16 via 10.77.0.1",
@@ -86,7 +87,7 @@ class RouteKeeperTest {
             setSource("");
         }
 
-        private static void setSource(String source) throws Exception {
+        private static void setSource(String source) throws IOException, InterruptedException {
             ip(ROUTES.stream().map(route -> "route replace " + route.formatted(source)).toArray(String[]::new));
         }
 

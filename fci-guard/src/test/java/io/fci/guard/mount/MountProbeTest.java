@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.linux.Self;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,8 @@ class MountProbeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs", "btrfs"})
-    void aDiskIsActiveUntilTheKernelHasReleasedIt(String type, @TempDir Path home) throws Exception {
+    void aDiskIsActiveUntilTheKernelHasReleasedIt(String type, @TempDir Path home)
+            throws IOException, InterruptedException {
         assumeTrue(Self.root() && Files.exists(Path.of("/dev/loop-control")) && Tool.find("mkfs." + type).isPresent(),
                 "needs root, loop devices and mkfs." + type);
         var spec = new MountSpec(home + "/link", home + "/srv", type, new MountOptions(""));
