@@ -69,12 +69,15 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- All that the core needs beside Java: the simulator runs with this and nothing else. -->
+            <!-- The only libraries of the simulator: that of the core, and protobuf for what a daemon leaves with the guard. -->
             <id>core-lib</id>
             <phase>generate-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <artifactItems><artifactItem><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></artifactItem></artifactItems>
+              <artifactItems>
+                <artifactItem><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></artifactItem>
+                <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></artifactItem>
+              </artifactItems>
               <outputDirectory>${project.build.directory}/core-lib</outputDirectory>
             </configuration>
           </execution>
