@@ -11,7 +11,8 @@ final class ScaleBench implements Runnable {
     private static final int GROUPS_BESIDE_NODES = 10;
 
     private static final String SIMULATOR = String.join(":", "ratis-server/target/test-classes",
-            "ratis-server/target/classes", "fci-guard/target/classes", "ratis-server/target/core-lib/*");
+            "ratis-server/target/classes", "fci-guard/target/classes", "proto/target/classes",
+            "ratis-server/target/core-lib/*");
 
     private final List<String> parts;
     private final List<Integer> simulated;
