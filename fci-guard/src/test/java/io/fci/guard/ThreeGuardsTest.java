@@ -352,12 +352,14 @@ class ThreeGuardsTest {
     void whatADaemonGivesUpIsNotKeptForTheNextOne() throws Exception {
         long pid = runOrders("a");
         daemons.get("a").send(new ToGuard.GiveUp("the disk of the log is full"));
+        // The report goes to the daemon that is connected when the teardown ends, so this one must not race with it.
+        assertThat(daemons.get("a").await(ToDaemon.TornDown.class, m -> m.incarnation() == incarnation).why())
+                .isEqualTo("the disk of the log is full");
         daemons.get("a").close();
         daemons.get("b").await(ToDaemon.Dead.class, m -> m.node().equals("a") && m.incarnation() == incarnation);
         assertThat(GuardNode.runs(pid)).isFalse();
         try (var next = guards.guard("a").connect()) {
-            assertThat(next.await(ToDaemon.TornDown.class, m -> m.incarnation() == incarnation).why())
-                    .isEqualTo("the disk of the log is full");
+            assertThat(next.welcome().holds()).isZero();
         }
     }
 
