@@ -132,7 +132,7 @@ class MonitorTest {
                 " exited with status 3; it printed last: reading the settings / no table for ***");
         awaitOnlineAgain();
         station.hands.exit("orders", "web", 3);
-        station.await("another failure", () -> station.resource("web").failure().orElseThrow().endsWith("status 3"));
+        station.await("another failure", () -> station.resource("web").failure().orElse("").endsWith("status 3"));
     }
 
     @Test

@@ -179,7 +179,7 @@ class FirstStartTest {
     /// The leader of a quiet cluster does not by itself begin anew with one that has nothing any more.
     @Test
     void aVoterThatLostItsLogCatchesUpInAQuietCluster() throws Exception {
-        try (var lab = Lab.start(data, 20_000)) {
+        try (var lab = Lab.relaxed(data)) {
             Asking.untilAnswered(() -> lab.node(N1), Asking.create("acknowledged"));
             var lost = lab.follower();
             lab.kill(lost);
