@@ -4,9 +4,11 @@ import static io.fci.explore.Explored.exhausts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The protocol as it is: every world of each scope, and never two owners.
 @Tag("thorough")
+@Timeout(600)
 class ProtocolTest {
     @Test
     void anOwnerThatIsLostWhileEverythingAboutItsLeaseIsLate() {

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The protocol with one rule left out: each time there is a way to two owners, and it is the shortest one. So each rule
 /// is needed, and the search can see.
 @Tag("thorough")
+@Timeout(600)
 class RulesTest {
     /// The owner is within its reaction time and still runs; the log has the loss already.
     @Test
