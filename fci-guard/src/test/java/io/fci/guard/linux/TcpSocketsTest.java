@@ -2,6 +2,7 @@ package io.fci.guard.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,6 +36,7 @@ class TcpSocketsTest {
 
     @Test
     void connectionsToAnAddressAreEndedAndNoOthers() throws IOException {
+        assumeTrue(Self.root(), "needs root");
         try (var one = Pair.on("127.99.0.1");
                 var two = Pair.on("127.99.0.1");
                 var other = Pair.on("127.99.0.2");
@@ -53,6 +55,7 @@ class TcpSocketsTest {
     /// Java listens for both families on one socket: such a connection is one of IPv6 to the kernel.
     @Test
     void connectionsOfServersForBothFamiliesAreEndedToo() throws IOException {
+        assumeTrue(Self.root(), "needs root");
         try (var listening = new ServerSocket(0);
                 var client = new Socket(InetAddress.ofLiteral("127.99.0.3"), listening.getLocalPort());
                 var server = listening.accept();
@@ -66,6 +69,7 @@ class TcpSocketsTest {
 
     @Test
     void aTickleDoesNoHarmToAConnectionThatLives() throws IOException {
+        assumeTrue(Self.root(), "needs root");
         try (var pair = Pair.on("127.99.0.4"); var socket = IpSocket.open(pair.client().getInetAddress())) {
             for (int i = 0; i < 3; i++) {
                 socket.send(TcpSegments.tickle(pair.server().getLocalAddress(), pair.server().getLocalPort(),
