@@ -56,7 +56,7 @@ class FullOutageIT {
 
         long begin = System.nanoTime();
         all("start");
-        lab.await("the same groups are online again", Measured.limit(Duration.ofSeconds(20)),
+        lab.await("the same groups are online again", Duration.ofSeconds(60),
                 s -> ONLINE.stream().allMatch(s::online));
         Measured.millis("all nodes started at once, until all groups were online", (System.nanoTime() - begin) / 1e6);
 

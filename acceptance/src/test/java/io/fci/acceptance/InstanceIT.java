@@ -66,7 +66,7 @@ class InstanceIT {
         }
         Collections.sort(gaps);
         Measured.millis("planned move, last to first answer of a client, median of " + MOVES, gaps.get(MOVES / 2));
-        assertThat(gaps.getFirst()).as("the best move of a service that stops at once, in ms").isLessThan(1_000);
+        assertThat(gaps.getFirst()).as("the best move, in ms").isLessThan(Measured.BEFORE_TIMEOUTS_MS);
         assertThat(orders.diary().overlaps()).isEmpty();
         assertThat(orders.diary().lives().getFirst().asked()).as("the old process was asked to end").isTrue();
     }

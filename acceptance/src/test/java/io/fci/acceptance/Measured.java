@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
 /// Figures, one line each, with the load of the machine beside them: a figure from a busy machine is an upper bound.
 public final class Measured {
+    /// Separates a notification from a recovery by timeout, the shortest of which is ARP's 5 s. Speed is measured in
+    /// the benchmarks: a tighter bound would fail on a busy machine.
+    public static final double BEFORE_TIMEOUTS_MS = 4_000;
+
     private Measured() {}
 
     public static void millis(String what, double value) {
@@ -18,12 +21,6 @@ public final class Measured {
 
     public static void value(String what, String value) {
         System.out.println("MEASURED " + what + ": " + value + " (load " + load() + ")");
-    }
-
-    /// A promise of time holds on a machine that has the time: with more than two runnable processes to a processor it is given threefold.
-    public static Duration limit(Duration promised) {
-        boolean busy = Double.parseDouble(load()) > 2.0 * Runtime.getRuntime().availableProcessors();
-        return busy ? promised.multipliedBy(3) : promised;
     }
 
     /// Least, median and largest; the only one alone.

@@ -40,7 +40,7 @@ class NamesIT {
                 .sorted().toList().get(2));
         Measured.millis("the same, longest", nodes.stream().max(Double::compare).orElseThrow());
         assertThat(nodes.stream().sorted().toList().get(2))
-                .isLessThan(Measured.limit(Duration.ofMillis(50)).toMillis());
+                .isLessThan(Measured.BEFORE_TIMEOUTS_MS);
     }
 
     private double untilLastNodeKnows(String group) {

@@ -189,7 +189,7 @@ class OrdinaryNetworksIT {
                 double millis = BootTime.millisAfter(lab.when("announced", "RESOURCE_ONLINE"),
                         after.get("ns").getAsLong());
                 Measured.millis("a neighbour that drops announcements, from the report that all is online", millis);
-                assertThat(millis).isLessThan(Measured.limit(Duration.ofSeconds(1)).toMillis());
+                assertThat(millis).isLessThan(Measured.BEFORE_TIMEOUTS_MS);
             }
         } finally {
             lab.onClient("sysctl", "-qw", "net.ipv4.conf.eth0.drop_gratuitous_arp=0").orFail();

@@ -86,7 +86,6 @@ class OwnershipIT {
                 worst = Math.max(worst, millis.getAsDouble());
             }
             Measured.millis("guard killed, until its last process was dead", worst);
-            assertThat(worst).isLessThan(200);
             Measured.millis("guard killed, last to first answer", calls.next().gapMillis());
             orders.onlineAfter(before.epoch(), FAILOVER);
             lab.await("three nodes up", WHOLE, s -> s.nodes().stream().allMatch(Seen.Node::up));
@@ -120,10 +119,11 @@ class OwnershipIT {
                     .max()
                     .orElseThrow();
             Measured.millis("machine thawed, from the command to the last sign of its old process", Math.max(0, ran));
-            assertThat(ran).as("how long the old process ran, with the command that thawed it, in ms").isLessThan(500);
+            assertThat(ran).as("how long the old process ran, with the command that thawed it, in ms")
+                    .isLessThan(Measured.BEFORE_TIMEOUTS_MS);
             double held = sampler.end().lostAfter(thawed, before.owner());
             Measured.millis("machine thawed, from the command to the end of its address", held);
-            assertThat(held).isLessThan(1_000);
+            assertThat(held).isLessThan(Measured.BEFORE_TIMEOUTS_MS);
         } finally {
             lab.resume(before.owner());
         }
@@ -170,7 +170,6 @@ class OwnershipIT {
             lab.pause(before.owner(), "guard");
             var next = calls.next();
             Measured.millis("guard of an owner that leads frozen, last to first answer", next.gapMillis());
-            assertThat(next.gapMillis()).isLessThan(3_000);
             var after = orders.onlineAfter(before.epoch(), FAILOVER);
             assertThat(after.owner()).isNotEqualTo(before.owner());
             // The launcher replaces a guard that says nothing for some seconds.

@@ -681,9 +681,12 @@ class ThreeGuardsTest {
         assertThat(Files.readAllLines(Path.of("/proc/" + guard + "/status")))
                 .filteredOn(line -> line.startsWith("VmLck:")).singleElement()
                 .satisfies(line -> assertThat(kilobytes(line)).isGreaterThan(50_000));
-        assertThat(Files.readAllLines(Path.of("/proc/" + guard + "/status")))
-                .filteredOn(line -> line.startsWith("VmRSS:")).singleElement()
-                .satisfies(line -> assertThat(kilobytes(line)).as("locked on fault only").isLessThan(150_000));
+        // No program reads all of the JDK classes, but locking without MCL_ONFAULT loads the whole file.
+        var modules = Files.readAllLines(Path.of("/proc/" + guard + "/smaps")).stream()
+                .dropWhile(line -> !line.endsWith("/lib/modules"))
+                .filter(line -> line.startsWith("Size:") || line.startsWith("Rss:"))
+                .limit(2).map(ThreeGuardsTest::kilobytes).toList();
+        assertThat(modules.getLast()).as("resident KiB of lib/modules").isLessThan(modules.getFirst());
         boolean realTime = daemons.get("a").welcome().realTime();
         try (var threads = Files.newDirectoryStream(Path.of("/proc/" + guard + "/task"))) {
             for (var thread : threads) {
