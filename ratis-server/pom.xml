@@ -7,7 +7,7 @@
   <properties><test.picked>false</test.picked></properties>
   <dependencies>
     <dependency><groupId>io.fci</groupId><artifactId>fci-proto</artifactId></dependency>
-    <!-- Only io.fci.guard.wire: the records that travel between the daemon and its guard. -->
+    <!-- Only io.fci.guard.protocol: the records that travel between the daemon and its guard. -->
     <dependency><groupId>io.fci</groupId><artifactId>fci-guard</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
@@ -38,7 +38,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <manifest><mainClass>io.fci.Main</mainClass><addClasspath>true</addClasspath></manifest>
+            <manifest><mainClass>io.fci.server.Main</mainClass><addClasspath>true</addClasspath></manifest>
             <manifestEntries><Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access></manifestEntries>
           </archive>
         </configuration>
@@ -49,7 +49,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludes><exclude>io/fci/core/**</exclude><exclude>io/fci/codec/**</exclude><exclude>io/fci/explore/**</exclude></excludes>
+              <excludes><exclude>io/fci/core/**</exclude><exclude>io/fci/*/codec/**</exclude><exclude>io/fci/explore/**</exclude></excludes>
             </configuration>
           </execution>
           <execution>
@@ -59,7 +59,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <skip>${test.picked}</skip>
-              <includes><include>io/fci/core/**/*Test.java</include><include>io/fci/codec/**/*Test.java</include><include>io/fci/explore/**/*Test.java</include></includes>
+              <includes><include>io/fci/core/**/*Test.java</include><include>io/fci/*/codec/**/*Test.java</include><include>io/fci/explore/**/*Test.java</include></includes>
               <forkCount>2</forkCount>
             </configuration>
           </execution>
@@ -160,8 +160,8 @@
               <execution><phase>process-test-classes</phase><goals><goal>mutationCoverage</goal></goals></execution>
             </executions>
             <configuration>
-              <targetClasses><param>io.fci.core.rules.*</param><param>io.fci.core.view.*</param><param>io.fci.core.node.*</param></targetClasses>
-              <targetTests><param>${mutate.tests}</param><param>io.fci.core.EveryRefusalTest</param><param>io.fci.core.node.*</param><param>io.fci.core.view.*</param><param>io.fci.core.rules.*</param></targetTests>
+              <targetClasses><param>io.fci.core.rules.*</param><param>io.fci.core.placement.*</param><param>io.fci.core.status.*</param><param>io.fci.core.explain.*</param><param>io.fci.core.reconcile.Reconcile*</param><param>io.fci.core.reconcile.Orders*</param></targetClasses>
+              <targetTests><param>${mutate.tests}</param><param>io.fci.core.EveryRefusalTest</param><param>io.fci.core.reconcile.*</param><param>io.fci.core.placement.*</param><param>io.fci.core.rules.*</param></targetTests>
               <!-- What a rule decides and what it does; not what it says about it. -->
               <mutators><mutator>NEGATE_CONDITIONALS</mutator><mutator>CONDITIONALS_BOUNDARY</mutator><mutator>VOID_METHOD_CALLS</mutator></mutators>
               <threads>2</threads>

@@ -13,13 +13,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.fci.guard.wire.LeaseHealth;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -33,141 +34,124 @@ class ArchitectureTest {
     private static final Path SOURCES = Path.of("src/main/java");
     private static final JavaClasses CLASSES = new ClassFileImporter().importPath(Path.of("target/classes"));
 
-    /// @param of a package and what lies below it
-    /// @param may the packages of ours that it may use beside itself
-    private record Arrow(String of, List<String> may, String because) {
+    /// Packages are written without `io.fci.`; a trailing `..` includes subpackages.
+    ///
+    /// @param may the project's packages that `of` may use besides itself, separated by spaces
+    private record Arrow(String of, String may, String because) {
         ArchRule rule() {
-            var own = of.endsWith("..") ? of : of + "..";
             return classes().that()
-                    .resideInAPackage(own)
+                    .resideInAPackage("io.fci." + of)
                     .should()
-                    .onlyDependOnClassesThat(not(resideInAPackage("io.fci..")).or(resideInAPackage(own))
-                            .or(resideInAnyPackage(may.toArray(String[]::new))))
-                    .because(because)
-                    .allowEmptyShould(true);
+                    .onlyDependOnClassesThat(
+                            not(resideInAPackage("io.fci..")).or(resideInAnyPackage(ours(of + " " + may))))
+                    .because(because);
         }
     }
 
-    private static final List<Arrow> ARROWS = List.of(
-            new Arrow("io.fci.core..", List.of(),
-                    "what the cluster decides must not depend on how it is stored, asked for or carried out"),
-            new Arrow("io.fci.core.state", List.of(), "what is agreed on is known without what is done with it"),
-            new Arrow("io.fci.core.log", List.of("io.fci.core.state"),
-                    "a command says what is asked, not what follows"),
-            new Arrow("io.fci.core.view", List.of("io.fci.core.state"),
-                    "whoever looks must see the same as whoever decides, and change nothing"),
-            new Arrow("io.fci.core.node", List.of("io.fci.core.state"), "a node follows the state, not the commands"),
-            new Arrow("io.fci.core.duty", List.of("io.fci.core.state", "io.fci.core.log", "io.fci.core.view"),
-                    "what a daemon has to say follows from the state and from what it heard"),
-            new Arrow("io.fci.core.upkeep", List.of("io.fci.core.state", "io.fci.core.log", "io.fci.core.node"),
-                    "how a machine is kept follows from its orders and from what came of the last steps"),
-            new Arrow("io.fci.core.rules", List.of("io.fci.core.state", "io.fci.core.log", "io.fci.core.view"),
-                    "a rule changes the state by commands and knows nothing of who applies it"),
-            new Arrow("io.fci.codec", List.of("io.fci.core..", "io.fci.v1..", "io.fci.proto..", "io.fci.journal.v1.."),
-                    "there is one translation between records and protobuf, and it does nothing else"),
-            new Arrow("io.fci.journal", List.of("io.fci.core.."), "the port must be free of what implements it"),
-            new Arrow("io.fci.tls", List.of("io.fci.config", "io.fci.core.state", "io.fci.base"),
-                    "who somebody is must be known without what he asks for"),
-            new Arrow("io.fci.raft",
-                    List.of("io.fci.journal", "io.fci.codec.log", "io.fci.core..", "io.fci.config", "io.fci.tls",
-                            "io.fci.base",
-                            "io.fci.guard.wire", "io.fci.proto..", "io.fci.journal.v1.."),
-                    "consensus carries commands and knows nothing of what becomes of them"),
-            new Arrow("io.fci.lead", List.of("io.fci.journal", "io.fci.core..", "io.fci.base"),
-                    "who should lead is decided in the core, from what the leader sees"),
-            new Arrow("io.fci.losses",
-                    List.of("io.fci.journal", "io.fci.core..", "io.fci.hands", "io.fci.base"),
-                    "evidence is collected and proposed; what follows from it is decided in the core"),
-            new Arrow("io.fci.programs", List.of(), "how a program is run does not depend on who asks for it"),
-            new Arrow("io.fci.fence", List.of("io.fci.journal", "io.fci.core..", "io.fci.programs", "io.fci.base"),
-                    "who is turned off when is decided in the core; here it is done, and told"),
-            new Arrow("io.fci.clients",
-                    List.of("io.fci.peers", "io.fci.journal", "io.fci.core..", "io.fci.hands", "io.fci.base",
-                            "io.fci.proto.."),
-                    "who is connected is told between nodes; what is done with it is the agents' matter"),
-            new Arrow("io.fci.sight",
-                    List.of("io.fci.peers", "io.fci.journal", "io.fci.core..", "io.fci.hands", "io.fci.base",
-                            "io.fci.proto.."),
-                    "what others see is asked and put on record; nothing is decided by it"),
-            new Arrow("io.fci.output", List.of("io.fci.peers", "io.fci.core.state", "io.fci.base", "io.fci.proto.."),
-                    "what processes print is read and told; nothing is decided by it"),
-            new Arrow("io.fci.ocf", List.of("io.fci.peers", "io.fci.core.state", "io.fci.programs", "io.fci.proto.."),
-                    "which agents there are is told to people; nothing is decided by it"),
-            new Arrow("io.fci.peers", List.of(), "how a node is reached does not depend on what it is asked"),
-            new Arrow("io.fci.systemd", List.of(), "what systemd says does not depend on who asks"),
-            new Arrow("io.fci.probe",
-                    List.of("io.fci.journal", "io.fci.systemd", "io.fci.core..", "io.fci.hands", "io.fci.health",
-                            "io.fci.base"),
-                    "probes only observe; the core decides what a finding blocks"),
-            new Arrow("io.fci.needs",
-                    List.of("io.fci.peers", "io.fci.systemd", "io.fci.core..", "io.fci.hands", "io.fci.proto.."),
-                    "what machines lack is found out; what follows from it is decided in the core"),
-            new Arrow("io.fci.monitor",
-                    List.of("io.fci.needs", "io.fci.journal", "io.fci.codec.log", "io.fci.core..", "io.fci.agent",
-                            "io.fci.hands",
-                            "io.fci.health", "io.fci.output", "io.fci.base", "io.fci.guard.wire"),
-                    "the machine follows the orders, whoever asked for them; what a daemon leaves to the next is written as the"
-                            + " log writes it"),
-            new Arrow("io.fci.rehearsal",
-                    List.of("io.fci.monitor", "io.fci.journal", "io.fci.codec.log", "io.fci.core..", "io.fci.hands",
-                            "io.fci.output", "io.fci.base"),
-                    "what is rehearsed is what is done, with nobody behind it"),
-            new Arrow("io.fci.agent", List.of("io.fci.hands", "io.fci.health", "io.fci.core..", "io.fci.base"),
-                    "an agent knows its resource and nothing of the cluster"),
-            new Arrow("io.fci.health", List.of("io.fci.core.state"), "what is asked follows from what is specified"),
-            new Arrow("io.fci.hands", List.of("io.fci.guard.wire"),
-                    "the guard is reached by its messages only, so that it can be restarted and replaced on its own"),
-            new Arrow("io.fci.dns", List.of("io.fci.journal", "io.fci.core..", "io.fci.config", "io.fci.base"),
-                    "names are answered from what is applied and from nothing else"),
-            new Arrow("io.fci.publish", List.of("io.fci.journal", "io.fci.core..", "io.fci.config", "io.fci.base"),
-                    "another name server is told what is applied; nothing waits for it"),
-            new Arrow("io.fci.rpc",
-                    List.of("io.fci.journal", "io.fci.codec.api", "io.fci.core..", "io.fci.config", "io.fci.tls",
-                            "io.fci.output", "io.fci.ocf", "io.fci.programs", "io.fci.base",
-                            "io.fci.guard.wire", "io.fci.v1..", "io.fci.proto.."),
-                    "every API call goes the way of every other command: through the journal"),
-            new Arrow("io.fci.config", List.of("io.fci.core..", "io.fci.guard.wire"),
-                    "the node file is read before anything else exists"),
-            new Arrow("io.fci.base", List.of(), "everyone may use the clock, so it must need nobody"));
+    /// Every top-level package has one rule here, lowest layer first.
+    private static final List<Arrow> SUBSYSTEMS = List.of(
+            new Arrow("core..", "", "decisions must not depend on how they are stored, requested or carried out"),
+            new Arrow("time..", "", "every subsystem may use the clock"),
+            new Arrow("config..", "core.. guard.protocol", "the configuration file is read before anything starts"),
+            new Arrow("transport..", "core.state config time guard.protocol",
+                    "a connection does not depend on what it carries"),
+            new Arrow("consensus..", "core.. config time transport.tls guard.protocol proto.. journal.v1.. v1..",
+                    "the log carries commands and does not act on them"),
+            new Arrow("resource..", "core.. time transport transport.guard proto..",
+                    "a resource agent knows its resource and nothing of the cluster"),
+            new Arrow("network..", "core.. time consensus transport transport.guard proto..",
+                    "network observations are exchanged and recorded; they decide nothing"),
+            new Arrow("dns..", "core.. config time consensus", "names follow the applied state and nothing else"),
+            new Arrow("cluster..", "core.. time consensus transport.guard resource.exec",
+                    "evidence is collected and proposed; the core decides what follows"),
+            new Arrow("node..",
+                    "core.. time consensus consensus.codec transport transport.guard resource.. guard.protocol proto..",
+                    "a node follows its orders, whoever requested them"),
+            new Arrow("api..",
+                    "core.. config time consensus transport.tls resource.logs resource.ocf resource.exec"
+                            + " guard.protocol v1.. proto.. journal.v1..",
+                    "every change goes through the log"));
+
+    private static final List<Arrow> PACKAGES = List.of(
+            new Arrow("core.state", "", "the state does not depend on what is done with it"),
+            new Arrow("core.command", "core.state", "a command is a request, not its consequences"),
+            new Arrow("core.status", "core.state", "derived facts only read the state"),
+            new Arrow("core.placement", "core.state core.status", "placement only reads the state"),
+            new Arrow("core.explain", "core.state core.status core.placement core.fencing",
+                    "explanations use the same functions as decisions"),
+            new Arrow("core.fencing", "core.state core.command", "fencing follows from the state and from results"),
+            new Arrow("core.liveness", "core.state core.command core.status core.placement core.explain",
+                    "failure detection follows from the state and from heartbeats"),
+            new Arrow("core.preflight", "core.state core.command core.placement",
+                    "checks are scheduled from the state"),
+            new Arrow("core.reconcile", "core.state core.command", "a node follows the state and reports results"),
+            new Arrow("core.rules", "core.state core.command core.status core.placement core.explain core.fencing",
+                    "a rule changes the state and does not know who applies it"),
+            new Arrow("consensus", "core..", "the interface must not depend on its implementation"),
+            new Arrow("consensus.codec", "core.. proto.. journal.v1..", "a codec only translates"),
+            new Arrow("consensus.ratis.workaround", "consensus.ratis.support transport.tls time core.state core.placement",
+                    "a workaround can be removed without touching the state machine"),
+            new Arrow("api.codec", "core.. v1.. proto..", "a codec only translates"),
+            new Arrow("transport", "", "how a node is reached does not depend on the request"),
+            new Arrow("transport.guard", "guard.protocol",
+                    "the guard is reached by messages only, so that it can be replaced on its own"),
+            new Arrow("resource", "core.. time transport.guard resource.health", "every effect goes through the guard"),
+            new Arrow("resource.exec", "", "how a program is run does not depend on the caller"),
+            new Arrow("resource.health", "core.state", "a health check follows from its specification"),
+            new Arrow("resource.systemd", "", "unit states do not depend on the caller"),
+            new Arrow("cluster.leader", "core.. time consensus", "the core decides which node should lead"),
+            new Arrow("cluster.fencing", "core.. time consensus resource.exec",
+                    "fencing must work without the local guard"),
+            new Arrow("server.warmup",
+                    "core.. time node consensus consensus.codec transport.guard resource.logs",
+                    "the warm-up runs the real code without a log or a machine"));
+
+    private static String[] ours(String packages) {
+        return Stream.of(packages.split(" ")).map(name -> "io.fci." + name).toArray(String[]::new);
+    }
 
     @TestFactory
     Stream<DynamicTest> arrows() {
-        return ARROWS.stream().map(a -> DynamicTest.dynamicTest(a.of() + " uses only " + a.may(),
-                () -> a.rule().check(CLASSES)));
+        return Stream.concat(SUBSYSTEMS.stream(), PACKAGES.stream())
+                .map(a -> DynamicTest.dynamicTest(a.of() + " uses only " + a.may(), () -> a.rule().check(CLASSES)));
+    }
+
+    @Test
+    void everySubsystemHasARule() throws IOException {
+        var ruled = Stream.concat(SUBSYSTEMS.stream().map(arrow -> arrow.of().replace("..", "")), Stream.of("server"));
+        try (var children = Files.list(SOURCES.resolve("io/fci"))) {
+            assertThat(children.map(child -> child.getFileName().toString()))
+                    .containsExactlyInAnyOrderElementsOf(ruled.toList());
+        }
     }
 
     @TestFactory
     Stream<DynamicTest> librariesHaveOneHome() {
+        var peerServices = " network.connections network.arp resource.logs resource.ocf node.preflight";
         return Stream.of(
-                only("org.apache.ratis..", List.of("io.fci.raft.."),
-                        "everyone else reaches consensus through the journal, so that it can be faked and replaced"),
-                only("io.grpc..", List.of("io.fci.peers", "io.fci.rpc..", "io.fci.raft.forward..", "io.fci.clients..",
-                        "io.fci.sight..", "io.fci.output..", "io.fci.ocf..", "io.fci.needs..", "io.fci.tls",
-                        "io.fci.health"),
-                        "what is not an API call or a forwarded proposal needs no gRPC"),
-                only("com.google..", List.of("io.fci.codec..", "io.fci.rpc..", "io.fci.raft..", "io.fci.v1..",
-                        "io.fci.proto..", "io.fci.journal.v1..", "io.fci.clients..",
-                        "io.fci.sight..", "io.fci.output..", "io.fci.ocf..", "io.fci.needs.."),
+                only("org.apache.ratis..", "consensus.ratis..", "all other code uses the interface to the log"),
+                only("io.grpc..",
+                        "transport transport.tls api.. consensus.ratis.transport resource.health" + peerServices,
+                        "only RPCs need gRPC"),
+                only("com.google..", "api.. consensus.codec consensus.ratis.." + peerServices,
                         "records inside, protobuf at the edges"),
-                only("org.xbill..", List.of("io.fci.dns..", "io.fci.publish.."),
-                        "DNS messages belong to who answers and who updates"),
-                only("io.netty..",
-                        List.of("io.fci.peers", "io.fci.dns..", "io.fci.rpc..", "io.fci.raft..", "io.fci.clients..",
-                                "io.fci.sight..", "io.fci.output..", "io.fci.ocf..", "io.fci.needs..", "io.fci.tls"),
+                only("org.xbill..", "dns..", "only the DNS subsystem reads DNS messages"),
+                only("io.netty..", "transport transport.tls dns.server api.. consensus.ratis.." + peerServices,
                         "sockets belong to the edges"),
-                only("org.freedesktop..", List.of("io.fci.systemd.."), "a node without units does not load D-Bus"),
-                only("javax.xml..", List.of("io.fci.programs.."), "only agents describe themselves in XML"),
-                only("org.snakeyaml..", List.of("io.fci.config.."), "only the node file is YAML"))
+                only("org.freedesktop..", "resource.systemd", "a node without units does not load D-Bus"),
+                only("javax.xml..", "resource.exec", "only agents describe themselves in XML"),
+                only("org.snakeyaml..", "config", "only the configuration file is YAML"))
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
     }
 
-    private static ArchRule only(String library, List<String> homes, String because) {
-        return noClasses().that(not(resideInAnyPackage(homes.toArray(String[]::new))))
+    private static ArchRule only(String library, String homes, String because) {
+        assertThat(CLASSES.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+                .as("uses of %s", library).anyMatch(use -> resideInAPackage(library).test(use.getTargetClass()));
+        return noClasses().that(not(resideInAnyPackage(ours(homes))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(library)
-                .because(because)
-                .allowEmptyShould(true);
+                .because(because);
     }
 
     @Test
@@ -178,7 +162,8 @@ class ArchitectureTest {
 
     @Test
     void onlyTheHandsTalkToTheGuard() {
-        noClasses().that(resideOutsideOfPackage("io.fci.hands..").and(resideOutsideOfPackage("io.fci")))
+        noClasses()
+                .that(resideOutsideOfPackage("io.fci.transport.guard").and(resideOutsideOfPackage("io.fci.server..")))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.fci.guard..").and(not(equivalentTo(Profile.class)))
                         .and(not(equivalentTo(LeaseHealth.class)))
@@ -197,14 +182,15 @@ class ArchitectureTest {
 
     @Test
     void nothingDependsOnTheWiring() {
-        noClasses().that(resideOutsideOfPackage("io.fci")).should().dependOnClassesThat().resideInAPackage("io.fci")
+        noClasses().that(resideOutsideOfPackage("io.fci.server..")).should().dependOnClassesThat()
+                .resideInAPackage("io.fci.server..")
                 .because("the wiring knows the parts, the parts do not know the wiring").check(CLASSES);
     }
 
-    /// A dry run stamps itself and watchers are paced in rpc: nothing is decided by either.
+    /// A dry run stamps itself and watchers are paced in the API: nothing is decided by either.
     @Test
-    void clocksAreReadInBaseOnly() {
-        noClasses().that(not(resideInAnyPackage("io.fci.base..", "io.fci.rpc..")))
+    void clocksAreReadInOnePackage() {
+        noClasses().that(not(resideInAnyPackage("io.fci.time", "io.fci.api..")))
                 .should().callMethod(System.class, "nanoTime")
                 .orShould().callMethod(System.class, "currentTimeMillis")
                 .orShould().callMethod(java.time.Instant.class, "now")
@@ -222,19 +208,15 @@ class ArchitectureTest {
     @Test
     void everyPackageSaysWhatItPromises() throws IOException {
         for (var folder : packages()) {
-            assertThat(SOURCES.resolve(folder).resolve("package-info.java")).exists();
+            assertThat(folder.resolve("package-info.java")).exists();
         }
     }
 
     @Test
     void theArchitecturePageNamesEveryPackage() throws IOException {
-        var page = Path.of("../docs/ARCHITECTURE.md");
-        if (Files.exists(page)) {
-            var text = Files.readString(page);
-            for (var folder : packages()) {
-                assertThat(text).contains("`" + folder.toString().replace('/', '.') + "`");
-            }
-        }
+        var text = Files.readString(Path.of("../docs/ARCHITECTURE.md"));
+        assertThat(packages()).map(Path::toString).map(folder -> folder.replaceFirst(".*/java/", "").replace('/', '.'))
+                .filteredOn(name -> !text.contains("`" + name + "`")).isEmpty();
     }
 
     /// Where two of them need one, a reader has to look at the imports to know which is meant. Programs of users name the classes of the
@@ -252,12 +234,13 @@ class ArchitectureTest {
         assertThat(homes).hasSizeGreaterThan(400).allSatisfy((_, files) -> assertThat(files).hasSize(1));
     }
 
-    private static Iterable<Path> packages() throws IOException {
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            var folders = new TreeSet<Path>();
-            files.filter(f -> f.toString().endsWith(".java"))
-                    .forEach(f -> folders.add(SOURCES.relativize(f.getParent())));
-            return folders;
+    private static Set<Path> packages() throws IOException {
+        var folders = new TreeSet<Path>();
+        for (var module : List.of("ratis-server", "fci-guard", "fci-client", "fci-cli")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module).resolve(SOURCES))) {
+                files.filter(file -> file.toString().endsWith(".java")).forEach(file -> folders.add(file.getParent()));
+            }
         }
+        return folders;
     }
 }

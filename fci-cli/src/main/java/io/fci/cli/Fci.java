@@ -1,5 +1,32 @@
 package io.fci.cli;
 
+import io.fci.cli.command.ClearCommand;
+import io.fci.cli.command.CreateCommand;
+import io.fci.cli.command.DeleteCommand;
+import io.fci.cli.command.DrainCommand;
+import io.fci.cli.command.ExplainCommand;
+import io.fci.cli.command.GetCommand;
+import io.fci.cli.command.HistoryCommand;
+import io.fci.cli.command.HostsCommand;
+import io.fci.cli.command.LockCommand;
+import io.fci.cli.command.LogsCommand;
+import io.fci.cli.command.MaintenanceCommand;
+import io.fci.cli.command.MoveCommand;
+import io.fci.cli.command.NetworkCommand;
+import io.fci.cli.command.NodeCommand;
+import io.fci.cli.command.OfflineCommand;
+import io.fci.cli.command.OnlineCommand;
+import io.fci.cli.command.RenameCommand;
+import io.fci.cli.command.ResourceCommand;
+import io.fci.cli.command.ResumeCommand;
+import io.fci.cli.command.SimulateCommand;
+import io.fci.cli.command.StatusCommand;
+import io.fci.cli.command.UpdateCommand;
+import io.fci.cli.command.ValidateGroupCommand;
+import io.fci.cli.option.ShellWords;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.Terminal;
+import io.fci.cli.output.WaysOut;
 import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import java.io.BufferedReader;
@@ -61,7 +88,7 @@ public final class Fci implements Runnable {
     }
 
     /// @param args that it is to understand; empty: all
-    static CommandLine line(Terminal terminal, String... args) {
+    public static CommandLine line(Terminal terminal, String... args) {
         var line = new CommandLine(new Fci(), new Verbs(terminal));
         meant(args).forEach(line::addSubcommand);
         line.getSubcommands().values().forEach(
@@ -79,7 +106,7 @@ public final class Fci implements Runnable {
                                 .filter(option -> option.group() == null && !option.hidden()).toList());
     }
 
-    static int execute(Terminal terminal, String... args) {
+    public static int execute(Terminal terminal, String... args) {
         for (int i = 0; i < args.length; i++) {
             // The JVM substitutes this character for bytes that it cannot decode.
             if (args[i].indexOf('\uFFFD') >= 0) {

@@ -1,5 +1,6 @@
 package io.fci.cli;
 
+import io.fci.cli.output.Terminal;
 import java.util.Arrays;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;

@@ -1,5 +1,7 @@
 package io.fci.cli;
 
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;

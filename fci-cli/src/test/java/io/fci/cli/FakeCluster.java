@@ -113,7 +113,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A cluster that answers what a test wants to see on the screen: two nodes, one group, one operation.
-final class FakeCluster implements AutoCloseable {
+public final class FakeCluster implements AutoCloseable {
     static final ResponseHeader HEADER = ResponseHeader.newBuilder()
             .setClusterId("6f1c2f6e-0000-4000-8000-000000000001")
             .setNode("nodes/n1")
@@ -123,31 +123,31 @@ final class FakeCluster implements AutoCloseable {
             .build();
 
     /// What was asked, in order.
-    final List<Message> asked = new CopyOnWriteArrayList<>();
+    public final List<Message> asked = new CopyOnWriteArrayList<>();
 
     /// As long as it is set, everything but local reads is refused with it.
-    volatile Optional<StatusRuntimeException> refusal = Optional.empty();
+    public volatile Optional<StatusRuntimeException> refusal = Optional.empty();
 
     /// What operations end as.
-    volatile Operation ended = operation(Operation.State.STATE_SUCCEEDED);
+    public volatile Operation ended = operation(Operation.State.STATE_SUCCEEDED);
 
     /// Whether operations end only when somebody has looked at the group twice, whose process is stopping until then.
-    volatile boolean slow;
+    public volatile boolean slow;
     private final CountDownLatch looks = new CountDownLatch(2);
 
     /// Why nodes do not tell their OCF agents.
-    volatile List<String> silent = List.of();
+    public volatile List<String> silent = List.of();
 
     /// Whether what was started has ended at once.
-    volatile boolean shortLived;
+    public volatile boolean shortLived;
 
     /// The answer to the next request is withheld, as if it came too late.
-    final AtomicBoolean withholdAnswer = new AtomicBoolean();
+    public final AtomicBoolean withholdAnswer = new AtomicBoolean();
     private final Set<Message> changes = ConcurrentHashMap.newKeySet();
     private static boolean warm;
     private final Server server;
 
-    FakeCluster() throws IOException {
+    public FakeCluster() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new Groups())
                 .addService(new Nodes())
@@ -185,15 +185,16 @@ final class FakeCluster implements AutoCloseable {
         return id != null && !changes.add(request);
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "127.0.0.1:" + server.getPort();
     }
 
-    static StatusRuntimeException refusal(Code code, ErrorReason reason, String message) {
+    public static StatusRuntimeException refusal(Code code, ErrorReason reason, String message) {
         return refusal(code, reason, message, Map.of());
     }
 
-    static StatusRuntimeException refusal(Code code, ErrorReason reason, String message, Map<String, String> facts) {
+    public static StatusRuntimeException refusal(Code code, ErrorReason reason, String message,
+            Map<String, String> facts) {
         return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
                 .setCode(code.getNumber())
                 .setMessage(message)
@@ -205,7 +206,7 @@ final class FakeCluster implements AutoCloseable {
                 .build());
     }
 
-    static Operation operation(Operation.State state) {
+    public static Operation operation(Operation.State state) {
         var operation = Operation.newBuilder()
                 .setName("operations/12")
                 .setKind(Operation.Kind.KIND_MOVE)
@@ -237,7 +238,7 @@ final class FakeCluster implements AutoCloseable {
                 .build();
     }
 
-    static Group group() {
+    public static Group group() {
         var group = Group.newBuilder().setName("groups/orders");
         group.getMetaBuilder().setEtag("1");
         group.getSpecBuilder().getPlacementBuilder().addPossibleNodes("nodes/n1").addPossibleNodes("nodes/n2");

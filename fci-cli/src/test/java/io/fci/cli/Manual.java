@@ -9,16 +9,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The pages as tests read them.
-final class Manual {
-    static final Path ROOT = Path.of("..");
-    static final Path DOCS = ROOT.resolve("docs");
+public final class Manual {
+    public static final Path ROOT = Path.of("..");
+    public static final Path DOCS = ROOT.resolve("docs");
 
     private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMENT = Pattern.compile("\\s+#\\s.*");
 
     private Manual() {}
 
-    static List<Path> pages() throws IOException {
+    public static List<Path> pages() throws IOException {
         try (var files = Files.walk(DOCS)) {
             return Stream.concat(Stream.of(ROOT.resolve("README.md")), files.filter(f -> f.toString().endsWith(".md")))
                     .toList();
@@ -26,13 +26,13 @@ final class Manual {
     }
 
     /// The examples in a language, as they stand on a page.
-    static List<String> examples(String page, String language) throws IOException {
+    public static List<String> examples(String page, String language) throws IOException {
         return Pattern.compile("```" + language + "\\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(DOCS.resolve(page))).results().map(example -> example.group(1)).toList();
     }
 
     /// What a page shows as code, without comments: the lines of its blocks, and what stands within a sentence or a table.
-    static List<Shown> shown(Path page) throws IOException {
+    public static List<Shown> shown(Path page) throws IOException {
         var found = new ArrayList<Shown>();
         boolean fenced = false;
         for (var line : Files.readString(page).replace("\\\n", " ").lines().toList()) {
@@ -49,7 +49,7 @@ final class Manual {
     }
 
     /// @param whole it is typed as it stands; elsewhere a command may be named without what it works on
-    record Shown(Path page, String text, boolean whole) {
+    public record Shown(Path page, String text, boolean whole) {
         @Override
         public String toString() {
             return page.getFileName() + ": " + text;

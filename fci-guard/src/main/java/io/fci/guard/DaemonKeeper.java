@@ -1,11 +1,11 @@
 package io.fci.guard;
 
-import io.fci.guard.hands.Reaper;
+import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Processes;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.Launch;
-import io.fci.guard.machine.GroupEpoch;
-import io.fci.guard.machine.Processes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

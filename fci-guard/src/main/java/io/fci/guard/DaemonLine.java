@@ -2,9 +2,9 @@ package io.fci.guard;
 
 import io.fci.guard.lease.Daemon;
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.wire.DaemonCodec;
-import io.fci.guard.wire.Frames;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.DaemonCodec;
+import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;

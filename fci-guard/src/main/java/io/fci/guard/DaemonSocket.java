@@ -1,14 +1,14 @@
 package io.fci.guard;
 
-import io.fci.guard.hands.GuardHands;
-import io.fci.guard.machine.RefusedException;
-import io.fci.guard.wire.Frames;
-import io.fci.guard.wire.GuardCodec;
-import io.fci.guard.wire.HandsReason;
-import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.ToDaemon;
-import io.fci.guard.wire.ToGuard;
-import io.fci.guard.wire.WireException;
+import io.fci.guard.executor.GuardHands;
+import io.fci.guard.host.RefusedException;
+import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.GuardCodec;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
+import io.fci.guard.protocol.WireException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -2,7 +2,7 @@ package io.fci.guard;
 
 import io.fci.guard.linux.Alarm;
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Steering;
 import java.util.concurrent.locks.LockSupport;
 
 /// Wakes the lease thread when the deadline of the lease has passed. That thread sleeps until its next renewal by a clock that stands

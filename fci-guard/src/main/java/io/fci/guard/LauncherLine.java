@@ -4,7 +4,7 @@ import io.fci.guard.lease.Walls;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.PipeEnd;
 import io.fci.guard.linux.SteeredClock;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 

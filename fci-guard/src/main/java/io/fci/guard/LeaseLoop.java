@@ -1,16 +1,16 @@
 package io.fci.guard;
 
-import io.fci.guard.hands.Permission;
-import io.fci.guard.hands.TeardownWorker;
+import io.fci.guard.executor.TeardownWorker;
+import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.host.Machine;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.machine.Machine;
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.LeaseHealth;
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.fci.guard;
 
-import io.fci.guard.hands.TeardownWorker;
-import io.fci.guard.wire.HandsAnswer;
-import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.Standing;
+import io.fci.guard.executor.TeardownWorker;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Standing;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -2,7 +2,7 @@ package io.fci.guard;
 
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
-import io.fci.guard.wire.Datagram;
+import io.fci.guard.protocol.Datagram;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -1,12 +1,12 @@
 package io.fci.guard;
 
+import io.fci.guard.crypto.ClusterKey;
+import io.fci.guard.crypto.Members;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.seal.ClusterKey;
-import io.fci.guard.seal.Members;
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Envelope;
-import io.fci.guard.wire.WireException;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Envelope;
+import io.fci.guard.protocol.WireException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Selector;

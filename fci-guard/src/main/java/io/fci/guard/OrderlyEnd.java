@@ -1,9 +1,9 @@
 package io.fci.guard;
 
-import io.fci.guard.hands.GuardHands;
-import io.fci.guard.hands.Permission;
+import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.ownership.Permission;
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,7 +1,7 @@
 package io.fci.guard;
 
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.wire.LeaseHealth;
+import io.fci.guard.protocol.LeaseHealth;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;

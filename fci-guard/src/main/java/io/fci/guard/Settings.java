@@ -1,6 +1,6 @@
 package io.fci.guard;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;

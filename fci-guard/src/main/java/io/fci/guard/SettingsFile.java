@@ -1,6 +1,6 @@
 package io.fci.guard;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.fci.guard;
 
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Steering;
 import java.io.IOException;
 import java.util.Optional;
 

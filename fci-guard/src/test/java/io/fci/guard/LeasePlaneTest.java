@@ -2,13 +2,13 @@ package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.crypto.ClusterKey;
+import io.fci.guard.crypto.Members;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
-import io.fci.guard.seal.ClusterKey;
-import io.fci.guard.seal.Members;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Envelope;
 import io.fci.guard.testbed.Deadline;
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Envelope;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.LeaseHealth;
+import io.fci.guard.protocol.LeaseHealth;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.fci.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.guard.linux.WatchdogDevice;
+import io.fci.guard.protocol.Profile;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
-import io.fci.guard.wire.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

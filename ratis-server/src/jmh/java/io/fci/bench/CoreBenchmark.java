@@ -1,7 +1,7 @@
 package io.fci.bench;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Evidence;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;

@@ -1,10 +1,10 @@
 package io.fci.bench;
 
 import io.fci.core.Cluster;
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;

@@ -1,7 +1,7 @@
 package io.fci.bench;
 
-import io.fci.codec.log.StateCodec;
-import io.fci.codec.log.StateCodec.Snapshot;
+import io.fci.consensus.codec.StateCodec;
+import io.fci.consensus.codec.StateCodec.Snapshot;
 import io.fci.core.state.State;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

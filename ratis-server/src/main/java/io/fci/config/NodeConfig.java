@@ -4,7 +4,7 @@ import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Sorted;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

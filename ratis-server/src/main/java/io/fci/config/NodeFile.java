@@ -7,7 +7,7 @@ import io.fci.config.NodeConfig.Watchdog;
 import io.fci.core.state.Names;
 import io.fci.core.state.Networks;
 import io.fci.core.state.NodeName;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

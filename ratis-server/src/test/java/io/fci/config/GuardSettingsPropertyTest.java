@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fci.config.NodeConfig.Ports;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Sorted;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetAddress;

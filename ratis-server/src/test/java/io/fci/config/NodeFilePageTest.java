@@ -2,7 +2,7 @@ package io.fci.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.fci.config.NodeConfig.Ports;
 import io.fci.config.NodeConfig.SelfFence;
 import io.fci.config.NodeConfig.Tls;
 import io.fci.core.state.NodeName;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

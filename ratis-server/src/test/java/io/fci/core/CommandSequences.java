@@ -1,10 +1,11 @@
 package io.fci.core;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.PlausibleCommands;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,17 +19,17 @@ import net.jqwik.api.RandomDistribution;
 
 /// Random logs of a small cluster. Each number of a list picks the next command by looking at the state so far, so most
 /// commands are plausible, some are late or mistaken, and a shorter list is still a plausible log: it shrinks well.
-final class CommandSequences {
+public final class CommandSequences {
     private static final long WALL = 1_700_000_000_000L;
 
     private CommandSequences() {}
 
-    static Arbitrary<History> histories() {
+    public static Arbitrary<History> histories() {
         return histories(80);
     }
 
     /// @param longest how many commands after the one that begins the cluster
-    static Arbitrary<History> histories(int longest) {
+    public static Arbitrary<History> histories(int longest) {
         return Combinators.combine(Arbitraries.integers().between(3, 5),
                 Arbitraries.longs()
                         .dontShrink()
@@ -60,7 +61,7 @@ final class CommandSequences {
     }
 
     /// Of five nodes two have no vote: nodes that run groups and acceptors are different sets.
-    static Command.ClusterInit init(int nodes) {
+    public static Command.ClusterInit init(int nodes) {
         var members = new ArrayList<Command.ClusterInit.Member>();
         for (int i = 0; i < nodes; i++) {
             var host = "10.77.0." + (11 + i);
@@ -96,7 +97,7 @@ final class CommandSequences {
     }
 
     /// A log of this many nodes that are all up, with the entries that brought them there.
-    static History allUp(int nodes) {
+    public static History allUp(int nodes) {
         var entries = new ArrayList<Entry>();
         entries.add(new Entry(0, WALL, List.of(Proposal.of(init(nodes)))));
         for (int i = 0; i < nodes; i++) {
@@ -107,7 +108,7 @@ final class CommandSequences {
     }
 
     /// Labels that nothing depends on.
-    static TreeMap<String, String> noLabels() {
+    public static TreeMap<String, String> noLabels() {
         return new TreeMap<>();
     }
 }

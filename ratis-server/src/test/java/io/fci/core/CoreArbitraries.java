@@ -1,8 +1,8 @@
 package io.fci.core;
 
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.State;
 import java.util.List;
 import java.util.Random;

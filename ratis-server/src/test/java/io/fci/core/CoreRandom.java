@@ -1,11 +1,11 @@
 package io.fci.core;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Evidence;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
-import io.fci.core.log.Refusal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Evidence;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.Refusal;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
 import io.fci.core.state.Failback;
@@ -57,12 +57,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Any value that the core's types allow, whether or not the rules would ever make it.
-final class CoreRandom {
+public final class CoreRandom {
     private static final int FEW = 4;
 
     private final Random random;
 
-    CoreRandom(Random random) {
+    public CoreRandom(Random random) {
         this.random = random;
     }
 
@@ -341,7 +341,7 @@ final class CoreRandom {
         return new Requests(buckets);
     }
 
-    GroupSpec spec() {
+    public GroupSpec spec() {
         return new GroupSpec(some(this::nodeName), some(this::nodeName),
                 new GroupSpec.FailoverPolicy(flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural()),
                 some(this::resource), text(), of(Takeover.values()), failback(),

@@ -2,11 +2,11 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Deadlines;
 import io.fci.core.state.State;
-import io.fci.core.view.Deadlines;
 import java.util.List;
 import java.util.TreeSet;
 import net.jqwik.api.Arbitrary;

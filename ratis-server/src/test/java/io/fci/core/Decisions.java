@@ -1,10 +1,10 @@
 package io.fci.core;
 
-import io.fci.codec.log.EntryCodec;
-import io.fci.codec.log.OutcomeCodec;
-import io.fci.codec.log.StateDigest;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
+import io.fci.consensus.codec.EntryCodec;
+import io.fci.consensus.codec.OutcomeCodec;
+import io.fci.consensus.codec.StateDigest;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
 import io.fci.core.state.State;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -2,10 +2,10 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
-import io.fci.core.log.Refusal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.Refusal;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;

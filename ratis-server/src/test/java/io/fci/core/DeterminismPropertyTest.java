@@ -2,8 +2,8 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
 import io.fci.core.state.Event;
 import io.fci.core.state.State;
 import java.util.ArrayList;

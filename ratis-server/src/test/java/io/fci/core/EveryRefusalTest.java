@@ -2,13 +2,13 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Evidence;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
-import io.fci.core.log.Refusal;
-import io.fci.core.log.Refusal.Reason;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Evidence;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.Refusal;
+import io.fci.core.command.Refusal.Reason;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;

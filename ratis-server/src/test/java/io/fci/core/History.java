@@ -1,10 +1,10 @@
 package io.fci.core;
 
-import io.fci.core.log.Applied;
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Applied;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// A log: what a cluster was asked, one proposal an entry, from the first command on.
-record History(List<Entry> entries) {
-    History {
+public record History(List<Entry> entries) {
+    public History {
         entries = List.copyOf(entries);
     }
 
     /// One command and what it did.
-    record Moment(State before, Entry entry, Applied applied) {
-        State after() {
+    public record Moment(State before, Entry entry, Applied applied) {
+        public State after() {
             return applied.state();
         }
 
@@ -27,7 +27,7 @@ record History(List<Entry> entries) {
             return entry.proposals().getFirst();
         }
 
-        Command command() {
+        public Command command() {
             return proposal().command();
         }
 
@@ -35,7 +35,7 @@ record History(List<Entry> entries) {
             return applied.outcomes().getFirst();
         }
 
-        boolean accepted() {
+        public boolean accepted() {
             return outcome() instanceof Outcome.Accepted;
         }
 
@@ -47,7 +47,7 @@ record History(List<Entry> entries) {
     }
 
     /// The whole log, applied from nothing.
-    List<Moment> moments() {
+    public List<Moment> moments() {
         var moments = new ArrayList<Moment>();
         var state = State.EMPTY;
         for (var entry : entries) {
@@ -58,7 +58,7 @@ record History(List<Entry> entries) {
         return moments;
     }
 
-    State end() {
+    public State end() {
         return moments().getLast().after();
     }
 

@@ -2,16 +2,16 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.node.Observed;
-import io.fci.core.node.Observed.Held;
-import io.fci.core.node.Observed.Phase;
-import io.fci.core.node.Observed.Resource;
-import io.fci.core.node.Orders;
-import io.fci.core.node.Orders.EpochKey;
-import io.fci.core.node.Orders.GroupOrder;
-import io.fci.core.node.Orders.ResourceOrder;
-import io.fci.core.node.Reconcile;
-import io.fci.core.node.Step;
+import io.fci.core.reconcile.Observed;
+import io.fci.core.reconcile.Observed.Held;
+import io.fci.core.reconcile.Observed.Phase;
+import io.fci.core.reconcile.Observed.Resource;
+import io.fci.core.reconcile.Orders;
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.GroupOrder;
+import io.fci.core.reconcile.Orders.ResourceOrder;
+import io.fci.core.reconcile.Reconcile;
+import io.fci.core.reconcile.Step;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;

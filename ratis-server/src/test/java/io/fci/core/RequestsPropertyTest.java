@@ -2,10 +2,10 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
-import io.fci.core.log.Refusal.Reason;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.Refusal.Reason;
 import io.fci.core.state.State;
 import java.util.List;
 import java.util.Optional;

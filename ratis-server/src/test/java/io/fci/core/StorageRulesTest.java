@@ -2,9 +2,10 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
+import io.fci.consensus.FakeJournal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
@@ -21,7 +22,6 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
-import io.fci.journal.FakeJournal;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.fci.explore;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Evidence;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;

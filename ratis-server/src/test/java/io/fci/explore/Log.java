@@ -1,6 +1,6 @@
 package io.fci.explore;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -15,7 +15,7 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
-import io.fci.guard.wire.Standing;
+import io.fci.guard.protocol.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +26,12 @@ import java.util.TreeMap;
 /// worlds with the same history share it.
 ///
 /// @param length entries after the beginning
-record Log(int id, Optional<Log> before, Command command, State state, int length) {
-    static final GroupName GROUP = new GroupName("g");
+public record Log(int id, Optional<Log> before, Command command, State state, int length) {
+    public static final GroupName GROUP = new GroupName("g");
     static final List<String> NODES = List.of("a", "b", "c");
 
     /// Three voters; the group may run on `a` and `b`, `a` first. `a` can be turned off.
-    static List<Command> beginning(Takeover takeover) {
+    public static List<Command> beginning(Takeover takeover) {
         var members = NODES.stream()
                 .map(n -> new Command.ClusterInit.Member(new NodeName(n), new Node.Addresses("x:1", "x:2", "x:3"),
                         true))
@@ -51,7 +51,7 @@ record Log(int id, Optional<Log> before, Command command, State state, int lengt
                 new TreeMap<>(), List.of(new NodeName("b")), 1_000, 1, false)), OptionalLong.empty());
     }
 
-    static Command.GuardUp guardUp(String node, String guard, long previous) {
+    public static Command.GuardUp guardUp(String node, String guard, long previous) {
         return new Command.GuardUp(new NodeName(node), guard, previous, "", List.of(), List.of());
     }
 
@@ -75,7 +75,7 @@ record Log(int id, Optional<Log> before, Command command, State state, int lengt
         return log;
     }
 
-    Life life(String node) {
+    public Life life(String node) {
         return state.nodes().get(new NodeName(node)).life();
     }
 
@@ -83,11 +83,11 @@ record Log(int id, Optional<Log> before, Command command, State state, int lengt
         return life(node) instanceof Life.Up(var current) && current == k;
     }
 
-    Node.Acceptor guard(String node) {
+    public Node.Acceptor guard(String node) {
         return state.nodes().get(new NodeName(node)).guard().orElseThrow();
     }
 
-    Optional<Ownership.Owned> owner() {
+    public Optional<Ownership.Owned> owner() {
         return state.group(GROUP).flatMap(Group::owner);
     }
 
@@ -102,7 +102,7 @@ record Log(int id, Optional<Log> before, Command command, State state, int lengt
     }
 
     /// Every owner that the log ever named, newest first.
-    List<Ownership.Owned> owners() {
+    public List<Ownership.Owned> owners() {
         var owners = new ArrayList<Ownership.Owned>();
         for (var log = Optional.of(this); log.isPresent(); log = log.get().before) {
             log.get().owner().ifPresent(owners::add);

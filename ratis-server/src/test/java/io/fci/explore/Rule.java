@@ -1,7 +1,7 @@
 package io.fci.explore;
 
 /// What the protocol stands on. Each can be left out of the wiring around the real code; then two owners are found.
-enum Rule {
+public enum Rule {
     /// An acceptor waits longer than lease and reaction together.
     WAIT_COVERS_REACTION,
     /// An acceptor's wait allows for clocks that run apart.

@@ -1,6 +1,6 @@
 package io.fci.explore;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;

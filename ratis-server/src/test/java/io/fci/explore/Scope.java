@@ -1,6 +1,6 @@
 package io.fci.explore;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Takeover;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import java.util.Set;
 /// @param operator commands that may come at any time, each once
 /// @param missing the rule that is left out
 /// @param stuck what runs on `a` ends only with the machine, and the group's policy is this one
-record Scope(Ticks ticks, int entries, Set<String> suspects, Set<String> late, Set<String> lagging,
+public record Scope(Ticks ticks, int entries, Set<String> suspects, Set<String> late, Set<String> lagging,
         Map<String, Integer> restarts, boolean rejoins, Set<String> quitters, Set<String> replaced, int slips,
         int allowance,
         int stops, List<Command> operator, Optional<Rule> missing, Optional<Takeover> stuck) {
@@ -33,7 +33,7 @@ record Scope(Ticks ticks, int entries, Set<String> suspects, Set<String> late, S
     static final Scope ONE_LOSS = new Scope(Ticks.ofSeconds(5), 1, Set.of("a"), Set.of("a"), Set.of("a", "b"), Map.of(),
             false, Set.of(), Set.of(), 0, 0, 0, List.of(), Optional.empty(), Optional.empty());
 
-    boolean has(Rule rule) {
+    public boolean has(Rule rule) {
         return missing.isEmpty() || missing.get() != rule;
     }
 

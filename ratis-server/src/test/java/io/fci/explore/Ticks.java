@@ -1,6 +1,6 @@
 package io.fci.explore;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 
 /// Discrete time over the real numbers of a profile. All clocks read [#now] for ever: when time passes, what is
 /// remembered moves into the past instead, so that two states that differ only in the date are one state.

@@ -1,15 +1,15 @@
 package io.fci.sim;
 
-import io.fci.agent.AddressCare;
-import io.fci.agent.AddressCare.Next;
-import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.reconcile.Result;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
-import io.fci.core.upkeep.Result;
-import io.fci.guard.wire.HandsReason;
-import io.fci.hands.HandsRefused.Reason;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.resource.AddressCare;
+import io.fci.resource.AddressCare.Next;
 import io.fci.sim.AgentTwin.Asking;
 import io.fci.sim.AgentTwin.Doing;
+import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.Optional;
 import java.util.function.Supplier;
 

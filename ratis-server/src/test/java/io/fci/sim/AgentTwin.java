@@ -1,14 +1,14 @@
 package io.fci.sim;
 
-import io.fci.agent.ProcessStop;
-import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.reconcile.Result;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
-import io.fci.core.upkeep.Result;
-import io.fci.guard.wire.HandsReason;
-import io.fci.hands.HandsRefused.Reason;
-import io.fci.monitor.Refusals;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.node.Refusals;
+import io.fci.resource.ProcessStop;
+import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /// One life of a process. Dead, nothing of it happens any more; frozen, what falls due waits and happens when it wakes, each
 /// thread in its own order and the threads in any.
-final class Alive {
+public final class Alive {
     private final Timeline time;
     private final MachineClock clock;
     private final Dice dice;
@@ -22,7 +22,7 @@ final class Alive {
         this.dice = dice;
     }
 
-    boolean acts() {
+    public boolean acts() {
         return !dead && !frozen && !clock.stopped();
     }
 
@@ -30,7 +30,7 @@ final class Alive {
         return dead;
     }
 
-    boolean frozen() {
+    public boolean frozen() {
         return frozen;
     }
 

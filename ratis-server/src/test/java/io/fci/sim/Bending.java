@@ -1,8 +1,8 @@
 package io.fci.sim;
 
 import io.fci.guard.lease.LeaseKeeper;
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Profile;
 import java.util.Optional;
 
 /// What a guard hears instead of what it was told, where a rule of the lease plane is left undone. The guard itself follows the

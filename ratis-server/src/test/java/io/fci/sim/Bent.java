@@ -1,7 +1,7 @@
 package io.fci.sim;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.State;

@@ -1,9 +1,9 @@
 package io.fci.sim;
 
 import io.fci.core.state.ResourceName;
-import io.fci.guard.hands.CleanupRecords;
-import io.fci.guard.hands.CleanupSchedule;
-import io.fci.guard.hands.Deeds;
+import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.executor.ownership.CleanupSchedule;
+import io.fci.guard.executor.ownership.Deeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,23 +1,23 @@
 package io.fci.sim;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Proposal;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.core.command.Command;
+import io.fci.core.command.Proposal;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
 /// One life of a daemon: its replica, its connection to the guard, and the loops that live on both.
-final class DaemonTwin {
+public final class DaemonTwin {
     private static final long HEARTBEAT = Timeline.SECOND;
     private static final long RECONNECT = 100 * Timeline.MILLI;
 
     private final World world;
     final Host host;
-    final Alive alive;
-    final SharedLog.Replica replica;
+    public final Alive alive;
+    public final SharedLog.Replica replica;
     final LifeTwin life;
-    final MonitorTwin monitor;
+    public final MonitorTwin monitor;
     final LossesTwin losses;
     final FencerTwin fencer;
     private final DepartureTwin departure;

@@ -1,9 +1,9 @@
 package io.fci.sim;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Shutdown;
 import io.fci.core.state.Drain;
-import io.fci.core.view.Shutdown;
 import java.util.Optional;
 import java.util.OptionalLong;
 

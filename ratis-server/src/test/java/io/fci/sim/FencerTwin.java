@@ -1,24 +1,24 @@
 package io.fci.sim;
 
-import io.fci.core.duty.FencingSchedule;
-import io.fci.core.duty.TurningOff;
-import io.fci.core.duty.TurningOff.Answer;
-import io.fci.core.duty.TurningOff.Step;
-import io.fci.core.log.Command;
-import io.fci.core.log.Evidence;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.command.Proposal;
+import io.fci.core.fencing.FencingOrders;
+import io.fci.core.fencing.FencingOrders.TurnOff;
+import io.fci.core.fencing.FencingSchedule;
+import io.fci.core.fencing.TurningOff;
+import io.fci.core.fencing.TurningOff.Answer;
+import io.fci.core.fencing.TurningOff.Step;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
-import io.fci.core.view.FencingOrders;
-import io.fci.core.view.FencingOrders.TurnOff;
 import java.util.Optional;
 
 /// The thread of a daemon's fencer: brings what devices answer to the real [TurningOff], and what came of it to the log until that has it.
-final class FencerTwin {
+public final class FencerTwin {
     /// Says truly that it is off: the port.
-    static final String PORT = "fence_port";
+    public static final String PORT = "fence_port";
 
     private static final String THREAD = "fence";
     private static final long TICK = 500 * Timeline.MILLI;

@@ -1,7 +1,7 @@
 package io.fci.sim;
 
 import io.fci.core.state.Node;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.Set;

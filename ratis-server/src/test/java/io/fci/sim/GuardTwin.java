@@ -6,11 +6,11 @@ import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.Vitals;
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.HandsAnswer;
-import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.Standing;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Standing;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /// The lease thread of one guard process: brings the real [LeaseKeeper] what it hears, and does to the modelled machine what that
 /// says.
-final class GuardTwin {
+public final class GuardTwin {
     private static final String LEASE = "lease";
     private static final int DATAGRAMS = 400;
     /// The thread looks up now and then while it waits. So rarely is enough for no acceptor to find that it stood still.
@@ -32,7 +32,7 @@ final class GuardTwin {
 
     private final World world;
     private final Host host;
-    final Alive alive;
+    public final Alive alive;
     final UUID uuid;
     final HandsTwin hands;
     private final LeaseKeeper keeper;
@@ -71,12 +71,12 @@ final class GuardTwin {
     }
 
     /// By the holder's own reckoning.
-    boolean holds(long incarnation) {
+    public boolean holds(long incarnation) {
         return keeper.holder().valid(incarnation, now());
     }
 
     /// Whether this acceptor would still stand by (node, incarnation).
-    boolean hears(NodeName node, long incarnation) {
+    public boolean hears(NodeName node, long incarnation) {
         var watch = keeper.acceptor().watches().get(node.value());
         return keeper.acceptor().active() && watch != null && watch.incarnation() == incarnation && !watch.over()
                 && !watch.refused()

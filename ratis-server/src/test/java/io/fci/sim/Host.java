@@ -2,14 +2,14 @@ package io.fci.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.NodeName;
-import io.fci.guard.hands.Deeds;
-import io.fci.guard.hands.GuardHands;
-import io.fci.guard.hands.Ledger;
+import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.ownership.Deeds;
+import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.lease.Walls;
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Profile;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +17,7 @@ import java.util.UUID;
 
 /// One machine: its kernel, and which lives of launcher, guard and daemon are on it. The launcher is what remains when the
 /// guard is gone or asleep: it ends the groups.
-final class Host {
+public final class Host {
     private static final long HUNDREDTH = 10 * Timeline.MILLI;
     private static final long TICK = 3 * HUNDREDTH;
     static final long SHUTDOWN = 20 * Timeline.SECOND;
@@ -28,12 +28,12 @@ final class Host {
 
     private final World world;
     final NodeName name;
-    final MachineClock clock;
+    public final MachineClock clock;
     final MachineClock steered;
     final Profile profile;
-    final Kernel kernel;
+    public final Kernel kernel;
     final RunDirectory run = new RunDirectory();
-    final PowerSwitch power;
+    public final PowerSwitch power;
     private Optional<GuardTwin> guard = Optional.empty();
     private Optional<DaemonTwin> daemon = Optional.empty();
     private Alive launcher;
@@ -85,11 +85,11 @@ final class Host {
         return up;
     }
 
-    Optional<GuardTwin> guard() {
+    public Optional<GuardTwin> guard() {
         return guard.filter(g -> !g.alive.dead());
     }
 
-    Optional<DaemonTwin> daemon() {
+    public Optional<DaemonTwin> daemon() {
         return daemon.filter(d -> !d.alive.dead());
     }
 
@@ -122,7 +122,7 @@ final class Host {
 
     // ---- begin and end
 
-    void boot() {
+    public void boot() {
         if (up) {
             return;
         }
@@ -139,7 +139,7 @@ final class Host {
         launcher.after("loop", world.dice.between(Timeline.MILLI, 50 * Timeline.MILLI), this::startGuard);
     }
 
-    void crash() {
+    public void crash() {
         if (!up) {
             return;
         }
@@ -247,7 +247,7 @@ final class Host {
     }
 
     /// Whether it may act for an ownership that ended while its clock stood still.
-    boolean unaware() {
+    public boolean unaware() {
         return unaware.isPresent() && (clock.stopped() || clock.now() < unaware.getAsLong());
     }
 

@@ -1,6 +1,6 @@
 package io.fci.sim;
 
-import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /// What runs on one machine: cgroups with their processes, addresses, and the gate in front of these. It outlives guard and
 /// daemon and obeys only what it is told; a crash of the host empties it.
-final class Kernel {
+public final class Kernel {
     /// A process of a resource; dying after it was killed, until it is gone.
     static final class Process {
         final EpochKey of;
@@ -52,7 +52,7 @@ final class Kernel {
         void ended(Process process);
     }
 
-    final LastingEffects effects;
+    public final LastingEffects effects;
     private final Dice dice;
     private final MachineClock clock;
     /// What its timers count.
@@ -128,7 +128,7 @@ final class Kernel {
         return List.copyOf(places.keySet());
     }
 
-    boolean running(EpochKey of, ResourceName resource) {
+    public boolean running(EpochKey of, ResourceName resource) {
         return places.getOrDefault(of, List.of()).stream().anyMatch(p -> p.resource.equals(resource));
     }
 
@@ -245,7 +245,7 @@ final class Kernel {
     }
 
     /// The ownerships of which something acts on the world now.
-    TreeSet<EpochKey> acting() {
+    public TreeSet<EpochKey> acting() {
         var acting = new TreeSet<EpochKey>();
         if (clock.stopped()) {
             return acting;

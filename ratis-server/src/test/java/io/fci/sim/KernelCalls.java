@@ -1,12 +1,12 @@
 package io.fci.sim;
 
-import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.ResourceName;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.HostAddresses;
+import io.fci.guard.host.Places;
 import io.fci.guard.linux.Signalable;
-import io.fci.guard.machine.GroupEpoch;
-import io.fci.guard.machine.HostAddresses;
-import io.fci.guard.machine.Places;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.fci.sim;
 
-import io.fci.core.node.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.ResourceName;
 import java.util.ArrayList;
@@ -9,20 +9,20 @@ import java.util.Optional;
 
 /// What programs did to one machine that no kill ends: a mount, a unit's drop-in, the daemon of an OCF agent outside
 /// its cgroup. Only a stop command or a crash removes it.
-final class LastingEffects {
+public final class LastingEffects {
     enum StopFault {
         NONE, FAILS, HANGS
     }
 
-    static final class Lasting {
-        final EpochKey of;
+    public static final class Lasting {
+        public final EpochKey of;
         final ResourceName resource;
         final boolean mount;
         StopFault fault = StopFault.NONE;
         /// Its record was damaged, so no guard can be expected to stop it.
-        boolean orphaned;
+        public boolean orphaned;
         /// When it appeared, or a stop command for it last started or exited.
-        long touched;
+        public long touched;
 
         private Lasting(Kernel.Process by, long now) {
             this.of = by.of;
@@ -51,16 +51,16 @@ final class LastingEffects {
     }
 
     /// The oldest first.
-    List<Lasting> all() {
+    public List<Lasting> all() {
         return List.copyOf(all);
     }
 
-    Optional<Lasting> find(EpochKey of, ResourceName resource) {
+    public Optional<Lasting> find(EpochKey of, ResourceName resource) {
         return all.stream().filter(each -> each.of.equals(of) && each.resource.equals(resource)).findFirst();
     }
 
     /// Those of the same ownership that appeared later, and so may depend on it.
-    List<Lasting> above(Lasting effect) {
+    public List<Lasting> above(Lasting effect) {
         return all.stream().dropWhile(each -> each != effect).skip(1).filter(each -> each.of.equals(effect.of))
                 .toList();
     }

@@ -1,8 +1,8 @@
 package io.fci.sim;
 
 import io.fci.guard.lease.Daemon;
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

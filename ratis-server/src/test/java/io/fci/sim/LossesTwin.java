@@ -1,14 +1,14 @@
 package io.fci.sim;
 
-import io.fci.core.duty.Doubts;
-import io.fci.core.duty.Doubts.Deed;
-import io.fci.core.duty.Doubts.Said;
-import io.fci.core.duty.Doubts.Subject;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Proposal;
+import io.fci.core.liveness.Doubts;
+import io.fci.core.liveness.Doubts.Deed;
+import io.fci.core.liveness.Doubts.Said;
+import io.fci.core.liveness.Doubts.Subject;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.List;
 
 /// Carries the words of the guards to the daemon's [Doubts], and does what they say.

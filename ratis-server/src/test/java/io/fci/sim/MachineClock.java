@@ -6,7 +6,7 @@ import java.util.List;
 /// A clock of one machine: it began anywhere, runs a little fast or slow, and stands still while the machine is frozen by what it
 /// runs on. What falls due on the machine then happens when it wakes, at the time it was due by this clock. A machine has two: that
 /// which leases are counted by, and that which its time service steers and everybody else reads.
-final class MachineClock {
+public final class MachineClock {
     private final Timeline time;
     private long offset;
     private long steeredAt;
@@ -60,7 +60,7 @@ final class MachineClock {
         });
     }
 
-    boolean stopped() {
+    public boolean stopped() {
         return stoppedAt >= 0;
     }
 

@@ -1,17 +1,17 @@
 package io.fci.sim;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
-import io.fci.core.node.Orders;
-import io.fci.core.node.Step;
-import io.fci.core.upkeep.Deed;
-import io.fci.core.upkeep.Memo;
-import io.fci.core.upkeep.Result;
-import io.fci.core.upkeep.Subject;
-import io.fci.core.upkeep.Upkeep;
-import io.fci.hands.HandsRefused.Reason;
-import io.fci.monitor.Refusals;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.reconcile.Deed;
+import io.fci.core.reconcile.Memo;
+import io.fci.core.reconcile.Orders;
+import io.fci.core.reconcile.Result;
+import io.fci.core.reconcile.Step;
+import io.fci.core.reconcile.Subject;
+import io.fci.core.reconcile.Upkeep;
+import io.fci.node.Refusals;
+import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /// The thread of a daemon's monitor: brings the news to the real [Upkeep], and has done what that says.
-final class MonitorTwin {
+public final class MonitorTwin {
     private static final String THREAD = "monitor";
     private static final long MUTE = 200 * Timeline.MILLI;
     private static final long AGAIN = 100 * Timeline.MILLI;
@@ -87,7 +87,7 @@ final class MonitorTwin {
     }
 
     /// Whether this daemon has taken over what runs under that incarnation.
-    boolean attends(long incarnation) {
+    public boolean attends(long incarnation) {
         return upkeep.holds(incarnation);
     }
 

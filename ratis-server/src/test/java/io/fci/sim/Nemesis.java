@@ -1,7 +1,7 @@
 package io.fci.sim;
 
 import io.fci.core.state.NodeName;
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -4,7 +4,7 @@ import io.fci.core.state.Takeover;
 import java.util.List;
 
 /// What is special about the cluster of a run.
-enum Outfit {
+public enum Outfit {
     /// Nothing: there are no processes that nothing on their machine can end, and of launcher and guard one always lives.
     PLAIN,
     /// Machines that are turned off from outside, by a device or by a person. Their guards only end themselves.
@@ -29,7 +29,7 @@ enum Outfit {
         return this == FENCED || this == WATCHED;
     }
 
-    Takeover takeover(Dice dice) {
+    public Takeover takeover(Dice dice) {
         return this == FENCED ? dice.pick(List.of(Takeover.LEASE_AND_FENCE, Takeover.MANUAL)) : Takeover.LEASE;
     }
 }

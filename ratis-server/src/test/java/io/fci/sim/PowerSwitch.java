@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 /// The device that turns one machine off. It takes its time, does not answer, refuses, or says that it is done and turns the
 /// machine off later; what it says when it is asked for the state is true.
-final class PowerSwitch {
+public final class PowerSwitch {
     private static final long HANGS = 10 * Timeline.SECOND;
 
     private final World world;
@@ -54,7 +54,7 @@ final class PowerSwitch {
     }
 
     /// A person looks before they say anything.
-    void pull() {
+    public void pull() {
         cut();
     }
 

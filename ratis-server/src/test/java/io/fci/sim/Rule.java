@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// What the wiring must do so that no group ever has two owners and none is stuck. Each can be left undone, and the simulator
 /// must then see it: that is how we know that it sees.
-enum Rule {
+public enum Rule {
     /// An acceptor waits D' and no less.
     THE_WAIT_COVERS_THE_LEASE,
     /// A lease counts from when its renewal was sent.

@@ -1,6 +1,6 @@
 package io.fci.sim;
 
-import io.fci.guard.hands.CleanupRecords;
+import io.fci.guard.executor.ownership.CleanupRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.fci.sim;
 
 import io.fci.core.Beginning;
 import io.fci.core.Cluster;
-import io.fci.core.log.Command;
-import io.fci.core.log.Entry;
-import io.fci.core.log.Outcome;
-import io.fci.core.log.Proposal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Deadlines;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
-import io.fci.core.view.Deadlines;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
 /// A modelled Raft: entries are committed in one order, every replica applies them late, a leader commits only while it
 /// reaches a majority, and a proposal may be lost, late, doubled, or committed after its proposer died. A leader that lost
 /// its followers believes in itself for a while.
-final class SharedLog {
+public final class SharedLog {
     private static final int USUAL_ECHOES = 50;
     private static final long TICK = 40 * Timeline.MILLI;
     private static final long ANSWER = 10 * Timeline.SECOND;
     private static final long WALL = 1_767_225_600_000L;
 
-    record Committed(Proposal proposal, long ticket, State after, Outcome outcome) {}
+    public record Committed(Proposal proposal, long ticket, State after, Outcome outcome) {}
 
     private record Pending(Proposal proposal, long ticket, long clusterTime) {}
 
@@ -38,7 +38,7 @@ final class SharedLog {
     }
 
     /// One daemon's copy, as long as that daemon lives.
-    final class Replica {
+    public final class Replica {
         final NodeName name;
         final Alive alive;
         final MachineClock clock;
@@ -112,7 +112,7 @@ final class SharedLog {
         }
 
         /// The answer is empty when it was not decided, which may still change.
-        void propose(Proposal proposal, Consumer<Optional<Outcome>> answer) {
+        public void propose(Proposal proposal, Consumer<Optional<Outcome>> answer) {
             long ticket = ++tickets;
             waiting.put(ticket, answer);
             alive.after(this, ANSWER, () -> answer(ticket, Optional.empty()));
@@ -222,7 +222,7 @@ final class SharedLog {
     }
 
     /// Whether what is proposed is often proposed twice.
-    boolean echoes() {
+    public boolean echoes() {
         return echoes < USUAL_ECHOES;
     }
 
@@ -241,11 +241,11 @@ final class SharedLog {
         doubledStops = Optional.of(when);
     }
 
-    State newest() {
+    public State newest() {
         return entries.isEmpty() ? Beginning.STATE : entries.getLast().after();
     }
 
-    List<Committed> entries() {
+    public List<Committed> entries() {
         return entries;
     }
 
@@ -257,7 +257,7 @@ final class SharedLog {
         return replica;
     }
 
-    Optional<NodeName> leader() {
+    public Optional<NodeName> leader() {
         return Optional.ofNullable(leading).map(replica -> replica.name);
     }
 

@@ -1,6 +1,6 @@
 package io.fci.sim;
 
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Steering;
 import java.util.List;
 
 /// What sets the time of day of machines right, and makes most of their clocks faster or slower for that: by as much as ntpd

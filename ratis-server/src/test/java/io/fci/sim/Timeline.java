@@ -3,10 +3,10 @@ package io.fci.sim;
 import java.util.PriorityQueue;
 
 /// True time, which nobody in the cluster can read, and what is to happen when. Ties happen in the order they were planned.
-final class Timeline {
+public final class Timeline {
     static final long MICRO = 1_000;
-    static final long MILLI = 1_000_000;
-    static final long SECOND = 1_000_000_000;
+    public static final long MILLI = 1_000_000;
+    public static final long SECOND = 1_000_000_000;
 
     private record Due(long at, long order, Runnable what) implements Comparable<Due> {
         @Override
@@ -19,7 +19,7 @@ final class Timeline {
     private long now;
     private long planned;
 
-    long now() {
+    public long now() {
         return now;
     }
 
@@ -27,12 +27,12 @@ final class Timeline {
         return planned - due.size();
     }
 
-    void after(long nanos, Runnable what) {
+    public void after(long nanos, Runnable what) {
         due.add(new Due(now + Math.max(0, nanos), planned++, what));
     }
 
     /// Lets the next thing happen unless it lies after `end`.
-    boolean step(long end) {
+    public boolean step(long end) {
         var next = due.peek();
         if (next == null || next.at() > end) {
             now = end;

@@ -1,9 +1,10 @@
 package io.fci.sim;
 
-import io.fci.core.log.Command.ClusterInit;
+import io.fci.core.command.Command.ClusterInit;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.guard.wire.Profile;
+import io.fci.core.state.Oracle;
+import io.fci.guard.protocol.Profile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// One cluster with everything around it, as one seed makes it.
-final class World {
+public final class World {
     private static final int REMEMBERED = 60;
     /// Chosen so that the runs of the seeds that were kept before stay what they were.
     private static final int EXTRAS = 22_159;
@@ -27,23 +28,23 @@ final class World {
     /// Numbers of its own: so long a lease for so short an end of everything that a clock's rate shows.
     private static final Profile LONG_LEASE = new Profile("relaxed", 100, 4_000, 60);
 
-    final Timeline time = new Timeline();
-    final Dice dice;
+    public final Timeline time = new Timeline();
+    public final Dice dice;
     /// For everything that not every run has, so that the others stay as they are.
-    final Dice extras;
-    final Outfit outfit;
+    public final Dice extras;
+    public final Outfit outfit;
     /// Whether groups have file systems, OCF agents, units and one-shots, and nodes shut down gracefully. The lease
     /// does not cover such resources, so these clusters are fenced.
-    final boolean services;
+    public final boolean services;
     /// In one of six runs the processes have health checks; empty: in this one they have none.
     private final Optional<Dice> answers;
     /// Before the power switches there are devices that close the ports of machines and leave them running.
-    final boolean ports;
+    public final boolean ports;
     /// Most runs are without: there the two clocks of a machine are one.
     private final Optional<TimeService> timeService;
     final Wire wire;
-    final SharedLog log;
-    final Oracle oracle = new Oracle(this);
+    public final SharedLog log;
+    public final Oracle oracle = new Oracle(this);
     private final Set<Rule> broken;
     private final List<NodeName> names = new ArrayList<>();
     private final List<Host> hosts = new ArrayList<>();
@@ -57,7 +58,7 @@ final class World {
     /// What a benchmark chooses itself instead of leaving it to the seed.
     record Shape(int nodes, Profile profile) {}
 
-    World(long seed, Set<Rule> broken) {
+    public World(long seed, Set<Rule> broken) {
         this(seed, broken, Optional.empty());
     }
 
@@ -102,7 +103,7 @@ final class World {
         return seed >= FIRST_WITH_SERVICES && seed % SERVICES_EVERY == 0;
     }
 
-    boolean keeps(Rule rule) {
+    public boolean keeps(Rule rule) {
         return !broken.contains(rule);
     }
 
@@ -110,15 +111,15 @@ final class World {
         return broken.isEmpty();
     }
 
-    List<NodeName> names() {
+    public List<NodeName> names() {
         return names;
     }
 
-    List<Host> hosts() {
+    public List<Host> hosts() {
         return hosts;
     }
 
-    Host host(NodeName name) {
+    public Host host(NodeName name) {
         return byName.get(name);
     }
 
@@ -147,7 +148,7 @@ final class World {
         return timeService.isPresent();
     }
 
-    boolean hasChecks() {
+    public boolean hasChecks() {
         return answers.isPresent();
     }
 
@@ -165,16 +166,16 @@ final class World {
         deserted = away;
     }
 
-    boolean isDeserted() {
+    public boolean isDeserted() {
         return deserted;
     }
 
-    void mend() {
+    public void mend() {
         fragile = false;
     }
 
     /// A transition worth telling; the last of them are kept, and all of them make the digest of the run.
-    void note(String what) {
+    public void note(String what) {
         var line = String.format("%10.3f ms  %s", time.now() / 1e6, what);
         digest = digest * 31 + line.hashCode();
         notes.add(line);
@@ -183,7 +184,7 @@ final class World {
         }
     }
 
-    List<String> notes() {
+    public List<String> notes() {
         return List.copyOf(notes);
     }
 

@@ -1,8 +1,8 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.HandsAnswer;
-import io.fci.guard.wire.HandsReason;
-import io.fci.guard.wire.HandsRequest;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
 import java.util.Map;
 import java.util.UUID;
 

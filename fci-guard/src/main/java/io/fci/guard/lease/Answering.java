@@ -1,7 +1,7 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
 import java.util.SortedSet;
 

@@ -1,6 +1,6 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
 
 /// A daemon's connection. The lease only reads from it when the daemon was heard; the rest is for whoever performs an [Effect], and

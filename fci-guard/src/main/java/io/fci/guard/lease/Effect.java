@@ -1,8 +1,8 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.HandsAnswer;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.HandsAnswer;
-import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Standing;
-import io.fci.guard.wire.ToDaemon;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Standing;
+import io.fci.guard.protocol.ToDaemon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

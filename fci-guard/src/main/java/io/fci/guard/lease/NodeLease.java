@@ -1,7 +1,7 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Profile;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;

@@ -1,6 +1,6 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;

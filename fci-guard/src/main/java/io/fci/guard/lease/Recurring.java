@@ -1,6 +1,6 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 
 /// Something that is to be done once per renewal interval. Of what fell due while the thread was late only the newest counts: nothing
 /// is done twice to catch up.

@@ -1,7 +1,7 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.LeaseHealth;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.Profile;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;

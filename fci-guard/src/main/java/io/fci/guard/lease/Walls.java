@@ -1,6 +1,6 @@
 package io.fci.guard.lease;
 
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Steering;
 
 /// What the launcher and the kernel are told, who end things when the guard does not. Neither can read the clock that a lease is
 /// counted by; theirs are steered (see [Steering]). So they are told less than is left.

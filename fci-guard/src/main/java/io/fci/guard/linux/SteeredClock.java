@@ -1,6 +1,6 @@
 package io.fci.guard.linux;
 
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Steering;
 
 /// The clock of everybody who cannot read [BootClock]: the launcher, a shell, the processes of a group (`CLOCK_BOOTTIME`,
 /// `/proc/uptime`), and at the same rate the kernel's timers. Time services make it run up to a tenth too fast or too slow.

@@ -2,7 +2,7 @@ package io.fci.guard.tunnel;
 
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.linux.TunnelEnds;
-import io.fci.guard.wire.Tunnelled;
+import io.fci.guard.protocol.Tunnelled;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.fci.guard.tunnel;
 
-import io.fci.guard.wire.Tunnelled;
+import io.fci.guard.protocol.Tunnelled;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

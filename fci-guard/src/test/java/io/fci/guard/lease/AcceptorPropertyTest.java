@@ -2,9 +2,9 @@ package io.fci.guard.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Standing;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Standing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,8 +2,8 @@ package io.fci.guard.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.Profile;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

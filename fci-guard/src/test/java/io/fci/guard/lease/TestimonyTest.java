@@ -2,10 +2,10 @@ package io.fci.guard.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Datagram;
-import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Standing;
+import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Standing;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.fci.guard.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Steering;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;

@@ -2,8 +2,8 @@ package io.fci.guard.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Steering;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;

@@ -1,6 +1,6 @@
 package io.fci.guard.testbed;
 
-import io.fci.guard.wire.Profile;
+import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.fci.guard.testbed;
 
-import io.fci.guard.wire.Claim;
-import io.fci.guard.wire.DaemonCodec;
-import io.fci.guard.wire.Frames;
-import io.fci.guard.wire.GuardCodec;
-import io.fci.guard.wire.HandsAnswer;
-import io.fci.guard.wire.HandsRequest;
-import io.fci.guard.wire.Standing;
-import io.fci.guard.wire.ToDaemon;
-import io.fci.guard.wire.ToGuard;
-import io.fci.guard.wire.WireException;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.DaemonCodec;
+import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.GuardCodec;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Standing;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
+import io.fci.guard.protocol.WireException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnixDomainSocketAddress;

@@ -1,9 +1,9 @@
 package io.fci.guard.testbed;
 
-import io.fci.guard.wire.Profile;
-import io.fci.guard.wire.Standing;
-import io.fci.guard.wire.ToDaemon;
-import io.fci.guard.wire.ToGuard;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Standing;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

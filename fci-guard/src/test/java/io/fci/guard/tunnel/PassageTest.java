@@ -2,7 +2,7 @@ package io.fci.guard.tunnel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.wire.Tunnelled;
+import io.fci.guard.protocol.Tunnelled;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;

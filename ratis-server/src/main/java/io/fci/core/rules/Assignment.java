@@ -1,5 +1,8 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.Failbacks;
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
@@ -16,11 +19,8 @@ import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
-import io.fci.core.view.Failbacks;
-import io.fci.core.view.GroupStates;
-import io.fci.core.view.GroupStates.GroupState;
-import io.fci.core.view.Placement;
-import io.fci.core.view.Verdicts;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
 import java.util.Optional;
 import java.util.TreeMap;
 

@@ -1,7 +1,7 @@
 package io.fci.core.rules;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Command.Report;
+import io.fci.core.command.Command;
+import io.fci.core.command.Command.Report;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.HealthReport;

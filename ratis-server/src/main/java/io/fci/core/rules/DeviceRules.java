@@ -1,8 +1,8 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.LIMIT_EXCEEDED;
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_FOUND;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.LIMIT_EXCEEDED;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_FOUND;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing.Device;

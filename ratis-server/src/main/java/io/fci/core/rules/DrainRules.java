@@ -1,10 +1,13 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_ELIGIBLE;
-import static io.fci.core.log.Refusal.Reason.OPERATION_IN_PROGRESS;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
+import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.Shutdown;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Drain.Status;
 import io.fci.core.state.Event.Severity;
@@ -23,9 +26,6 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.PauseState.Paused;
 import io.fci.core.state.Sorted;
-import io.fci.core.view.Placement;
-import io.fci.core.view.Shutdown;
-import io.fci.core.view.Verdicts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

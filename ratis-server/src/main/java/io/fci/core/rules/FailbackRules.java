@@ -1,10 +1,10 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.Failbacks;
 import io.fci.core.state.Failback;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
-import io.fci.core.view.Failbacks;
 import java.util.Optional;
 import java.util.SortedSet;
 

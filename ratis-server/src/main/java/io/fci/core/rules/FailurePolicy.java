@@ -1,8 +1,12 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.RESOURCE_NOT_FOUND;
+import static io.fci.core.command.Refusal.Reason.RESOURCE_NOT_FOUND;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
+import io.fci.core.placement.Deadlines;
+import io.fci.core.placement.FailoverBudget;
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -18,11 +22,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.ResourceState.Phase;
-import io.fci.core.view.Deadlines;
-import io.fci.core.view.FailoverBudget;
-import io.fci.core.view.Placement;
-import io.fci.core.view.Times;
-import io.fci.core.view.Verdicts;
+import io.fci.core.status.Times;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,13 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.ETAG_MISMATCH;
-import static io.fci.core.log.Refusal.Reason.FENCING_UNAVAILABLE;
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_DOWN;
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.ETAG_MISMATCH;
+import static io.fci.core.command.Refusal.Reason.FENCING_UNAVAILABLE;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_DOWN;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Evidence;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.fencing.FencingReach;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Fencing.Assigned;
@@ -21,7 +22,6 @@ import io.fci.core.state.Operation.Progress;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
-import io.fci.core.view.FencingReach;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.DEPENDENCY_CYCLE;
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.LIMIT_EXCEEDED;
+import static io.fci.core.command.Refusal.Reason.DEPENDENCY_CYCLE;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.LIMIT_EXCEEDED;
 
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.FileSystem;

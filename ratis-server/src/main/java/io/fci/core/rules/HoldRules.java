@@ -1,12 +1,12 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.LOCKED;
-import static io.fci.core.log.Refusal.Reason.RESOURCE_NOT_FOUND;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.LOCKED;
+import static io.fci.core.command.Refusal.Reason.RESOURCE_NOT_FOUND;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Command.Maintain.Subject;
-import io.fci.core.log.Command.Terms;
+import io.fci.core.command.Command;
+import io.fci.core.command.Command.Maintain.Subject;
+import io.fci.core.command.Command.Terms;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -16,8 +16,8 @@ import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceName;
-import io.fci.core.view.Overlooked;
-import io.fci.core.view.Times;
+import io.fci.core.status.Overlooked;
+import io.fci.core.status.Times;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;

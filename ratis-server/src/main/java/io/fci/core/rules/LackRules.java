@@ -1,9 +1,9 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.Lack;
@@ -14,8 +14,8 @@ import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
-import io.fci.core.view.GroupStates;
-import io.fci.core.view.GroupStates.GroupState;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,10 +1,10 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.STALE;
-import static io.fci.core.log.Refusal.Reason.UPGRADE_UNFINISHED;
+import static io.fci.core.command.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.UPGRADE_UNFINISHED;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Refusal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.State;

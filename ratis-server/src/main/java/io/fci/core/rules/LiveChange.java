@@ -1,6 +1,6 @@
 package io.fci.core.rules;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;

@@ -1,9 +1,9 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Life;

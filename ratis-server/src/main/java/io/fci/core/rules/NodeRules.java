@@ -1,23 +1,23 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_FOUND;
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_FOUND;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Evidence;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.explain.Waits;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.rules.TakeoverRules.Loss;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
-import io.fci.core.state.Life;
 import io.fci.core.state.GroupTable;
+import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Progress;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover.Proof;
 import io.fci.core.state.Teardown;
-import io.fci.core.view.Verdicts;
-import io.fci.core.view.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

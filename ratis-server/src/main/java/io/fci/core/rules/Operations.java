@@ -15,7 +15,7 @@ import io.fci.core.state.Operation.Step;
 import io.fci.core.state.Operation.Trigger;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ResourceState;
-import io.fci.core.view.GroupStates;
+import io.fci.core.status.GroupStates;
 import java.util.Optional;
 import java.util.OptionalLong;
 

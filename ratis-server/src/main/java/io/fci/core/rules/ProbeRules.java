@@ -1,8 +1,9 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
+import io.fci.core.placement.ProbeResults;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -21,7 +22,6 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
-import io.fci.core.view.ProbeResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

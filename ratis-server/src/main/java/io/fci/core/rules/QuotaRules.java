@@ -1,7 +1,7 @@
 package io.fci.core.rules;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Refusal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Footprint;

@@ -1,9 +1,9 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.WOULD_DISRUPT;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;

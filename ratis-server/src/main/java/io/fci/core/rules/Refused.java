@@ -1,6 +1,6 @@
 package io.fci.core.rules;
 
-import io.fci.core.log.Refusal;
+import io.fci.core.command.Refusal;
 
 /// Leaves a rule early with a refusal. Caught in [Cluster], never seen outside the core: there a refusal is a value.
 public final class Refused extends RuntimeException {

@@ -1,8 +1,8 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;

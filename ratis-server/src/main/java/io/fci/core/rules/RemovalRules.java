@@ -1,11 +1,12 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_DOWN;
-import static io.fci.core.log.Refusal.Reason.OPERATION_IN_PROGRESS;
-import static io.fci.core.log.Refusal.Reason.WOULD_DISRUPT;
-import static io.fci.core.log.Refusal.Reason.WOULD_LOSE_QUORUM;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_DOWN;
+import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
+import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
+import static io.fci.core.command.Refusal.Reason.WOULD_LOSE_QUORUM;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
+import io.fci.core.explain.Waits;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
@@ -18,7 +19,6 @@ import io.fci.core.state.Operation.Progress;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Next;
-import io.fci.core.view.Waits;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

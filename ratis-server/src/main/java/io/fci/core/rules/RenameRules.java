@@ -1,9 +1,9 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.GROUP_EXISTS;
-import static io.fci.core.log.Refusal.Reason.GROUP_ONLINE;
+import static io.fci.core.command.Refusal.Reason.GROUP_EXISTS;
+import static io.fci.core.command.Refusal.Reason.GROUP_ONLINE;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.Ownership.Owned;

@@ -1,9 +1,10 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.STALE;
 
-import io.fci.core.log.Command;
-import io.fci.core.log.Command.Report;
+import io.fci.core.command.Command;
+import io.fci.core.command.Command.Report;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -15,10 +16,9 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.ResourceState.Phase;
-import io.fci.core.view.GroupStates;
-import io.fci.core.view.GroupStates.GroupState;
-import io.fci.core.view.Times;
-import io.fci.core.view.Verdicts;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import io.fci.core.status.Times;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

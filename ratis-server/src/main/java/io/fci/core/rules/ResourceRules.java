@@ -1,10 +1,10 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_ELIGIBLE;
-import static io.fci.core.log.Refusal.Reason.OPERATION_IN_PROGRESS;
-import static io.fci.core.log.Refusal.Reason.RESOURCE_NOT_FOUND;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
+import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
+import static io.fci.core.command.Refusal.Reason.RESOURCE_NOT_FOUND;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;

@@ -1,5 +1,9 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.Deadlines;
+import io.fci.core.placement.FailoverBudget;
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.RetryTarget;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -14,12 +18,8 @@ import io.fci.core.state.ResourcePolicy.OnFailure;
 import io.fci.core.state.ResourcePolicy.Retry;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.ResourceState.Phase;
-import io.fci.core.view.Deadlines;
-import io.fci.core.view.FailoverBudget;
-import io.fci.core.view.GroupStates;
-import io.fci.core.view.GroupStates.GroupState;
-import io.fci.core.view.Placement;
-import io.fci.core.view.RetryTarget;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.Placement;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
@@ -11,7 +12,6 @@ import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceName;
-import io.fci.core.view.Placement;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

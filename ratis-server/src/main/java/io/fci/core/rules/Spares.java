@@ -1,6 +1,7 @@
 package io.fci.core.rules;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
+import io.fci.core.placement.Deadlines;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Foreign;
@@ -11,10 +12,9 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
-import io.fci.core.view.Deadlines;
-import io.fci.core.view.GroupStates;
-import io.fci.core.view.GroupStates.GroupState;
-import io.fci.core.view.Times;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import io.fci.core.status.Times;
 import java.util.Optional;
 import java.util.TreeSet;
 

@@ -1,10 +1,11 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.ADDRESS_IN_USE;
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_FOUND;
+import static io.fci.core.command.Refusal.Reason.ADDRESS_IN_USE;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_FOUND;
 
-import io.fci.core.log.Refusal;
+import io.fci.core.command.Refusal;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -14,7 +15,6 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.Address;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
-import io.fci.core.view.Verdicts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;

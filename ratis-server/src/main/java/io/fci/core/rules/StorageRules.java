@@ -1,6 +1,6 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;

@@ -1,8 +1,12 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.NODE_NOT_DOWN;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_DOWN;
 
-import io.fci.core.log.Command;
+import io.fci.core.command.Command;
+import io.fci.core.explain.Waits;
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.Verdict;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -18,10 +22,6 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.Takeover.Proof;
-import io.fci.core.view.Placement;
-import io.fci.core.view.Verdict;
-import io.fci.core.view.Verdicts;
-import io.fci.core.view.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.fci.core.rules;
 
-import static io.fci.core.log.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -11,7 +11,6 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.TunnelAddress;
-
 import java.util.List;
 import java.util.TreeMap;
 

@@ -1,13 +1,13 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Unowned;
-import io.fci.core.view.Placement;
-import io.fci.core.view.Verdicts;
 import java.util.Optional;
 import java.util.OptionalLong;
 

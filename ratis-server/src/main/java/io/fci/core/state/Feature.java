@@ -2,9 +2,9 @@ package io.fci.core.state;
 
 /// What is decided or recorded otherwise than by the first release. Nodes of two releases share a log while they are
 /// upgraded one after the other, and all must compute the same state from it. So each of these takes effect with one
-/// entry, [io.fci.core.log.Command.RaiseLevel], which is proposed when every node knows it.
+/// entry, [io.fci.core.command.Command.RaiseLevel], which is proposed when every node knows it.
 ///
-/// A rule asks `Feature.NAME.isIn(state)`; a command, or one with a new field, says what it [needs][io.fci.core.log.Command#needs].
+/// A rule asks `Feature.NAME.isIn(state)`; a command, or one with a new field, says what it [needs][io.fci.core.command.Command#needs].
 public enum Feature {
     /// A new specification restarts a group only where something that serves cannot go on; everything else is changed at once, and what
     /// failed starts as what it is now.

@@ -1,7 +1,7 @@
 package io.fci.core.state;
 
+import io.fci.core.fencing.FencingOrders.Trial;
 import io.fci.core.state.ResourceKind.Process;
-import io.fci.core.view.FencingOrders.Trial;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

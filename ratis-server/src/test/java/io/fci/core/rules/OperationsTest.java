@@ -2,7 +2,6 @@ package io.fci.core.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.rules.Turn;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Moment;
 import io.fci.core.state.Operation;

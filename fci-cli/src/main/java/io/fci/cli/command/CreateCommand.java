@@ -1,0 +1,151 @@
+package io.fci.cli.command;
+
+import io.fci.cli.file.GroupFile;
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.LimitOptions;
+import io.fci.cli.option.PlacementOptions;
+import io.fci.cli.option.ProcessOptions;
+import io.fci.cli.option.ReachOptions;
+import io.fci.cli.option.Waiting;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.GroupSecrets;
+import io.fci.cli.output.Json;
+import io.fci.cli.output.Output;
+import io.fci.cli.output.ShortLived;
+import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.Terminal;
+import io.fci.cli.output.Words;
+import io.fci.client.FailoverInstance;
+import io.fci.client.Groups;
+import io.fci.v1.Group;
+import io.fci.v1.GroupSpec.DesiredState;
+import io.fci.v1.GroupStatus;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/// `fci create`: the classic instance in one step, from its addresses to what clients use.
+@Command(name = "create", customSynopsis = {"fci create NAME [OPTION]...", "       fci create -f FILE [OPTION]...",
+        ""}, description = {"Creates a failover cluster instance and brings it online.", "",
+                "  fci create orders --ip 10.77.0.50/24 --name orders.fci.test \\",
+                "    --user nobody --check http:8080/ --process \\",
+                "  '/usr/bin/python3 -m http.server 8080 --directory /usr/share/common-licenses'",
+                ""}, mixinStandardHelpOptions = true, sortOptions = false)
+public final class CreateCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private Waiting waiting;
+
+    @ArgGroup(validate = false, order = 1, heading = "%nWhat clients reach it under:%n")
+    private ReachOptions reach = new ReachOptions();
+
+    @ArgGroup(validate = false, order = 2, heading = "%nWhat it runs:%n")
+    private ProcessOptions processes = new ProcessOptions();
+
+    @ArgGroup(validate = false, order = 3, heading = "%nHow much each of its processes may take:%n")
+    private LimitOptions limits = new LimitOptions();
+
+    @ArgGroup(validate = false, order = 4, heading = "%nWhere it runs:%n")
+    private PlacementOptions placement = new PlacementOptions();
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the group.")
+    private String name;
+
+    @Option(names = {"-f",
+            "--file"}, paramLabel = "FILE", description = "The group as YAML or JSON, instead of a name and what describes it here; fci validate-group looks at it first.")
+    private Path file;
+
+    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is, for people.")
+    private String description;
+
+    @Option(names = "--offline", description = "Create it, but do not start it.")
+    private boolean offline;
+
+    CreateCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        var wanted = group();
+        try (var client = connection.open()) {
+            var committed = client.groups()
+                    .create(GroupSecrets.restored(wanted, client.groups()::get),
+                            r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
+            committed.operation().ifPresent(handle -> waiting.follow(client, handle, terminal, output.format()));
+            var group = waiting.dryRun() ? committed.group() : latest(client.groups(), committed);
+            show(group);
+            return committed.operation().isPresent() && waiting.waits()
+                    ? ShortLived.exit(group, terminal)
+                    : ExitCode.OK.number();
+        }
+    }
+
+    private Group group() {
+        if (file != null) {
+            if (name != null || reach.isGiven() || processes.isGiven()) {
+                throw new ParameterException(spec.commandLine(),
+                        "a group is described by a file or by options, not by both");
+            }
+            var read = GroupFile.read(file).toBuilder();
+            if (offline) {
+                read.getSpecBuilder().setDesiredState(DesiredState.DESIRED_STATE_OFFLINE);
+            }
+            return read.build();
+        }
+        if (name == null) {
+            throw new ParameterException(spec.commandLine(), "give the group a name, or a file with -f");
+        }
+        var instance = FailoverInstance.named(name).description(description);
+        placement.addTo(instance);
+        reach.addTo(instance);
+        processes.resources(limits).forEach(instance::resource);
+        if (offline) {
+            instance.offline();
+        }
+        return instance.toGroup();
+    }
+
+    /// What is stored is known; where it runs by now is worth a look.
+    private static Group latest(Groups groups, Groups.Committed committed) {
+        return committed.operation().isPresent() ? groups.get(committed.group().getName()) : committed.group();
+    }
+
+    private void show(Group group) {
+        switch (output.format()) {
+            case JSON -> terminal.line(Json.text(group));
+            case NAME -> terminal.line(ShortNames.of(group.getName()));
+            case TABLE -> terminal.line(sentence(group));
+        }
+    }
+
+    private String sentence(Group group) {
+        var shown = ShortNames.of(group.getName());
+        if (waiting.dryRun()) {
+            return shown + " can be created. Nothing was changed.";
+        }
+        var reach = group.getStatus().hasInstance()
+                ? ": " + group.getStatus().getInstance().getNetworkName() + " ("
+                        + String.join(", ", group.getStatus().getInstance().getAddressesList()) + ")"
+                : "";
+        return group.getStatus().getState() == GroupStatus.State.STATE_ONLINE
+                ? terminal.mark(true) + shown + " is online on " + ShortNames.of(group.getStatus().getOwner()) + reach
+                : shown + " is created, " + Words.of(group.getStatus().getState()) + reach;
+    }
+}

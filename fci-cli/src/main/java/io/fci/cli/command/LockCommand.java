@@ -1,0 +1,68 @@
+package io.fci.cli.command;
+
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.FullNames;
+import io.fci.cli.option.HoldTerms;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.Terminal;
+import io.fci.v1.SetLockRequest;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `fci lock` and `fci unlock`.
+@Command(mixinStandardHelpOptions = true)
+public abstract sealed class LockCommand implements Callable<Integer> {
+    private final Terminal terminal;
+    private final boolean on;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private HoldTerms terms;
+
+    @Parameters(paramLabel = "GROUP/RESOURCE", description = "The resource.")
+    private String resource;
+
+    private LockCommand(Terminal terminal, boolean on) {
+        this.terminal = terminal;
+        this.on = on;
+    }
+
+    @Command(name = "lock", description = "Nobody may start, stop, move, change or delete a resource or its group, as during a backup. The cluster still restarts what fails and takes over from a lost node.")
+    public static final class On extends LockCommand {
+        On(Terminal terminal) {
+            super(terminal, true);
+        }
+    }
+
+    @Command(name = "unlock", description = "Ends a lock.")
+    public static final class Off extends LockCommand {
+        Off(Terminal terminal) {
+            super(terminal, false);
+        }
+    }
+
+    @Override
+    public Integer call() {
+        var full = FullNames.resource(spec, resource);
+        try (var client = connection.open()) {
+            client.holds().lock(full, (SetLockRequest.Builder r) -> {
+                r.setOn(on).setReason(terms.reason()).setRequestId(terms.requestId()).setValidateOnly(terms.dryRun());
+                terms.duration().ifPresent(r::setDuration);
+            });
+        }
+        terminal.line(terms.dryRun()
+                ? "It can be done. Nothing was changed."
+                : terminal.mark(true) + resource + (on
+                        ? " is locked" + terms.until("fci unlock " + resource)
+                        : " is not locked."));
+        return ExitCode.OK.number();
+    }
+}

@@ -1,0 +1,118 @@
+package io.fci.cli.command;
+
+import com.google.protobuf.util.Timestamps;
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.FullNames;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.GroupSecrets;
+import io.fci.cli.output.Json;
+import io.fci.cli.output.Output;
+import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.Terminal;
+import io.fci.v1.GetGroupRequest;
+import io.fci.v1.ReadOptions;
+import io.fci.v1.ReadOptions.Consistency;
+import io.fci.v1.ReadOutputRequest;
+import io.fci.v1.ReadOutputResponse;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `fci logs`.
+@Command(name = "logs", description = "Shows what the processes of a group printed, on every node where they ran; what was printed last is at the end.", mixinStandardHelpOptions = true)
+public final class LogsCommand implements Callable<Integer> {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT)
+            .withZone(ZoneId.systemDefault());
+
+    private final Terminal terminal;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Parameters(paramLabel = "GROUP[/RESOURCE]", description = "All processes of a group, or one.")
+    private String name;
+
+    @Option(names = {"-f",
+            "--follow"}, description = "Go on with what is printed from now on, wherever the group is, until interrupted.")
+    private boolean follow;
+
+    @Option(names = {"-n",
+            "--lines"}, paramLabel = "LINES", defaultValue = "100", description = "Most lines of each process on each node to begin with. Default: ${DEFAULT-VALUE}.")
+    private int lines;
+
+    @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Only what was printed on this node.")
+    private String node;
+
+    @Option(names = "--local", description = "Works without a majority.")
+    private boolean local;
+
+    @Option(names = "--show-secrets", description = "Also the values of the group that are called like secrets.")
+    private boolean showSecrets;
+
+    private String shown = "";
+
+    LogsCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        var request = ReadOutputRequest.newBuilder().setName(FullNames.groupOrResource(spec, name)).setLines(lines)
+                .setNode(node).setFollow(follow).setRead(ReadOptions.newBuilder().setConsistency(local
+                        ? Consistency.CONSISTENCY_LOCAL
+                        : Consistency.CONSISTENCY_LINEARIZABLE))
+                .build();
+        try (var client = connection.open(); var printed = client.output(request)) {
+            var discreet = showSecrets
+                    ? UnaryOperator.<String>identity()
+                    : GroupSecrets
+                            .hiding(client.groups().read(GetGroupRequest.newBuilder().setName(name.split("/", 2)[0])
+                                    .setRead(request.getRead()).build()).getGroup());
+            while (!terminal.broken() && printed.hasNext()) {
+                var part = printed.next();
+                show(part.toBuilder().clearLines().addAllLines(part.getLinesList().stream().map(discreet).toList())
+                        .build());
+            }
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void show(ReadOutputResponse part) {
+        switch (output.format()) {
+            case JSON -> terminal.line(Json.text(part.toBuilder().clearHeader().clearPlace().build()));
+            case NAME -> part.getLinesList().forEach(terminal::line);
+            case TABLE -> {
+                if (!part.getMissing().isEmpty()) {
+                    terminal.note(part.getMissing() + ": what was printed there is not shown");
+                    return;
+                }
+                var whose = name.split("/", 2)[0] + "/" + ShortNames.of(part.getResource()) + " on "
+                        + ShortNames.of(part.getNode());
+                if (!whose.equals(shown)) {
+                    terminal.line((shown.isEmpty() ? "" : "\n") + "==> " + whose + ", " + time(part) + " <==");
+                    shown = whose;
+                }
+                part.getLinesList().forEach(terminal::line);
+            }
+        }
+    }
+
+    private static String time(ReadOutputResponse part) {
+        return TIME.format(Instant.ofEpochMilli(Timestamps.toMillis(part.getWritten())));
+    }
+}

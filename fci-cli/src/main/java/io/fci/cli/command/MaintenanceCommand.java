@@ -1,0 +1,79 @@
+package io.fci.cli.command;
+
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.FullNames;
+import io.fci.cli.option.HoldTerms;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.Terminal;
+import io.fci.client.FciClient;
+import io.fci.v1.SetMaintenanceRequest;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `fci maintenance`.
+@Command(name = "maintenance", description = "While it lasts, the health of a group, a resource or everything on a node is not looked at: what ends stays ended. A lost node is taken over all the same.", mixinStandardHelpOptions = true)
+public final class MaintenanceCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private HoldTerms terms;
+
+    @Parameters(paramLabel = "NAME", description = "GROUP, GROUP/RESOURCE or nodes/NODE.")
+    private String name;
+
+    @Option(names = "--off", description = "It is over: everything is checked at once.")
+    private boolean off;
+
+    MaintenanceCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        // Short names are those of groups and their resources.
+        var full = name.startsWith("nodes/") || name.startsWith("groups/")
+                ? name
+                : FullNames.groupOrResource(spec, name);
+        try (var client = connection.open()) {
+            if (off) {
+                ended(client, full).forEach(terminal::note);
+            }
+            client.holds().maintenance(full, (SetMaintenanceRequest.Builder r) -> {
+                r.setOn(!off).setReason(terms.reason()).setRequestId(terms.requestId()).setValidateOnly(terms.dryRun());
+                terms.duration().ifPresent(r::setDuration);
+            });
+        }
+        terminal.line(terms.dryRun()
+                ? "It can be done. Nothing was changed."
+                : terminal.mark(true) + name + (off
+                        ? " is not in maintenance any more: its health is looked at."
+                        : " is in maintenance" + terms.until("fci maintenance " + name + " --off")));
+        return ExitCode.OK.number();
+    }
+
+    /// Said before it happens: who started it by hand meanwhile would have it twice.
+    private static List<String> ended(FciClient client, String name) {
+        var groups = name.startsWith("nodes/")
+                ? client.groups().list().stream().filter(group -> group.getStatus().getOwner().equals(name)).toList()
+                : List.of(client.groups().get(name.replaceFirst("/resources/.*", "")));
+        return groups.stream().flatMap(group -> group.getStatus().getResourcesList().stream())
+                .filter(resource -> !resource.getEnded().isEmpty())
+                .filter(resource -> !name.contains("/resources/") || resource.getName().equals(name))
+                .map(resource -> "warning: " + ShortNames.of(resource.getName()) + " of "
+                        + resource.getName().split("/")[1] + " ended meanwhile (" + resource.getEnded()
+                        + ") and is started again now; end what you started by hand")
+                .toList();
+    }
+}

@@ -1,0 +1,18 @@
+package io.fci.cli.command;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParameterException;
+
+/// `fci network`: what addresses can be put where.
+@Command(name = "network", description = "The networks that nodes are in, as the nodes tell them.", subcommands = {
+        NetworkListCommand.class}, synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true)
+public final class NetworkCommand implements Runnable {
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "say what to do with networks: list");
+    }
+}

@@ -1,0 +1,85 @@
+package io.fci.cli.command;
+
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.FullNames;
+import io.fci.cli.option.Waiting;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.OperationResult;
+import io.fci.cli.output.Output;
+import io.fci.cli.output.Terminal;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/// `fci resource`.
+@Command(name = "resource", description = "Does something with one resource of a group that is wanted online: takes it offline and keeps it so, brings it online, restarts it, or takes it for failed to try its policy. Or lists what can be a resource.", subcommands = {
+        ResourceTypesCommand.class}, mixinStandardHelpOptions = true)
+public final class ResourceCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private Waiting waiting;
+
+    /// Both are needed, but not by what is listed below.
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ACT", description = "online, offline, restart or fail.")
+    private Act act;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "GROUP/RESOURCE", description = "The resource.")
+    private String resource;
+
+    private enum Act {
+        ONLINE, OFFLINE, RESTART, FAIL
+    }
+
+    ResourceCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        if (resource == null) {
+            throw new ParameterException(spec.commandLine(),
+                    "say what to do: online, offline, restart or fail, each with GROUP/RESOURCE, or types");
+        }
+        var name = FullNames.resource(spec, resource);
+        try (var client = connection.open()) {
+            var resources = client.resources();
+            var handle = switch (act) {
+                case ONLINE -> resources.bringOnline(name, waiting.requestId(), waiting.dryRun());
+                case OFFLINE -> resources.takeOffline(name, waiting.requestId(), waiting.dryRun());
+                case RESTART -> resources.restart(name, waiting.requestId(), waiting.dryRun());
+                case FAIL -> resources.fail(name, waiting.requestId(), waiting.dryRun());
+            };
+            if (handle.isEmpty()) {
+                terminal.line(waiting.dryRun()
+                        ? "It can be done. Nothing was changed."
+                        : terminal.mark(true) + done());
+                return ExitCode.OK.number();
+            }
+            var ended = waiting.follow(client, handle.get(), terminal, output.format());
+            OperationResult.show(ended, terminal, output.format(), () -> terminal.mark(true) + done());
+        }
+        return ExitCode.OK.number();
+    }
+
+    private String done() {
+        return switch (act) {
+            case ONLINE -> resource + " is online.";
+            case OFFLINE -> resource + " is kept offline, until fci resource online " + resource + ".";
+            case RESTART -> resource + " was restarted.";
+            case FAIL -> resource + " was taken for failed, and its policy was followed.";
+        };
+    }
+}

@@ -1,0 +1,102 @@
+package io.fci.cli.command;
+
+import com.google.protobuf.FieldMask;
+import io.fci.cli.file.GroupFile;
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.Waiting;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.GroupSecrets;
+import io.fci.cli.output.Json;
+import io.fci.cli.output.Output;
+import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.Terminal;
+import io.fci.cli.output.Words;
+import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `fci update`.
+@Command(name = "update", description = "Makes a group what a file says. What would restart or move it is refused unless you say how.", mixinStandardHelpOptions = true, footer = {
+        "",
+        "  fci get group orders -o json > orders.json    # then edit it",
+        "  fci update -f orders.json --dry-run",
+        "",
+        "A file with the etag of the group as it was read is refused when somebody else has changed the group since."})
+public final class UpdateCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private Waiting waiting;
+
+    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE", description = "The group, as YAML or JSON.")
+    private Path file;
+
+    @Option(names = "--allow-disruption", description = "Restart or move now what the change restarts or moves.")
+    private boolean allowDisruption;
+
+    @Option(names = "--defer", description = "What would have to be restarted stays as it is until it is started next.")
+    private boolean defer;
+
+    UpdateCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        var wanted = GroupFile.readWithEtag(file);
+        if (!wanted.hasSpec()) {
+            throw new IllegalArgumentException(file + " does not say what the group is: it has no spec");
+        }
+        try (var client = connection.open()) {
+            var whole = GroupSecrets.restored(wanted, client.groups()::get);
+            var committed = client.groups().update(whole, r -> r.setRequestId(waiting.requestId())
+                    .setValidateOnly(waiting.dryRun())
+                    // All of both, also where the file has no labels any more.
+                    .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))
+                    .setAllowDisruption(allowDisruption)
+                    .setDefer(defer));
+            committed.operation().ifPresent(handle -> waiting.follow(client, handle, terminal, output.format()));
+            show(committed.operation().isPresent() && !waiting.dryRun()
+                    ? client.groups().get(committed.group().getName())
+                    : committed.group());
+        }
+        return ExitCode.OK.number();
+    }
+
+    private void show(Group group) {
+        switch (output.format()) {
+            case JSON -> terminal.line(Json.text(group));
+            case NAME -> terminal.line(ShortNames.of(group.getName()));
+            case TABLE -> terminal.line(sentence(group));
+        }
+    }
+
+    private String sentence(Group group) {
+        var shown = ShortNames.of(group.getName());
+        if (waiting.dryRun()) {
+            return shown + " can be changed. Nothing was changed.";
+        }
+        var waits = group.getStatus().getPendingRestartList();
+        return terminal.mark(true) + shown + " is at generation " + group.getMeta().getGeneration() + ", "
+                + Words.of(group.getStatus().getState())
+                + (group.getStatus().getState() == GroupStatus.State.STATE_ONLINE
+                        ? " on " + ShortNames.of(group.getStatus().getOwner())
+                        : "")
+                + (waits.isEmpty()
+                        ? ""
+                        : "; " + waits.stream().map(ShortNames::of).collect(Collectors.joining(", "))
+                                + (waits.size() == 1 ? " changes when it is" : " change when they are")
+                                + " started next");
+    }
+}

@@ -1,0 +1,36 @@
+package io.fci.cli.option;
+
+import io.fci.v1.Ocf;
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// An OCF resource agent with its parameters, as it is typed: 'heartbeat:Dummy state=/run/dummy'.
+final class OcfConverter implements ITypeConverter<Ocf> {
+    @Override
+    public Ocf convert(String text) {
+        var words = words(text);
+        if (words.isEmpty()) {
+            throw new TypeConversionException(
+                    "no OCF agent is named; write its provider and type, like heartbeat:pgsql");
+        }
+        var ocf = Ocf.newBuilder().setAgent(words.getFirst());
+        for (var word : words.subList(1, words.size())) {
+            int equals = word.indexOf('=');
+            if (equals < 1) {
+                throw new TypeConversionException("'" + word + "' is no parameter of " + ocf.getAgent()
+                        + "; write NAME=VALUE");
+            }
+            ocf.putParameters(word.substring(0, equals), word.substring(equals + 1));
+        }
+        return ocf.build();
+    }
+
+    private static List<String> words(String text) {
+        try {
+            return ShellWords.split(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.fci.cli.option;
+
+import io.fci.cli.file.BoundedYaml;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/// The cluster that this machine is a node of, as its node file tells: whoever types a command there names no endpoint.
+///
+/// @param endpoints of all nodes, that of this machine first
+/// @param tls where the client's certificate lies, if the nodes ask for one
+record OwnCluster(List<String> endpoints, Optional<Path> tls) {
+    private static final String API_PORT = "7400";
+    private static final String CLIENT = "client";
+
+    /// Empty: there is no node file that this user can read.
+    ///
+    /// @throws IllegalArgumentException with one sentence, when it is none
+    static Optional<OwnCluster> in(Path directory) {
+        var file = directory.resolve("node.yaml");
+        if (!Files.isReadable(file)) {
+            return Optional.empty();
+        }
+        try {
+            var top = entries(BoundedYaml.parse(BoundedYaml.text(file)).orElse(null));
+            var nodes = entries(top.get("nodes"));
+            if (nodes.isEmpty()) {
+                throw new IllegalArgumentException("names no nodes");
+            }
+            var port = scalar(entries(top.get("ports")).get("api")).orElse(API_PORT);
+            return Optional.of(new OwnCluster(endpoints(nodes, scalar(top.get("node")).orElse(""), port),
+                    top.containsKey("tls") ? Optional.of(directory.resolve(CLIENT)) : Optional.empty()));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " " + e.getMessage() + "; give --endpoint", e);
+        }
+    }
+
+    /// The certificate directory for a command that names its endpoints. Empty if this machine is not a node, has no
+    /// such directory, or belongs to a cluster without TLS.
+    static Optional<Path> installedCertificates(Path directory) {
+        var client = directory.resolve(CLIENT);
+        if (!Files.isDirectory(client) || !Files.exists(directory.resolve("node.yaml"))) {
+            return Optional.empty();
+        }
+        try {
+            return in(directory).map(OwnCluster::tls).orElse(Optional.of(client));
+        } catch (IllegalArgumentException e) {
+            // Naming an endpoint is the remedy for a broken node file, so it must not depend on that file.
+            return Optional.of(client);
+        }
+    }
+
+    private static Map<String, Node> entries(Node node) {
+        var entries = new LinkedHashMap<String, Node>();
+        if (node instanceof MappingNode mapping) {
+            mapping.getValue().forEach(
+                    entry -> scalar(entry.getKeyNode()).ifPresent(key -> entries.put(key, entry.getValueNode())));
+        }
+        return entries;
+    }
+
+    private static Optional<String> scalar(Node node) {
+        return node instanceof ScalarNode scalar ? Optional.of(scalar.getValue()) : Optional.empty();
+    }
+
+    private static List<String> endpoints(Map<String, Node> nodes, String own, String port) {
+        var endpoints = new ArrayList<String>();
+        nodes.forEach((name, address) -> {
+            var text = scalar(address).filter(value -> !value.isEmpty()).orElseThrow(
+                    () -> new IllegalArgumentException("has no address for node " + BoundedYaml.excerpt(name)));
+            endpoints.add(name.equals(own) ? 0 : endpoints.size(),
+                    (text.indexOf(':') < 0 ? text : "[" + text + "]") + ":" + port);
+        });
+        return endpoints;
+    }
+}

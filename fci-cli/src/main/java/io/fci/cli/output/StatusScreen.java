@@ -1,0 +1,160 @@
+package io.fci.cli.output;
+
+import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.Node;
+import io.fci.v1.NodeStatus;
+import io.fci.v1.ResourceStatus;
+import io.fci.v1.ResponseHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The one screen of `fci status`: what needs attention, then what there is.
+///
+/// @param quorum the answer reflects a majority; without, it is one node's memory
+public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> groups, boolean quorum) {
+    /// @param detailed with the resources of the groups
+    public List<String> lines(boolean detailed) {
+        var lines = new ArrayList<String>();
+        lines.add(headline());
+        var attention = attention();
+        if (!attention.isEmpty()) {
+            lines.add("");
+            lines.add("  ATTENTION");
+            attention.forEach(a -> lines.add("  ! " + a));
+        }
+        lines.add("");
+        lines.addAll(Tables.nodes("  ", nodes, header.getLeader()));
+        lines.add("");
+        if (groups.isEmpty()) {
+            lines.add("  no groups");
+        } else {
+            lines.addAll(Tables.groups("  ", groups));
+        }
+        if (detailed) {
+            for (var group : groups) {
+                lines.add("");
+                lines.addAll(Tables.resources("  ", group));
+                group.getStatus().getObstaclesList().forEach(each -> lines.add("  " + ShortNames.of(each.getNode())
+                        + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()));
+                group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
+                        + ShortNames.of(name)
+                        + ": a partitioned owner runs its stop action after the lease has expired"));
+                lines.add("  if its node is lost, another one takes over "
+                        + Takeovers.words(group.getSpec().getSafety().getTakeover()));
+            }
+        }
+        return lines;
+    }
+
+    public String json() {
+        return new Json().with("cluster", header).with("nodes", nodes).with("groups", groups).toString();
+    }
+
+    private String headline() {
+        long up = nodes.stream().filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count();
+        var leader = header.getLeader().isEmpty() ? "no leader" : "leader " + ShortNames.of(header.getLeader());
+        return quorum
+                ? "%s  %d of %d nodes up, %s, revision %d".formatted(attention().isEmpty() ? "OK" : "DEGRADED", up,
+                        nodes.size(), leader, header.getRevision())
+                // Who is up nobody knows.
+                : "NO QUORUM  %s, revision %d. What follows is what %s knew%s".formatted(leader, header.getRevision(),
+                        ShortNames.of(header.getNode()),
+                        header.hasStaleness() ? " " + header.getStaleness().getSeconds() + "s ago" : "");
+    }
+
+    private List<String> attention() {
+        var lines = new ArrayList<String>();
+        for (var node : nodes) {
+            var name = ShortNames.of(node.getName());
+            if (node.getStatus().getState() == NodeStatus.State.STATE_DOWN) {
+                lines.add(name + " is down: " + node.getStatus().getDownReason());
+            }
+            if (node.getStatus().getState() == NodeStatus.State.STATE_FENCING) {
+                lines.add(name + " is being fenced: " + node.getStatus().getFencingProgress());
+            }
+            for (var device : node.getStatus().getFencingDevicesList()) {
+                if (device.hasFailure()) {
+                    lines.add("fencing of " + name + ": device " + device.getId() + ": " + Tables.test(device));
+                }
+            }
+        }
+        header.getNoticesList().forEach(notice -> lines.add(notice.getMessage()));
+        if (noneToSpare()) {
+            lines.add("if another node is lost, everything stops, because no majority is left");
+        }
+        for (var group : groups) {
+            attention(group).ifPresent(lines::add);
+            for (var warning : group.getStatus().getWarningsList()) {
+                // A blocked group has named the cause in its own line.
+                if (!group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait()
+                        || !warning.getBlocksStart()) {
+                    lines.add(warning(group, warning));
+                }
+            }
+        }
+        return lines;
+    }
+
+    private static String warning(Group group, GroupStatus.Warning warning) {
+        var resource = warning.getResource();
+        return ShortNames.of(group.getName()) + resource.substring(resource.lastIndexOf('/')) + ": "
+                + ShortNames.of(warning.getNode()) + " " + warning.getMessage()
+                + (warning.getBlocksStart() ? "; failover is blocked" : "");
+    }
+
+    /// Each node that is up is needed by everything.
+    private boolean noneToSpare() {
+        return quorum && nodes.size() > 1 && nodes.stream()
+                .filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count() == nodes.size() / 2 + 1;
+    }
+
+    private Optional<String> attention(Group group) {
+        var name = ShortNames.of(group.getName());
+        var status = group.getStatus();
+        return switch (status.getState()) {
+            case STATE_FAILED, STATE_BLOCKED -> Optional.of(
+                    name + " is " + Words.of(status.getState()) + ": " + status.getFailure().getMessage());
+            case STATE_RECOVERING -> Optional.of(name + " is recovering since "
+                    + Tables.since(status.getWait().getSince()) + ": " + status.getFailure().getMessage()
+                    + status.getFailure().getSuggestionsList().stream()
+                            .map(s -> "; " + s.getText() + ": " + s.getCommand())
+                            .collect(Collectors.joining()));
+            case STATE_STARTING, STATE_STOPPING -> Optional.of(name + " is " + Words.of(status.getState())
+                    + " on " + ShortNames.of(status.getOwner()) + because(status) + awaited(status)
+                    + (status.getProbeWait().isEmpty() ? "" : "; " + status.getProbeWait()));
+            case STATE_ONLINE, STATE_PARTIALLY_ONLINE -> status.hasFailure()
+                    ? Optional.of(name + " is online, but " + status.getFailure().getMessage())
+                    : ended(status).isPresent()
+                            ? Optional.of(name + " is in maintenance, and " + ended(status).get())
+                            : status.getStandbyNodesCount() > 0 || noneToSpare()
+                                    ? Optional.empty()
+                                    : Optional.of(name + " is online, but no other node may run it" + others(status));
+            case STATE_OFFLINE, STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+        };
+    }
+
+    private static String others(GroupStatus status) {
+        var why = status.getObstaclesList().stream().filter(each -> !each.getNode().equals(status.getOwner()))
+                .map(each -> ShortNames.of(each.getNode()) + " " + each.getMessage()).collect(Collectors.joining("; "));
+        return why.isEmpty() ? "" : ": " + why;
+    }
+
+    /// Nothing follows from it, so somebody has to know.
+    private static Optional<String> ended(GroupStatus status) {
+        return status.getResourcesList().stream().filter(resource -> !resource.getEnded().isEmpty()).findFirst()
+                .map(resource -> ShortNames.of(resource.getName()) + " has ended: " + resource.getEnded());
+    }
+
+    private static String awaited(GroupStatus status) {
+        return status.getResourcesList().stream().filter(ResourceStatus::hasStop)
+                .map(resource -> "; " + ShortNames.of(resource.getName()) + ": " + Words.of(resource.getStop()))
+                .collect(Collectors.joining());
+    }
+
+    private static String because(GroupStatus status) {
+        return status.getOperation().isEmpty() ? "" : " (" + status.getLastChange().getMessage() + ")";
+    }
+}

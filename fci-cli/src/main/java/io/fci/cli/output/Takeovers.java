@@ -1,0 +1,28 @@
+package io.fci.cli.output;
+
+import io.fci.v1.SafetyPolicy.Takeover;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Takeover policies as they are typed.
+public final class Takeovers implements ITypeConverter<Takeover> {
+    /// When that happens, after "another node takes over".
+    static String words(Takeover takeover) {
+        return switch (takeover) {
+            case TAKEOVER_LEASE_AND_FENCE -> "when that is confirmed to be off, by fencing or by a person";
+            case TAKEOVER_MANUAL -> "when a person has confirmed that it is off";
+            case TAKEOVER_LEASE, TAKEOVER_UNSPECIFIED, UNRECOGNIZED -> "when its lease is over";
+        };
+    }
+
+    @Override
+    public Takeover convert(String value) {
+        return switch (value) {
+            case "lease" -> Takeover.TAKEOVER_LEASE;
+            case "lease-and-fence" -> Takeover.TAKEOVER_LEASE_AND_FENCE;
+            case "manual" -> Takeover.TAKEOVER_MANUAL;
+            default -> throw new TypeConversionException(
+                    "a takeover policy is lease, lease-and-fence or manual, not '" + value + "'");
+        };
+    }
+}

@@ -1,0 +1,64 @@
+package io.fci.cli.output;
+
+import io.fci.client.FciException;
+import io.fci.client.OperationFailedException;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// What to type after a refusal: an option of the same command, or another command. The cluster's own sentence is for callers of all kinds.
+public final class WaysOut {
+    private WaysOut() {}
+
+    /// To follow the sentence; empty: there is none that is always right.
+    public static String of(FciException refusal, CommandSpec command) {
+        var options = allowing(refusal).filter(option -> command.findOption(option) != null)
+                .collect(Collectors.joining(" or "));
+        var way = options.isEmpty() ? before(refusal, command.name()) : options;
+        return way.isEmpty() ? "" : " (" + way + ")";
+    }
+
+    private static Stream<String> allowing(FciException refusal) {
+        var message = refusal.getMessage();
+        return switch (refusal.reason()) {
+            // Not every change can wait.
+            case ERROR_REASON_WOULD_DISRUPT ->
+                Stream.of("--allow-disruption", message.contains("defer") ? "--defer" : "");
+            case ERROR_REASON_GROUP_ONLINE -> Stream.of("--force");
+            case ERROR_REASON_OPERATION_IN_PROGRESS ->
+                Stream.of("--preempt", message.contains("with force") ? "--force" : "");
+            default -> refusal instanceof OperationFailedException && message.contains("has nowhere to go")
+                    ? Stream.of("--force")
+                    : Stream.of();
+        };
+    }
+
+    /// What has to be done first.
+    private static String before(FciException refusal, String command) {
+        boolean removes = command.equals("remove");
+        return filled(switch (refusal.reason()) {
+            case ERROR_REASON_LOCKED -> "fci unlock {group}/{resource}";
+            case ERROR_REASON_GROUP_ONLINE -> command.equals("rename") ? "fci offline {name}" : "";
+            case ERROR_REASON_NODE_NOT_DOWN -> removes
+                    ? "fci drain {node}, then on that machine: systemctl stop fci"
+                    : command.equals("confirm-down") ? "fci node fence {node}" : "";
+            case ERROR_REASON_OPERATION_IN_PROGRESS -> removes ? "fci node confirm-down {node}" : "";
+            case ERROR_REASON_WOULD_LOSE_QUORUM -> removes ? "fci drain {node}" : "";
+            case ERROR_REASON_WOULD_DISRUPT -> removes ? "fci update, fci node fencing" : "";
+            case ERROR_REASON_FENCING_UNAVAILABLE -> "fci node fencing {node} --set, fci node confirm-down {node}";
+            case ERROR_REASON_NODE_NOT_ELIGIBLE ->
+                refusal.getMessage().contains("it is paused") ? "fci resume {node}" : "";
+            default -> "";
+        }, refusal.metadata());
+    }
+
+    /// With the facts of the refusal; empty when one is missing, as from a node of another release.
+    private static String filled(String words, Map<String, String> facts) {
+        var filled = words;
+        for (var fact : facts.entrySet()) {
+            filled = filled.replace("{" + fact.getKey() + "}", fact.getValue());
+        }
+        return filled.contains("{") ? "" : filled;
+    }
+}

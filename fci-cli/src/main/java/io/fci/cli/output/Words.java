@@ -1,0 +1,81 @@
+package io.fci.cli.output;
+
+import com.google.protobuf.ProtocolMessageEnum;
+import com.google.protobuf.Timestamp;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.Hold;
+import io.fci.v1.NodeStatus;
+import io.fci.v1.Operation;
+import io.fci.v1.Stop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+
+/// States as words: STATE_PARTIALLY_ONLINE is "partially online".
+public final class Words {
+    private Words() {}
+
+    public static String of(GroupStatus.State state) {
+        return word(state, "STATE_");
+    }
+
+    /// "online, maintenance, locked".
+    static String of(GroupStatus status) {
+        return of(status.getState()) + (status.hasMaintenance() ? ", maintenance" : "")
+                + (status.getResourcesList().stream().anyMatch(r -> r.hasLock()) ? ", locked" : "");
+    }
+
+    /// "locked: backup (alice), until ...".
+    static String of(String what, Hold hold) {
+        var who = hold.getBy().isEmpty() ? "" : " (" + hold.getBy() + ")";
+        return what + (hold.getReason().isEmpty() ? "" : ": " + hold.getReason()) + who + (hold.hasUntil()
+                ? ", until " + Instant.ofEpochSecond(hold.getUntil().getSeconds())
+                : "");
+    }
+
+    /// "SIGTERM 12s ago, killed in 48s".
+    static String of(Stop stop) {
+        var now = Instant.now();
+        var left = Duration.between(now, instant(stop.getForced()));
+        return stop.getSignal() + " " + DurationText.ago(Duration.between(instant(stop.getSince()), now)) + " ago, "
+                + (left.isPositive()
+                        ? "killed in " + DurationText.ago(left)
+                        : "being killed unless it has asked for more time");
+    }
+
+    private static Instant instant(Timestamp time) {
+        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
+    }
+
+    public static String of(NodeStatus.State state) {
+        return word(state, "STATE_");
+    }
+
+    /// "up, drained"; what keeps it from being drained, if anything does.
+    static String of(io.fci.v1.Node node) {
+        var state = of(node.getStatus().getState());
+        return state + (node.getSpec().getDrained() ? ", " + drain(node.getStatus()) : "")
+                + (node.getStatus().hasMaintenance() ? ", maintenance" : "");
+    }
+
+    private static String drain(NodeStatus status) {
+        return switch (status.getDrain().getState()) {
+            case STATE_RUNNING -> "draining";
+            case STATE_DONE -> "drained";
+            case STATE_FAILED -> "drain failed";
+            case STATE_NOT_STARTED, STATE_UNSPECIFIED, UNRECOGNIZED -> "paused";
+        };
+    }
+
+    public static String of(Operation.State state) {
+        return word(state, "STATE_");
+    }
+
+    public static String of(Operation.Kind kind) {
+        return word(kind, "KIND_");
+    }
+
+    private static String word(ProtocolMessageEnum value, String prefix) {
+        return value.toString().replaceFirst("^" + prefix, "").toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

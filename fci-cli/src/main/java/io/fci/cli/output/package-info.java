@@ -1,0 +1,2 @@
+/// Tables, JSON, hints and exit codes: everything that `fci` prints.
+package io.fci.cli.output;

@@ -1,0 +1,59 @@
+package io.fci.cli.option;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OwnClusterTest {
+    @TempDir
+    private Path directory;
+
+    private OwnCluster cluster(String nodeFile) throws IOException {
+        Files.writeString(directory.resolve("node.yaml"), nodeFile);
+        return OwnCluster.in(directory).orElseThrow();
+    }
+
+    @Test
+    void explicitEndpointsUseTheInstalledCertificatesUnlessTheClusterHasNoTls() throws IOException {
+        cluster("nodes: {<<: {n1: 10.0.0.1}}\ntls: {ca: /ca.pem}\n");
+        assertThat(OwnCluster.installedCertificates(directory)).isEmpty();
+        var client = Files.createDirectory(directory.resolve("client"));
+        assertThat(OwnCluster.installedCertificates(directory)).contains(client);
+        Files.writeString(directory.resolve("node.yaml"), "[".repeat(5_000));
+        assertThat(OwnCluster.installedCertificates(directory)).contains(client);
+        cluster("nodes: {n1: 10.0.0.1}\n");
+        assertThat(OwnCluster.installedCertificates(directory)).isEmpty();
+    }
+
+    @Test
+    void aMachineThatIsNoNodeHasNone() {
+        assertThat(OwnCluster.in(directory)).isEmpty();
+    }
+
+    @Test
+    void theNodeItselfIsAskedFirst() throws IOException {
+        var cluster = cluster("node: n2\nnodes: {n1: 10.0.0.1, n2: fd00::2, n3: 10.0.0.3}\n");
+        assertThat(cluster.endpoints()).containsExactly("[fd00::2]:7400", "10.0.0.1:7400", "10.0.0.3:7400");
+        assertThat(cluster.tls()).isEmpty();
+    }
+
+    @Test
+    void portAndCertificatesAreThoseOfTheNodes() throws IOException {
+        var cluster = cluster("node: n1\nnodes: {n1: 10.0.0.1}\nports: {api: 9}\ntls: {ca: /ca.pem}\n");
+        assertThat(cluster.endpoints()).containsExactly("10.0.0.1:9");
+        assertThat(cluster.tls()).contains(directory.resolve("client"));
+    }
+
+    @Test
+    void aFileThatIsNoNodeFileIsNamed() {
+        for (var text : new String[]{"", "nodes: [", "node: n1\n"}) {
+            assertThatThrownBy(() -> cluster(text)).as(text).isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("node.yaml").hasMessageContaining("give --endpoint");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.fci.cli.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.cli.FakeCluster;
+import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.Node;
+import io.fci.v1.NodeStatus;
+import io.fci.v1.ResponseHeader;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StatusScreenTest {
+    private static final List<Node> NODES = Stream.of("n1", "n2", "n3").map(name -> Node.newBuilder()
+            .setName("nodes/" + name).setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.STATE_UP)).build())
+            .toList();
+
+    private static List<String> lines(Group group, boolean detailed) {
+        return new StatusScreen(ResponseHeader.newBuilder().setLeader("nodes/n1").build(), NODES, List.of(group), true)
+                .lines(detailed);
+    }
+
+    private static GroupStatus.Obstacle obstacle(String node) {
+        return GroupStatus.Obstacle.newBuilder().setNode(node).setMessage("has no program /usr/sbin/nginx").build();
+    }
+
+    @Test
+    void aGroupWithoutAStandbySaysWhy() {
+        var group = FakeCluster.group().toBuilder();
+        group.getStatusBuilder().clearStandbyNodes().addObstacles(obstacle("nodes/n2")).addObstacles(obstacle(
+                "nodes/n3"));
+        assertThat(lines(group.build(), false)).contains("  ! orders is online, but no other node may run it:"
+                + " n2 has no program /usr/sbin/nginx; n3 has no program /usr/sbin/nginx");
+    }
+
+    @Test
+    void oneThatIsNoStandbyIsToldOfTheGroupThatIsAskedFor() {
+        var group = FakeCluster.group().toBuilder();
+        group.getStatusBuilder().addObstacles(obstacle("nodes/n3"));
+        assertThat(lines(group.build(), false)).noneMatch(line -> line.contains("nginx"));
+        assertThat(lines(group.build(), true))
+                .contains("  n3 could not start orders now: it has no program /usr/sbin/nginx");
+    }
+}

@@ -1,0 +1,131 @@
+package io.fci.guard.executor;
+
+import io.fci.guard.executor.ownership.Deeds;
+import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.host.Machine;
+import io.fci.guard.linux.BootClock;
+import io.fci.guard.protocol.TeardownStep;
+import io.fci.guard.protocol.ToDaemon;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Ends everything of an incarnation on its own thread, and verifies that by reading the kernel back. The lease thread has
+/// withdrawn the permission and killed every process before it starts one.
+public final class TeardownWorker {
+    /// @param lostNanos when the lease of `incarnation` ended; @param boundNanos how long this may take
+    public record Loss(long incarnation, String why, long lostNanos, long boundNanos) {}
+
+    public record Report(long incarnation, String why, List<TeardownStep> steps) {
+        public ToDaemon.TornDown message() {
+            return new ToDaemon.TornDown(incarnation, why, steps);
+        }
+
+        @Override
+        public String toString() {
+            return "incarnation " + incarnation + " is over (" + why + "); torn down: "
+                    + String.join(", ", steps.stream().map(TeardownStep::toString).toList());
+        }
+    }
+
+    /// Of a teardown that had to be repeated over and over, the first steps tell enough.
+    private static final int STEPS = 32;
+
+    private final Machine machine;
+    private final GuardHands hands;
+    private final Consumer<Report> done;
+    private final Consumer<String> failed;
+    /// No incarnation is adopted before the last one's teardown ended, so one place would do.
+    private final BlockingQueue<Loss> losses = new ArrayBlockingQueue<>(4);
+
+    /// `done` is told of a verified end; `failed` of one that was not verified within its bound, and does not return.
+    public TeardownWorker(Machine machine, GuardHands hands, Consumer<Report> done, Consumer<String> failed) {
+        this.machine = machine;
+        this.hands = hands;
+        this.done = done;
+        this.failed = failed;
+        Thread.ofPlatform().daemon().name("hands").start(this::run);
+    }
+
+    /// Called by the lease thread; does not block.
+    public void begin(Loss loss) {
+        losses.add(loss);
+    }
+
+    private void run() {
+        while (true) {
+            Loss loss;
+            try {
+                loss = losses.take();
+            } catch (InterruptedException e) {
+                failed.accept("the teardown's thread was interrupted");
+                return;
+            }
+            var steps = new ArrayList<TeardownStep>();
+            long begun = BootClock.now();
+            steps.add(step("noticed", loss.lostNanos(), begun));
+            long deadline = begun + loss.boundNanos();
+            var problem = tearDown(hands.deeds(), deadline, steps);
+            if (problem.isEmpty() && hands.hasUndoings()) {
+                long from = BootClock.now();
+                problem = hands.undoAll();
+                steps.add(step("undone", from, BootClock.now()));
+            }
+            if (problem.isEmpty()) {
+                hands.forgetOpen();
+                machine.gate().forgetAddresses();
+                done.accept(new Report(loss.incarnation(), loss.why(), List.copyOf(steps)));
+            } else {
+                failed.accept("incarnation " + loss.incarnation() + " (" + loss.why() + ") is not gone after "
+                        + loss.boundNanos() / 1_000_000 + " ms: " + problem);
+            }
+        }
+    }
+
+    /// Ends and verifies; answers what is left at `deadline`, or nothing. Also what a guard does first of all, for what an
+    /// earlier one left behind.
+    public static String tearDown(Machine machine, long deadline, List<TeardownStep> steps) {
+        return tearDown(new Deeds(machine.processes(), machine.addresses(), new Ledger()), deadline, steps);
+    }
+
+    private static String tearDown(Deeds deeds, long deadline, List<TeardownStep> steps) {
+        var stopwatch = new Stopwatch(steps);
+        while (true) {
+            String problem;
+            try {
+                problem = deeds.clear(stopwatch::finished);
+            } catch (IOException e) {
+                problem = String.valueOf(e.getMessage());
+            }
+            if (problem.isEmpty() || BootClock.now() >= deadline) {
+                return problem;
+            }
+            LockSupport.parkNanos(500_000);
+        }
+    }
+
+    private static final class Stopwatch {
+        private final List<TeardownStep> steps;
+        private long from = BootClock.now();
+
+        Stopwatch(List<TeardownStep> steps) {
+            this.steps = steps;
+        }
+
+        void finished(String what) {
+            long now = BootClock.now();
+            if (steps.size() < STEPS) {
+                steps.add(step(what, from, now));
+            }
+            from = now;
+        }
+    }
+
+    private static TeardownStep step(String what, long from, long to) {
+        return new TeardownStep(what, Math.max(0, to - from) / 1_000);
+    }
+}

@@ -1,0 +1,248 @@
+package io.fci.guard.executor.address;
+
+import io.fci.guard.executor.ownership.Chores;
+import io.fci.guard.executor.ownership.Deeds;
+import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.host.Addresses;
+import io.fci.guard.host.Check;
+import io.fci.guard.host.RefusedException;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// Adds, announces and removes addresses of resources. Called by the threads of the hands, several at a time.
+public final class AddressHands {
+    private static final int PROBE_MILLIS = 50;
+    private static final int KEPT_AT_ONCE = 50;
+    private static final int TICKLES = 3;
+    private static final int TICKLE_MILLIS = 200;
+    /// Every half a minute the network is told again in any case.
+    private static final long LONGEST_PAUSE_MILLIS = 30_000;
+    private static final Series ONCE = new Series(1, 0);
+    private static final Series AFTER_LINK_UP = new Series(6, 100);
+
+    private final Addresses addresses;
+    private final Deeds deeds;
+    private final Chores chores;
+    private final int lifetimeSeconds;
+    private final Consumer<String> notes;
+
+    /// @param lifetimeSeconds how long an address may stay without [#keep]
+    public AddressHands(Addresses addresses, Deeds deeds, Chores chores, int lifetimeSeconds, Consumer<String> notes) {
+        this.deeds = deeds;
+        this.lifetimeSeconds = lifetimeSeconds;
+        this.addresses = addresses;
+        this.chores = chores;
+        this.notes = notes;
+    }
+
+    public void add(Ledger.Open open, HandsRequest.AddAddress request, Check check)
+            throws IOException, RefusedException {
+        var address = request.address();
+        var target = addresses.target(address, request.prefix(), request.interfaceName());
+        if (deeds.isMissing(open, request.resource(), address)) {
+            if (request.probe()) {
+                addresses.probe(target, address, PROBE_MILLIS);
+            }
+            place(open, request.resource(), address, target, check);
+        }
+        announce(open, address, new Series(request.announceCount(), request.announceIntervalMillis()), check);
+    }
+
+    /// Refused when somebody has the address, this node included.
+    public void probe(HandsRequest.Probe request) throws IOException, RefusedException {
+        var address = request.address();
+        var target = addresses.target(address, request.prefix(), request.interfaceName());
+        if (addresses.has(address)) {
+            throw new RefusedException(HandsReason.ADDRESS_IN_USE, "address " + address.getHostAddress()
+                    + " is on this node already (interface " + target.link()
+                    + "); choose another one or remove it there",
+                    Map.of("address", address.getHostAddress()));
+        }
+        addresses.probe(target, address, PROBE_MILLIS);
+    }
+
+    public HandsAnswer.Seen look(HandsRequest.Look request) throws IOException, RefusedException {
+        return addresses.look(addresses.target(request.address(), request.prefix(), request.interfaceName()),
+                request.address(), PROBE_MILLIS);
+    }
+
+    /// The lock orders this with the teardown: withdrawn permission is seen here, or the address is seen there.
+    void place(Ledger.Open open, String resource, InetAddress address, Addresses.Target target,
+            Check check) throws IOException, RefusedException {
+        synchronized (addresses) {
+            deeds.add(open, resource, address, target, lifetimeSeconds, check);
+        }
+    }
+
+    /// Announcements that are left.
+    ///
+    /// @param pauseMillis between the first and the second of them; each pause is twice as long as the one before
+    private record Series(int left, long pauseMillis) {
+        Series next() {
+            return new Series(left - 1, Math.max(pauseMillis, Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)));
+        }
+    }
+
+    /// The first at once, the others later without holding anything up; each only while the lease is valid and the
+    /// address still here, because a raw frame of a node that lost its lease takes traffic away from the new owner. Under the
+    /// lock, so that none follows the end of the address.
+    private void announce(Ledger.Open open, InetAddress address, Series series, Check check)
+            throws IOException, RefusedException {
+        synchronized (addresses) {
+            var put = open.addresses().get(address);
+            if (series.left() == 0 || put == null) {
+                return;
+            }
+            check.now();
+            addresses.announce(put.target(), address);
+        }
+        if (series.left() > 1) {
+            chores.after(series.pauseMillis(), "announcing " + address.getHostAddress(),
+                    () -> announce(open, address, series.next(), check));
+        }
+    }
+
+    public void announce(Ledger.Open open, HandsRequest.Announce request, Check check)
+            throws IOException, RefusedException {
+        if (Deeds.belongs(open, request.resource(), request.address())) {
+            announce(open, request.address(), ONCE, check);
+        }
+    }
+
+    /// All addresses of an open epoch.
+    public void announceAgain(Ledger.Open open, Check check) {
+        announceAll(open, _ -> true, ONCE, check);
+    }
+
+    /// The addresses on interfaces that came back. More than once: a switch may take seconds until it lets anything pass that comes
+    /// from a port which was down.
+    public void announceOn(Set<Integer> links, Ledger.Open open, Check check) {
+        announceAll(open, target -> links.contains(target.linkIndex()), AFTER_LINK_UP, check);
+    }
+
+    private void announceAll(Ledger.Open open, Predicate<Addresses.Target> where, Series series,
+            Check check) {
+        open.addresses().forEach((address, put) -> {
+            try {
+                if (where.test(put.target())) {
+                    announce(open, address, series, check);
+                }
+            } catch (RefusedException e) {
+                return; // The lease is lost: silence is right.
+            } catch (IOException e) {
+                notes.accept("announcing " + address.getHostAddress() + ": " + e.getMessage());
+            }
+        });
+    }
+
+    /// At once and twice more: each is one packet that can be lost.
+    public void tickle(Ledger.Open open, HandsRequest.Tickle request, Check check)
+            throws IOException, RefusedException {
+        tickle(open, request, check, TICKLES);
+    }
+
+    private void tickle(Ledger.Open open, HandsRequest.Tickle request, Check check, int left)
+            throws IOException, RefusedException {
+        check.now();
+        if (!Deeds.belongs(open, request.resource(), request.address())) {
+            return;
+        }
+        addresses.tickle(request.address(), request.peers(), check::now);
+        if (left > 1) {
+            chores.after(TICKLE_MILLIS, "telling the peers of " + request.address().getHostAddress(),
+                    () -> tickle(open, request, check, left - 1));
+        }
+    }
+
+    public void remove(Ledger.Open open, HandsRequest.RemoveAddress request, Check check)
+            throws IOException, RefusedException {
+        check.now();
+        if (request.reset() && Deeds.belongs(open, request.resource(), request.address())) {
+            endConnections(request.address());
+        }
+        synchronized (addresses) {
+            check.now();
+            remove(open, request.resource(), request.address());
+        }
+    }
+
+    /// Not under the lock: a machine with very many connections takes its time to list them, and a teardown must not wait for
+    /// that. Nothing is added by it. An address is not kept because its clients cannot be told.
+    private void endConnections(InetAddress address) {
+        try {
+            addresses.endConnections(address);
+        } catch (IOException e) {
+            notes.accept(
+                    "the clients of " + address.getHostAddress() + " wait for their own timers: " + e.getMessage());
+        }
+    }
+
+    public void remove(Ledger.Open open, String resource, InetAddress address) throws IOException, RefusedException {
+        synchronized (addresses) {
+            deeds.remove(open, resource, address);
+        }
+    }
+
+    /// Lets the addresses of an open epoch live on while its lease does. The kernel's timer runs also when this guard is
+    /// frozen: then it takes them away, and nobody answers for them when the next owner asks the wire.
+    ///
+    /// A few at a time: a teardown waits for no more than one part.
+    public void keep(Ledger.Open open, Check check) {
+        var all = new ArrayList<>(open.addresses().keySet());
+        for (int from = 0; from < all.size(); from += KEPT_AT_ONCE) {
+            keep(open, check, all.subList(from, Math.min(all.size(), from + KEPT_AT_ONCE)));
+        }
+    }
+
+    private void keep(Ledger.Open open, Check check, List<InetAddress> part) {
+        synchronized (addresses) {
+            try {
+                for (var address : part) {
+                    keep(open, address, check);
+                }
+            } catch (RefusedException e) {
+                return; // The lease is lost: the teardown removes them.
+            }
+        }
+    }
+
+    private void keep(Ledger.Open open, InetAddress address, Check check) throws RefusedException {
+        try {
+            deeds.keep(open, address, lifetimeSeconds, check);
+        } catch (IOException e) {
+            notes.accept("keeping " + address.getHostAddress() + ": " + e.getMessage());
+        }
+    }
+
+    /// Refused when it is here and nobody reaches it.
+    public boolean present(Ledger.Open open, String resource, InetAddress address)
+            throws IOException, RefusedException {
+        var put = open.addresses().get(address);
+        if (put == null || !put.resource().equals(resource)) {
+            return false;
+        }
+        var target = put.target();
+        var cutOff = addresses.cutOff(target);
+        if (cutOff.isPresent()) {
+            throw new RefusedException(HandsReason.NO_INTERFACE, cutOff.get(), Map.of("interface", target.link()));
+        }
+        return addresses.has(address);
+    }
+
+    /// Refused when somebody else answers for an address of the resource. One that is not its own is nobody's concern here.
+    public void confirm(Ledger.Open open, HandsRequest.ConfirmAddress request) throws IOException, RefusedException {
+        var put = open.addresses().get(request.address());
+        if (put != null && put.resource().equals(request.resource())) {
+            addresses.probe(put.target(), request.address(), PROBE_MILLIS);
+        }
+    }
+}

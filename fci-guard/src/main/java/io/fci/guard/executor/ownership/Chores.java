@@ -1,0 +1,56 @@
+package io.fci.guard.executor.ownership;
+
+import io.fci.guard.host.RefusedException;
+import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// What the hands do without being asked at that moment: again and again for as long as the guard lives, or once a little
+/// later.
+public final class Chores {
+    /// All memory of a guard is locked.
+    public static final int HAND_STACK_BYTES = 256 * 1_024;
+
+    public interface Deed {
+        void run() throws IOException, RefusedException;
+    }
+
+    private final ScheduledThreadPoolExecutor later = new ScheduledThreadPoolExecutor(2,
+            Thread.ofPlatform().daemon().name("later-", 0).factory());
+    private final Consumer<String> notes;
+
+    public Chores(Consumer<String> notes) {
+        this.notes = notes;
+        later.setRemoveOnCancelPolicy(true);
+    }
+
+    /// On a thread of its own, which a fault of ours ends, and the guard with it: a guard that went on without keeping its
+    /// addresses would lose them all within seconds, and nobody would know why.
+    public void every(long millis, String name, Runnable chore) {
+        Thread.ofPlatform().daemon().name(name).start(() -> {
+            while (true) {
+                LockSupport.parkNanos(millis * 1_000_000);
+                chore.run();
+            }
+        });
+    }
+
+    /// Once, unless it is refused by then: the lease is lost or the epoch released, and silence is right. What fails is said.
+    ///
+    /// @param what is being done, as in "announcing 10.0.0.5"
+    /// @return to cancel it, when nobody needs it any more
+    public Future<?> after(long millis, String what, Deed deed) {
+        return later.schedule(() -> {
+            try {
+                deed.run();
+            } catch (RefusedException e) {
+                return;
+            } catch (IOException | RuntimeException e) {
+                notes.accept(what + ": " + e);
+            }
+        }, millis, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,135 @@
+package io.fci.guard.executor.ownership;
+
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.linux.SteeredClock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// A small file for each open epoch of a group, from which its processes read whether they may still act, without asking
+/// anybody: `<run>/leases/<group>.<epoch>`, readable by every user. `docs/lease-file.md` is for them.
+///
+/// The lease thread only tells [Permission]; a thread of its own puts that into the files, since a run directory may lie on
+/// a disk that is busy. Late it is harmless: an old deadline is an earlier one.
+public final class LeaseFiles {
+    private static final String DIRECTORY = "leases";
+
+    private final Path directory;
+    private final Permission permission;
+    private final Consumer<String> notes;
+    private final boolean left;
+    private final Map<GroupEpoch, Entry> entries = new ConcurrentHashMap<>();
+
+    /// One file. Its end is written under its lock, and nothing is after that.
+    private final class Entry {
+        final Path path;
+        final LeaseFile file;
+        final long incarnation;
+        private boolean ended;
+
+        Entry(Path path, LeaseFile file, long incarnation) {
+            this.path = path;
+            this.file = file;
+            this.incarnation = incarnation;
+        }
+
+        synchronized void refresh() {
+            if (!ended) {
+                long until = permission.until(incarnation);
+                file.until(until == 0 ? 0 : SteeredClock.before(until));
+            }
+        }
+
+        synchronized void end() {
+            ended = true;
+            file.until(0);
+        }
+    }
+
+    /// Files of an earlier guard's life say that it is over, also to who has them open, and are gone.
+    public LeaseFiles(Path run, Permission permission, Consumer<String> notes) throws IOException {
+        this.directory = run.resolve(DIRECTORY);
+        this.permission = permission;
+        this.notes = notes;
+        Files.createDirectories(directory);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (var old = Files.list(directory)) {
+            var files = old.toList();
+            this.left = !files.isEmpty();
+            files.forEach(LeaseFiles::over);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        permission.toldTo(Thread.ofPlatform().daemon().name("lease files").start(this::run));
+    }
+
+    private static void over(Path file) {
+        try {
+            try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.write(ByteBuffer.allocate(LeaseFile.BYTES));
+            }
+            Files.delete(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Whether an earlier guard held something when it ended.
+    public boolean left() {
+        return left;
+    }
+
+    public Path path(GroupEpoch of) {
+        return directory.resolve(of.group() + "." + of.epoch());
+    }
+
+    /// Opened again it is the same file.
+    public void open(GroupEpoch of, long incarnation) throws IOException {
+        if (entries.containsKey(of)) {
+            return;
+        }
+        var path = path(of);
+        var entry = new Entry(path, LeaseFile.create(path, of.epoch()), incarnation);
+        if (entries.putIfAbsent(of, entry) == null) {
+            entry.refresh();
+        }
+    }
+
+    /// From now on the file says no, for ever.
+    public void end(GroupEpoch of) {
+        var entry = entries.remove(of);
+        if (entry != null) {
+            end(entry);
+        }
+    }
+
+    /// Everything of an incarnation was torn down.
+    public void endAll() {
+        entries.keySet().forEach(this::end);
+    }
+
+    private void end(Entry entry) {
+        entry.end();
+        try {
+            Files.deleteIfExists(entry.path);
+        } catch (IOException e) {
+            notes.accept("the lease file " + entry.path + " says that its lease is over, and stays: " + e.getMessage());
+        }
+    }
+
+    private void run() {
+        while (true) {
+            entries.values().forEach(Entry::refresh);
+            LockSupport.park(this);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.fci.guard.executor.probe;
+
+import io.fci.guard.executor.service.PidFile;
+import io.fci.guard.host.Processes;
+import io.fci.guard.linux.BootClock;
+import io.fci.guard.protocol.HandsRequest;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds a copy of a process resource that runs on this node outside FCI, by its pid file or its command line.
+final class ProcessSearch {
+    private static final Path PROC = Path.of("/proc");
+    /// The probes of many groups arrive together and share one scan of `/proc`.
+    private static final long MAX_INDEX_AGE_NANOS = 100_000_000;
+    private static final int MAX_FILE_BYTES = 512 * 1_024;
+    /// The kernel keeps this many bytes of a program's file name.
+    private static final int COMM_BYTES = 15;
+    /// Start times derive from the boot time, which has whole seconds.
+    private static final Duration START_TIME_ERROR = Duration.ofSeconds(2);
+
+    private final Processes managed;
+    private Map<String, List<Integer>> byName = Map.of();
+    private long indexedAt = Long.MIN_VALUE / 2;
+
+    ProcessSearch(Processes managed) {
+        this.managed = managed;
+    }
+
+    /// @return text that follows the node's name
+    Optional<String> find(HandsRequest.Spawn program) throws IOException {
+        if (program.beginning() instanceof HandsRequest.Forked(var pidFile) && pidFile.isPresent()) {
+            var file = Path.of(pidFile.get());
+            int pid = PidFile.read(file);
+            if (pid > 1 && wrote(pid, file) && !isManaged(pid)) {
+                return Optional.of("runs process " + pid + ", named in " + file + ", outside of the group");
+            }
+        }
+        var name = bytes(fileName(program.argv().getFirst()));
+        for (int pid : index().getOrDefault(name.substring(0, Math.min(name.length(), COMM_BYTES)), List.of())) {
+            if (isSameProgram(pid, program) && !isManaged(pid)) {
+                return Optional.of("runs " + program.argv().getFirst() + " with the same arguments outside of the group"
+                        + " (process " + pid + ")");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// A stale pid file, or one that the owner wrote to shared storage, may name an unrelated process. A daemon writes
+    /// the file after its start, and has a command line, unlike a zombie or a kernel thread.
+    private static boolean wrote(int pid, Path file) throws IOException {
+        var started = ProcessHandle.of(pid).flatMap(process -> process.info().startInstant());
+        if (started.isEmpty() || read(pid, "cmdline").isEmpty()
+                || !read(pid, "status").contains("\nTgid:\t" + pid + "\n")) {
+            return false;
+        }
+        try {
+            var owner = Files.getAttribute(file, "unix:uid");
+            return started.get().isBefore(Files.getLastModifiedTime(file).toInstant().plus(START_TIME_ERROR))
+                    && (owner.equals(0) || read(pid, "status").contains("\nUid:\t" + owner + "\t"));
+        } catch (NoSuchFileException e) {
+            // The daemon removed the file on exit.
+            return false;
+        }
+    }
+
+    /// Another instance of the same program is told apart by its container, directory or environment.
+    private static boolean isSameProgram(int pid, HandsRequest.Spawn program) throws IOException {
+        var wanted = program.argv().stream().map(ProcessSearch::bytes).toList();
+        var actual = List.of(read(pid, "cmdline").split("\0", -1));
+        // The kernel puts a script's interpreter in front, and the last terminator yields an empty element.
+        int first = actual.size() - 1 - wanted.size();
+        if (first < 0 || !fileName(actual.get(first)).equals(fileName(wanted.getFirst()))
+                || !actual.subList(first + 1, actual.size() - 1).equals(wanted.subList(1, wanted.size()))) {
+            return false;
+        }
+        var environment = List.of(read(pid, "environ").split("\0"));
+        var process = PROC.resolve(Integer.toString(pid));
+        try {
+            return Files.isSameFile(process.resolve("root"), Path.of("/"))
+                    && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"))
+                    && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(
+                            Path.of(program.argv().getFirst()),
+                            first == 0 ? process.resolve("exe") : process.resolve("cwd").resolve(actual.get(first))))
+                    && (program.directory().isEmpty()
+                            || Files.isSameFile(process.resolve("cwd"), Path.of(program.directory().get())))
+                    && program.env().entrySet().stream()
+                            .allMatch(each -> environment.contains(bytes(each.getKey() + "=" + each.getValue())));
+        } catch (NoSuchFileException e) {
+            // The process has exited, or this node does not have the program or its directory.
+            return false;
+        }
+    }
+
+    private boolean isManaged(int pid) throws IOException {
+        for (var of : managed.open()) {
+            for (var resource : managed.resources(of)) {
+                if (managed.members(of, resource).contains(pid)) {
+                    return true;
+                }
+            }
+        }
+        // A managed process that exited during the search is in no list either.
+        return read(pid, "cmdline").isEmpty() || isChildOfGuard(read(pid, "stat"));
+    }
+
+    private synchronized Map<String, List<Integer>> index() throws IOException {
+        if (BootClock.now() - indexedAt > MAX_INDEX_AGE_NANOS) {
+            var next = new HashMap<String, List<Integer>>();
+            try (var entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
+                for (var entry : entries) {
+                    int pid = Integer.parseInt(entry.getFileName().toString());
+                    var stat = read(pid, "stat");
+                    if (!stat.isEmpty() && !isChildOfGuard(stat)) {
+                        next.computeIfAbsent(stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
+                                _ -> new ArrayList<>()).add(pid);
+                    }
+                }
+            }
+            byName = next;
+            indexedAt = BootClock.now();
+        }
+        return byName;
+    }
+
+    /// The parent's pid follows the name and the one-letter state: `42 (name) S 1 ...`.
+    private static boolean isChildOfGuard(String stat) {
+        return stat.startsWith(ProcessHandle.current().pid() + " ", stat.lastIndexOf(')') + 4);
+    }
+
+    /// One character per byte; empty if the process has exited.
+    private static String read(int pid, String file) throws IOException {
+        try (var in = new FileInputStream("/proc/" + pid + "/" + file)) {
+            return new String(in.readNBytes(file.equals("stat") ? 128 : MAX_FILE_BYTES), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            if (Files.exists(PROC.resolve(pid + "/exe"))) {
+                throw e;
+            }
+            return "";
+        }
+    }
+
+    private static String bytes(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    private static String fileName(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+}

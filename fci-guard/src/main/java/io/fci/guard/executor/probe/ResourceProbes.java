@@ -1,0 +1,142 @@
+package io.fci.guard.executor.probe;
+
+import io.fci.guard.executor.ownership.Chores;
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.process.Examinations;
+import io.fci.guard.executor.process.Lookout;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.host.Machine;
+import io.fci.guard.host.RefusedException;
+import io.fci.guard.host.UnitFiles;
+import io.fci.guard.linux.RouteNetlink;
+import io.fci.guard.mount.MountProbe;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.ProbeRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Answers [ProbeRequest]s. Thread-safe.
+public final class ResourceProbes {
+    /// Gives probe programs a cgroup that no stop action of a real epoch uses.
+    private static final long PROBE_EPOCH = Long.MAX_VALUE;
+    private static final int MAX_CONCURRENT = 32;
+    private static final int REMOVE_DELAY_MILLIS = 200;
+    private static final int LOOPBACK_INDEX = 1;
+    private static final String FOUND = "found";
+
+    private final Machine machine;
+    private final Examinations programs;
+    private final Chores chores;
+    private final LeaseFiles leaseFiles;
+    private final Lookout lookout;
+    private final ProcessSearch processes;
+    private long runs;
+
+    private interface Search {
+        Optional<String> find() throws IOException, RefusedException;
+    }
+
+    public ResourceProbes(Machine machine, Examinations programs, Chores chores, LeaseFiles leaseFiles,
+            long timeoutNanos) {
+        this.machine = machine;
+        this.programs = programs;
+        this.chores = chores;
+        this.leaseFiles = leaseFiles;
+        this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos);
+        this.processes = new ProcessSearch(machine.processes());
+    }
+
+    public void answer(ProbeRequest request, Consumer<HandsAnswer> reply) throws IOException, RefusedException {
+        // The nodes of the loopback demo share one machine, and would find each other's resources.
+        boolean demo = machine instanceof LoopbackMachine;
+        switch (request) {
+            case ProbeRequest.FindAddress(var literal) ->
+                reply.accept(said(demo ? Optional.empty() : address(literal)));
+            case ProbeRequest.FindMount(var device, var directory, var type, var options) -> reply.accept(
+                    bounded(request, device, () -> MountProbe.activeMount(device, directory, type, options)));
+            case ProbeRequest.IdentifyStorage(var at) -> reply.accept(bounded(request, at.device(), () -> Optional.of(
+                    String.join("\n", MountProbe.identities(at.device(), at.directory(), at.type(), at.options())))));
+            case ProbeRequest.IdentifyUnit(var unit) -> reply.accept(
+                    bounded(request, unit, () -> Optional.of(new UnitFiles(Path.of("/")).resolveAlias(unit))));
+            case ProbeRequest.FindProcess(var program) -> reply.accept(demo
+                    ? said(Optional.empty())
+                    : bounded(List.of(program.claim().group(), program.resource(), program.argv()),
+                            program.argv().getFirst(), () -> processes.find(program)));
+            case ProbeRequest.FindUncontained(var group, var resource) ->
+                reply.accept(said(machine.processes().uncontained(group, resource)));
+            case ProbeRequest.Run(var command) -> run(command, reply);
+        }
+    }
+
+    /// A search may hang on dead storage, so it runs on a thread that can be abandoned.
+    private HandsAnswer bounded(Object key, String subject, Search search) throws IOException, RefusedException {
+        return said(Optional.ofNullable(lookout.look(key, at -> {
+            at.accept(subject);
+            return search.find().map(message -> Map.of(FOUND, message)).orElse(Map.of());
+        }).get(FOUND)));
+    }
+
+    private static HandsAnswer said(Optional<String> found) {
+        return new HandsAnswer.Said(found.isEmpty(), found.orElse(""));
+    }
+
+    /// An address on `lo` is not a second copy: load balancers with direct routing put it there on every server.
+    private static Optional<String> address(String literal) throws IOException {
+        var wanted = InetAddress.ofLiteral(literal);
+        try (var netlink = RouteNetlink.open()) {
+            for (var local : netlink.addresses()) {
+                if (local.address().equals(wanted) && !local.marked() && local.linkIndex() != LOOPBACK_INDEX) {
+                    return netlink.link(local.linkIndex()).map(link -> "has the address " + literal
+                            + " outside of the group (ip address del " + literal + "/" + local.prefix() + " dev "
+                            + link.name() + ")");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Each run has its own cgroup, so that the delayed removal of one cannot hit the next.
+    private synchronized GroupEpoch nextPlace(String group) {
+        return new GroupEpoch(group, PROBE_EPOCH - runs++);
+    }
+
+    private void run(HandsRequest.Examine command, Consumer<HandsAnswer> reply) throws IOException, RefusedException {
+        var places = machine.undoing();
+        var of = nextPlace(command.claim().group());
+        var resource = command.program().resource();
+        programs.run(of, command, new Examinations.Place() {
+            @Override
+            public List<String> joining(List<String> argv) throws IOException {
+                places.open(of);
+                return places.joining(of, resource, argv);
+            }
+
+            @Override
+            public void end() throws IOException {
+                places.kill(of, resource);
+            }
+        }, leaseFiles.path(of), () -> {}, answer -> {
+            removeWhenEmpty(of, resource);
+            reply.accept(answer);
+        });
+    }
+
+    private void removeWhenEmpty(GroupEpoch of, String resource) {
+        var places = machine.undoing();
+        chores.after(REMOVE_DELAY_MILLIS, "removing the cgroup of a probe", () -> {
+            if (places.running(of, resource)) {
+                removeWhenEmpty(of, resource);
+            } else {
+                places.remove(of, resource);
+                places.remove(of);
+            }
+        });
+    }
+}

@@ -1,0 +1,180 @@
+package io.fci.guard.executor.process;
+
+import io.fci.guard.executor.ownership.Chores;
+import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.SecretValues;
+import io.fci.guard.host.Check;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Processes;
+import io.fci.guard.host.RefusedException;
+import io.fci.guard.linux.Child;
+import io.fci.guard.linux.Launch;
+import io.fci.guard.linux.Users;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/// Runs programs that look whether a resource is well: as its user and inside its place, so that whatever ends the resource ends them. Each
+/// has a bounded time, and no thread waits for one. What they print is kept in the run directory: a disk that stands still must not hold up
+/// what a group that has to leave this node waits for.
+public final class Examinations {
+    private static final int AGAIN_MILLIS = 200;
+
+    private final Processes processes;
+    private final ProcessHands starts;
+    private final LastWords words;
+    private final Reaper reaper;
+    private final Chores chores;
+    private final Executor hands;
+
+    public Examinations(Processes processes, ProcessHands starts, LastWords words, Reaper reaper, Chores chores,
+            Executor hands) {
+        this.processes = processes;
+        this.starts = starts;
+        this.words = words;
+        this.reaper = reaper;
+        this.chores = chores;
+        this.hands = hands;
+    }
+
+    /// Where such a program runs with all that it starts.
+    public interface Place {
+        /// The command line that joins it, then becomes `argv`.
+        List<String> joining(List<String> argv) throws IOException;
+
+        /// Ends everything there.
+        void end() throws IOException;
+
+        /// How much longer the program has asked to run; 0 if it has not.
+        default long extensionMillis() {
+            return 0;
+        }
+    }
+
+    private final class Run {
+        private final GroupEpoch of;
+        private final Place place;
+        private final Path output;
+        private final SecretValues secrets;
+        private final Consumer<HandsAnswer> reply;
+        private Optional<Future<?>> limit = Optional.empty();
+        private boolean over;
+        private boolean late;
+
+        Run(GroupEpoch of, Place place, Path output, SecretValues secrets, Consumer<HandsAnswer> reply) {
+            this.secrets = secrets;
+            this.of = of;
+            this.place = place;
+            this.output = output;
+            this.reply = reply;
+        }
+
+        synchronized void endIn(long millis) {
+            limit = Optional.of(chores.after(millis, "ending a health check of " + of, this::timeIsUp));
+        }
+
+        private synchronized void timeIsUp() throws IOException {
+            long extension = over || late ? 0 : place.extensionMillis();
+            if (extension > 0) {
+                endIn(extension);
+                return;
+            }
+            if (!over) {
+                late = true;
+                // On a busy machine it may not have got to its place yet.
+                endIn(AGAIN_MILLIS);
+                place.end();
+            }
+        }
+
+        private synchronized boolean end() throws IOException {
+            over = true;
+            limit.ifPresent(it -> it.cancel(false));
+            // What it has started and left behind.
+            place.end();
+            return late;
+        }
+
+        private String said() throws IOException {
+            var said = words.take(output);
+            return said.whole() ? secrets.hide(said.text()) : secrets.hideInEnd(said.text());
+        }
+
+        /// Nobody hears what came of it.
+        void drop() throws IOException {
+            end();
+            words.take(output);
+        }
+
+        void answer(Child.Ending ending) {
+            HandsAnswer answer;
+            try {
+                answer = new HandsAnswer.Examined(ending.status(), ending.signal(), end(), said());
+            } catch (IOException e) {
+                answer = new HandsAnswer.Refused(HandsReason.SYSTEM, String.valueOf(e.getMessage()), Map.of());
+            }
+            reply.accept(answer);
+        }
+    }
+
+    /// One at a time of each resource: who asks sees to that.
+    public void begin(GroupEpoch of, Ledger.Open open, HandsRequest.Examine request, Path leaseFile, Check check,
+            Consumer<HandsAnswer> reply) throws IOException, RefusedException {
+        var program = request.program();
+        if (!open.mains().containsKey(program.resource())) {
+            throw new RefusedException(HandsReason.NOT_RUNNING, "resource '" + program.resource()
+                    + "' has no main process to look at", Map.of("resource", program.resource()));
+        }
+        run(of, request, new Place() {
+            @Override
+            public List<String> joining(List<String> argv) throws IOException {
+                return processes.examining(of, program.resource(), argv);
+            }
+
+            @Override
+            public void end() throws IOException {
+                processes.endExamination(of, program.resource());
+            }
+        }, leaseFile, check, reply);
+    }
+
+    public void run(GroupEpoch of, HandsRequest.Examine request, Place place, Path leaseFile, Check check,
+            Consumer<HandsAnswer> reply) throws IOException, RefusedException {
+        var program = request.program();
+        var user = ProcessHands.user(program.user());
+        var given = starts.given(program);
+        var environment = starts.environment(given, user.flatMap(Users.User::account), leaseFile);
+        check.now();
+        var command = place.joining(ProcessHands.command(program, user, given));
+        check.now();
+        var output = words.next();
+        Child child;
+        try {
+            child = new Launch(command, environment, Optional.of(output), program.directory()).start();
+        } catch (IOException e) {
+            words.take(output);
+            throw e;
+        }
+        var run = new Run(of, place, output, SecretValues.in(given), reply);
+        run.endIn(request.limitMillis());
+        // The reaper must not wait for a disk.
+        reaper.watch(child, ending -> {
+            try {
+                hands.execute(() -> run.answer(ending));
+            } catch (RejectedExecutionException e) {
+                chores.after(0, "forgetting a health check of " + of, run::drop);
+                reply.accept(new HandsAnswer.Refused(HandsReason.BUSY, "the guard has no time for a health check",
+                        Map.of()));
+            }
+        });
+    }
+}

@@ -1,0 +1,297 @@
+package io.fci.guard.executor.process;
+
+import io.fci.guard.containment.EscapePolicy;
+import io.fci.guard.executor.ownership.Deeds;
+import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.SecretValues;
+import io.fci.guard.host.Check;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Processes;
+import io.fci.guard.host.RefusedException;
+import io.fci.guard.linux.BootClock;
+import io.fci.guard.linux.Child;
+import io.fci.guard.linux.Descriptor;
+import io.fci.guard.linux.Launch;
+import io.fci.guard.linux.Signalable;
+import io.fci.guard.linux.Users;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.tunnel.Carrier;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Starts, signals and kills processes of resources. Called by the threads of the hands, several at a time.
+public final class ProcessHands {
+    private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    /// Known to the guard alone, so nobody else may say it.
+    private static final String LEASE_FILE = "FCI_LEASE_FILE";
+    private static final String CONTAINMENT = "FCI_CONTAINMENT";
+    /// Said by a service manager alone.
+    private static final Set<String> OF_SERVICES = Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID");
+    private static final int NOBODY = 65_534;
+    private static final int KILL = 9;
+    private static final long KILL_NANOS = 5_000_000_000L;
+
+    private final Processes processes;
+    private final Deeds deeds;
+    private final OutputFiles outputs;
+    private final Lookout lookout;
+
+    public ProcessHands(Processes processes, Deeds deeds, OutputFiles outputs, Lookout lookout) {
+        this.processes = processes;
+        this.deeds = deeds;
+        this.outputs = outputs;
+        this.lookout = lookout;
+    }
+
+    /// @param as what is known as the main process of the resource
+    public Child spawn(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, Path leaseFile,
+            Function<Child, Signalable> as, Check check) throws IOException, RefusedException {
+        var user = user(request.user());
+        var given = given(request);
+        var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
+        var argv = command(request, user, given);
+        var output = outputs.prepare(of.group(), request.resource());
+        // One start at a time within a group's epoch: two of the same resource must not both find it free.
+        synchronized (open) {
+            deeds.requireFree(of, open, request.resource());
+            check.now();
+            var command = processes.joining(of, request.resource(), argv);
+            processes.supervise(of, request.resource(), policy(of, open, request, output));
+            processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
+            check.now();
+            open.secrets().put(request.resource(), SecretValues.in(given));
+            var child = new Launch(command, environment, Optional.of(output), request.directory()).start();
+            open.started(request.resource(), as.apply(child), child.pid());
+            return child;
+        }
+    }
+
+    private EscapePolicy policy(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, Path output) {
+        var kind = EscapePolicy.Kind.PROCESS;
+        if (request.beginning() instanceof HandsRequest.Attending) {
+            kind = EscapePolicy.Kind.UNIT;
+        } else if (request.beginning() instanceof HandsRequest.Completed how && !how.undo().isEmpty()) {
+            kind = EscapePolicy.Kind.WITH_STOP_ACTION;
+        }
+        var resource = request.resource();
+        return new EscapePolicy(kind, kind == EscapePolicy.Kind.UNIT ? request.argv() : List.of(),
+                "enforce".equals(request.env().get(CONTAINMENT)),
+                reason -> fail(of, open, resource, output, reason));
+    }
+
+    /// The daemon takes the reason of a failure from the output, where OCF's prefix marks it for any type.
+    private void fail(GroupEpoch of, Ledger.Open open, String resource, Path output, String reason) {
+        try {
+            try {
+                // Otherwise the program would go on printing, also about the death of what it has started. The exit
+                // is reported only after this method has returned (afterEscapeCheck).
+                processes.interrupt(of, resource);
+                Files.writeString(output, "\nocf-exit-reason:" + reason + "\n", StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
+            } finally {
+                deeds.kill(of, open, resource);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Holds back the exit of a program that has just asked a service manager to start something, until it is known
+    /// whether that fails the resource. Does not block.
+    public Consumer<Child.Ending> afterEscapeCheck(GroupEpoch of, String resource, Consumer<Child.Ending> ended) {
+        return ending -> processes.whenExamined(of, resource,
+                failed -> ended.accept(failed ? new Child.Ending(0, KILL) : ending));
+    }
+
+    /// Starts the guard's own program for a tunnel, without any rights. Within the lock of the epoch, when it is free.
+    public Child carry(GroupEpoch of, Ledger.Open open, String resource, List<String> arguments, List<Descriptor> ends,
+            Check check) throws IOException, RefusedException {
+        // Clients wait for its start, which a compiler would only hold up: what carries packets is compiled after the first thousands.
+        var argv = new ArrayList<>(List.of("/usr/bin/setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY,
+                "--clear-groups", "--inh-caps=-all", "--bounding-set=-all", "--no-new-privs", "--",
+                System.getProperty("java.home") + "/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                "-XX:CompileThresholdScaling=10", "-XX:-UsePerfData", "-Xmx16m", "-Xss256k",
+                "--enable-native-access=ALL-UNNAMED"));
+        var classes = System.getProperty("java.class.path");
+        // Made by the build from a run of its own: half of the start's time is saved.
+        var archive = Path.of(classes).resolveSibling("fci-carrier.jsa");
+        if (Files.isRegularFile(archive)) {
+            argv.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
+        }
+        argv.addAll(List.of("-cp", classes, Carrier.class.getName()));
+        argv.addAll(arguments);
+        var output = outputs.prepare(of.group(), resource);
+        check.now();
+        var command = processes.joining(of, resource, argv);
+        check.now();
+        var child = new Launch(command, List.of("PATH=" + PATH), Optional.of(output), Optional.empty(), ends).start();
+        open.started(resource, child, child.pid());
+        return child;
+    }
+
+    /// Returns when it is done.
+    public void kill(GroupEpoch of, Ledger.Open open, String resource, Check check)
+            throws IOException, RefusedException {
+        long end = BootClock.now() + KILL_NANOS;
+        check.now();
+        while (true) {
+            deeds.kill(of, open, resource);
+            try {
+                if (deeds.isGone(of, open, resource)) {
+                    return;
+                }
+            } catch (IOException late) {
+                // The last look's words go into the refusal below.
+                if (BootClock.now() > end) {
+                    throw late;
+                }
+            }
+            if (BootClock.now() > end) {
+                throw notKilled(of, resource);
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    /// Kills the program that starts or attends a resource, before its stop command runs. Its containers keep
+    /// running, so that the stop command can shut them down gracefully.
+    public void interrupt(GroupEpoch of, Ledger.Open open, String resource, Check check)
+            throws IOException, RefusedException {
+        long end = BootClock.now() + KILL_NANOS;
+        check.now();
+        while (true) {
+            var main = open.mains().get(resource);
+            if (processes.interrupt(of, resource) && main == null) {
+                return;
+            }
+            if (main != null) {
+                main.signal(KILL);
+            }
+            if (BootClock.now() > end) {
+                throw notKilled(of, resource);
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    private static RefusedException notKilled(GroupEpoch of, String resource) {
+        return new RefusedException(HandsReason.NOT_STOPPED, "processes of resource '" + resource + "' of " + of
+                + " are still there 5 s after they were killed", Map.of("what", resource));
+    }
+
+    public boolean lackedMemory(GroupEpoch of, String resource) {
+        try {
+            return processes.lackedMemory(of, resource);
+        } catch (IOException e) {
+            // Its place is gone: it was killed by whoever removed that.
+            return false;
+        }
+    }
+
+    public static Optional<Users.User> user(Optional<String> name) throws RefusedException {
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Users.find(name.get()).orElseThrow(() -> RefusedException.lacking("has no user '"
+                + name.get() + "'", "user", name.get())));
+    }
+
+    public static void requireProgram(String program) throws RefusedException {
+        if (!Files.isRegularFile(Path.of(program))) {
+            throw RefusedException.lacking("has no program " + program, "program", program);
+        }
+        if (!Files.isExecutable(Path.of(program))) {
+            throw RefusedException.lacking("has " + program + ", but may not execute it", "program", program);
+        }
+    }
+
+    public static void requireDirectory(String directory) throws RefusedException {
+        if (!Files.isDirectory(Path.of(directory))) {
+            throw RefusedException.lacking("has no directory " + directory, "directory", directory);
+        }
+    }
+
+    /// The command line that applies the limits, changes the user and becomes the program.
+    static List<String> command(HandsRequest.Spawn program, Optional<Users.User> user, Map<String, String> given)
+            throws IOException {
+        return Limits.on(program.terms(), as(user, LoaderVariables.setting(given, program.argv())));
+    }
+
+    /// `setpriv` becomes the user and then the command, in the same process.
+    ///
+    /// @param who empty: the guard's own
+    private static List<String> as(Optional<Users.User> who, List<String> argv) {
+        if (who.isEmpty()) {
+            return argv;
+        }
+        var user = who.get();
+        var command = new ArrayList<>(List.of("/usr/bin/setpriv", "--reuid=" + user.uid(), "--regid=" + user.gid(),
+                user.account().isPresent() ? "--init-groups" : "--clear-groups", "--inh-caps=-all", "--"));
+        command.addAll(argv);
+        return command;
+    }
+
+    /// What a program is given besides the usual. Files go before what was specified, and what the guard and the daemon say goes before both.
+    /// Refused when a file is missing that it needs: whoever starts it would only say that there is no such file.
+    public Map<String, String> given(HandsRequest.Spawn request) throws IOException, RefusedException {
+        var program = request.argv().getFirst();
+        var files = request.terms().environmentFiles();
+        var said = lookout.look(List.of(program, request.directory(), files), at -> {
+            at.accept(program);
+            requireProgram(program);
+            if (request.directory().isPresent()) {
+                at.accept(request.directory().get());
+                requireDirectory(request.directory().get());
+            }
+            var variables = new TreeMap<String, String>();
+            for (var file : files) {
+                at.accept(file.replaceFirst("^-", ""));
+                variables.putAll(EnvironmentFiles.read(List.of(file)));
+            }
+            return variables;
+        });
+        var given = new TreeMap<>(request.env());
+        said.forEach((name, value) -> {
+            if (!name.startsWith("FCI_") && !OF_SERVICES.contains(name)) {
+                given.put(name, value);
+            }
+        });
+        return given;
+    }
+
+    /// What is given counts, whatever the system or the account says.
+    List<String> environment(Map<String, String> given, Optional<Users.Account> account, Path leaseFile) {
+        var usual = new TreeMap<>(Map.of("PATH", PATH));
+        // A group from an earlier release may depend on its login session, for example for XDG_RUNTIME_DIR.
+        if (!("warn".equals(given.get(CONTAINMENT)) && processes.followsSessions())) {
+            // With this class pam_systemd registers no login session, so su and runuser stay in their cgroup.
+            usual.put("XDG_SESSION_CLASS", "none");
+        }
+        account.ifPresent(who -> usual.putAll(Map.of("HOME", who.home(), "USER", who.name(), "LOGNAME", who.name(),
+                "SHELL", who.shell())));
+        usual.keySet().removeAll(given.keySet());
+        var environment = new ArrayList<String>();
+        environment.add(LEASE_FILE + "=" + leaseFile);
+        usual.forEach((name, value) -> environment.add(name + "=" + value));
+        given.forEach((name, value) -> {
+            if (!name.equals(LEASE_FILE) && !LoaderVariables.includes(name)) {
+                environment.add(name + "=" + value);
+            }
+        });
+        return environment;
+    }
+}

@@ -1,0 +1,98 @@
+package io.fci.guard.executor.process;
+
+import io.fci.guard.linux.Child;
+import io.fci.guard.linux.News;
+import io.fci.guard.linux.SystemCallException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Notices the end of every child at once, through its pidfd, on one thread for all of them, and collects it. Those that go on cost nothing,
+/// however many there are.
+public final class Reaper {
+    private static final int LATE_MILLIS = 1_000;
+    private static final long REST_NANOS = 1_000_000;
+
+    private record Watched(Child child, Consumer<Child.Ending> ended) {}
+
+    /// Both are bounded by the number of children alive.
+    private final Map<Long, Watched> watched = new ConcurrentHashMap<>();
+    /// Of whom there is no news, as the kernel had no room for that: looked at each second.
+    private final Set<Long> late = ConcurrentHashMap.newKeySet();
+    private final AtomicLong numbers = new AtomicLong();
+    private final News news;
+    private final Consumer<String> notes;
+
+    public Reaper(Consumer<String> notes) throws SystemCallException {
+        this(new News(), notes);
+    }
+
+    Reaper(News news, Consumer<String> notes) {
+        this.news = news;
+        this.notes = notes;
+        Thread.ofPlatform().daemon().name("reaper").start(this::run);
+    }
+
+    /// `ended` is called on the reaper's thread: take note and return.
+    public void watch(Child child, Consumer<Child.Ending> ended) {
+        long number = numbers.incrementAndGet();
+        watched.put(number, new Watched(child, ended));
+        try {
+            news.add(child.ended(), number);
+        } catch (SystemCallException e) {
+            notes.accept("the end of process " + child.pid() + " is noticed a second late: " + e.getMessage());
+            late.add(number);
+        }
+    }
+
+    private void run() {
+        while (true) {
+            try {
+                news.await(LATE_MILLIS).forEach(this::look);
+                late.removeIf(this::look);
+            } catch (SystemCallException e) {
+                notes.accept("waiting for children: " + e.getMessage());
+            }
+        }
+    }
+
+    /// @return whether it is over
+    private boolean look(long number) {
+        var each = watched.get(number);
+        if (each == null) {
+            // Its descriptor could not be taken off the list, as was noted then. The kernel tells of it again and again until the last copy
+            // is closed, and whoever has that needs a processor for it.
+            LockSupport.parkNanos(REST_NANOS);
+            return true;
+        }
+        Optional<Child.Ending> ending;
+        try {
+            ending = each.child().collect();
+        } catch (SystemCallException e) {
+            notes.accept("process " + each.child().pid() + ": " + e.getMessage());
+            ending = Optional.of(new Child.Ending(255, 0));
+        }
+        if (ending.isEmpty()) {
+            return false;
+        }
+        forget(number, each.child());
+        each.ended().accept(ending.get());
+        return true;
+    }
+
+    private void forget(long number, Child child) {
+        watched.remove(number);
+        try {
+            if (!late.contains(number)) {
+                news.remove(child.ended());
+            }
+        } catch (SystemCallException e) {
+            notes.accept("process " + child.pid() + " is over: " + e.getMessage());
+        }
+        child.close();
+    }
+}

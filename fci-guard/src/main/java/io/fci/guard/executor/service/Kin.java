@@ -1,0 +1,39 @@
+package io.fci.guard.executor.service;
+
+import io.fci.guard.linux.Child;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/// The processes of a resource, and what it takes to follow them.
+interface Kin {
+    /// For people.
+    String name();
+
+    /// All of them.
+    Set<Integer> members() throws IOException;
+
+    /// Notices the end of a process.
+    void watch(Child process, Consumer<Child.Ending> ended);
+
+    /// To be told when another process has become the main one.
+    void handedOver();
+
+    /// Once, a little later, unless it is cancelled.
+    Future<?> after(int millis, Runnable what);
+
+    void note(String sentence);
+
+    /// The process with that number, if it is one of them.
+    default Optional<Child> hold(int pid) throws IOException {
+        var held = Child.strange(pid);
+        // Only now the number is its own.
+        if (held.isPresent() && !members().contains(pid)) {
+            held.get().close();
+            return Optional.empty();
+        }
+        return held;
+    }
+}

@@ -1,0 +1,57 @@
+package io.fci.guard.host;
+
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest.Tickle.Peer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The addresses that guards put on this machine, and the networks that they are in.
+public interface Addresses extends HostAddresses {
+    /// What became of addresses with the mark and of interfaces, the last by their index.
+    ///
+    /// @param removed addresses that went away, whoever removed them
+    /// @param down interfaces over which nobody reaches this machine any more
+    /// @param up interfaces that were so, and are not any more
+    /// @param lost more happened than the kernel could tell: any address may have gone away
+    record News(List<InetAddress> removed, Set<Integer> down, Set<Integer> up, boolean lost) {}
+
+    /// The interface by name, or the one that has an address whose network `address` is in. One that is down is none.
+    Target target(InetAddress address, int prefix, Optional<String> interfaceName) throws IOException, RefusedException;
+
+    /// Refused when this machine has no interface of that name, whether it works or not.
+    void requireInterface(String name) throws IOException, RefusedException;
+
+    /// Refused when somebody listens on that TCP port, for `address` or for all addresses.
+    void requirePort(InetAddress address, int port) throws IOException, RefusedException;
+
+    /// Asks the wire for up to `millis` whether somebody has `address`, and is refused with its hardware address if so.
+    void probe(Target target, InetAddress address, int millis) throws IOException, RefusedException;
+
+    /// Where this machine sees an address: on the wire, which it waits for up to `millis`, and in what it remembers. Disturbs
+    /// nobody who probes for it at the same time.
+    HandsAnswer.Seen look(Target target, InetAddress address, int millis) throws IOException;
+
+    /// Tells everyone on the link that it is here.
+    void announce(Target target, InetAddress address) throws IOException;
+
+    /// Ends every TCP connection to it, so that both sides see a reset. Nothing where the kernel cannot do that.
+    void endConnections(InetAddress address) throws IOException;
+
+    /// Sends peers of connections that are over what makes them find that out, and lets those on the link know where the address is.
+    ///
+    /// @param check made before each, and ends it
+    void tickle(InetAddress address, List<Peer> peers, Check check) throws IOException, RefusedException;
+
+    /// Why nobody reaches an address there although it is on this machine, such as "interface eth1 has no carrier"; empty:
+    /// nothing speaks against it.
+    Optional<String> cutOff(Target target) throws IOException;
+
+    /// Gives up what was kept for the next question and waits for it in vain. Takes its time.
+    void rest();
+
+    /// Waits up to `millis` for news. For one thread.
+    News awaitNews(int millis) throws IOException;
+}

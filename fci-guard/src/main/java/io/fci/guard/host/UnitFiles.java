@@ -1,0 +1,212 @@
+package io.fci.guard.host;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// What systemd would refuse to start a unit for, as far as its files tell that: where they are, says systemd.unit(5). So it costs next to
+/// nothing, and can be asked all the time. Whatever only systemd itself knows, the start of a unit finds out.
+///
+/// @param root "/"
+public record UnitFiles(Path root) {
+    private static final String CONFIGURED = "etc/systemd/system";
+    private static final String CONFIGURED_UNTIL_BOOT = "run/systemd/system";
+    /// The first one that has a unit counts.
+    private static final List<String> DIRECTORIES = List.of("etc/systemd/system.control", "run/systemd/system.control",
+            "run/systemd/transient", "run/systemd/generator.early", CONFIGURED, "etc/systemd/system.attached",
+            CONFIGURED_UNTIL_BOOT, "run/systemd/system.attached", "run/systemd/generator",
+            "usr/local/lib/systemd/system",
+            "lib/systemd/system", "usr/lib/systemd/system", "run/systemd/generator.late");
+    private static final List<String> GENERATED = List.of("run/systemd/generator.early", "run/systemd/generator",
+            "run/systemd/generator.late");
+    private static final Pattern POSTGRESQL = Pattern.compile("postgresql@([^-]+)-(.+)\\.service");
+    private static final Pattern TRUE = Pattern.compile("1|yes|y|true|t|on", Pattern.CASE_INSENSITIVE);
+    private static final int MAX_FILE_BYTES = 256 << 10;
+
+    /// Refuses a unit that is missing or masked, that systemd would start by itself, or that keeps no process running.
+    public void require(String name) throws IOException, RefusedException {
+        var file = find(name).orElseThrow(() -> lacking(name, "has no unit " + name));
+        if (Files.size(file) == 0) {
+            throw lacking(name, "has " + name + " masked, so that nobody can start it; allow it with: systemctl unmask "
+                    + name);
+        }
+        var unit = resolveAlias(name);
+        for (var enabled : wantedIn(List.of(CONFIGURED, CONFIGURED_UNTIL_BOOT))) {
+            var other = enabled.getFileName().toString();
+            var remedy = ", whoever owns the group; on every node: systemctl disable --now "
+                    + (enabled.startsWith(root.resolve(CONFIGURED_UNTIL_BOOT)) ? "--runtime " : "") + other;
+            if (other.equals(name) || other.equals(unit)) {
+                throw lacking(name, "has " + other + " enabled: systemd would start it at boot" + remedy);
+            }
+            if (triggers(other, unit)) {
+                throw lacking(name, "has " + other + " enabled, which would start " + unit + remedy);
+            }
+        }
+        for (var generated : wantedIn(GENERATED)) {
+            if (generated.endsWith(name) || generated.endsWith(unit)) {
+                throw lacking(name, "has " + unit + " enabled by a generator, so it starts at boot; on every node: "
+                        + generatorRemedy(unit));
+            }
+        }
+        if (setting(unit, "Service", "Type").equals("oneshot")
+                || TRUE.matcher(setting(unit, "Service", "RemainAfterExit")).matches()) {
+            var script = setting(unit, "Unit", "SourcePath");
+            if (script.startsWith("/etc/init.d/")) {
+                throw lacking(name, "cannot supervise " + unit + ", which wraps an init script; run '" + script
+                        + " start' as a process with forking, pid_file and SYSTEMCTL_SKIP_REDIRECT=1");
+            }
+            throw lacking(name, "cannot supervise " + unit + " (Type=oneshot or RemainAfterExit=yes); "
+                    + (find(stem(unit) + "@.service").isPresent()
+                            ? "name an instance: " + stem(unit) + "@INSTANCE.service"
+                            : "use a process with remain_after_exit"));
+        }
+    }
+
+    /// `systemctl disable` has no effect on the links of a generator.
+    private String generatorRemedy(String unit) throws IOException {
+        var reload = "; systemctl daemon-reload; systemctl stop " + unit;
+        var cluster = POSTGRESQL.matcher(unit);
+        if (cluster.matches()) {
+            return "echo manual > /etc/postgresql/" + cluster.group(1) + "/" + cluster.group(2) + "/start.conf"
+                    + reload;
+        }
+        var source = setting(unit, "Unit", "SourcePath");
+        return source.startsWith("/etc/init.d/")
+                ? "systemctl disable --now " + unit
+                : "turn that off in " + (source.isEmpty() ? "the configuration of the service" : source) + reload;
+    }
+
+    /// Whether `trigger` is a socket, timer or path unit that starts `service`.
+    private boolean triggers(String trigger, String service) throws IOException {
+        var target = switch (trigger.substring(stem(trigger).length())) {
+            // With Accept=yes it starts a new instance of a template for each connection.
+            case ".socket" -> TRUE.matcher(setting(trigger, "Socket", "Accept")).matches()
+                    ? Optional.<String>empty()
+                    : Optional.of(setting(trigger, "Socket", "Service"));
+            case ".timer" -> Optional.of(setting(trigger, "Timer", "Unit"));
+            case ".path" -> Optional.of(setting(trigger, "Path", "Unit"));
+            default -> Optional.<String>empty();
+        };
+        var file = target.flatMap(_ -> find(trigger));
+        if (file.isEmpty() || Files.size(file.get()) == 0) {
+            return false;
+        }
+        var named = target.orElseThrow().replace("%i", instance(trigger));
+        return resolveAlias(named.isEmpty() ? stem(trigger) + ".service" : named).equals(service);
+    }
+
+    /// An alias is a link to another unit in the search path. A link to a file elsewhere keeps its own name.
+    public String resolveAlias(String name) throws IOException {
+        var link = find(name).filter(Files::isSymbolicLink);
+        if (link.isEmpty()) {
+            return name;
+        }
+        var target = link.get().toRealPath();
+        for (var each : DIRECTORIES) {
+            var directory = root.resolve(each);
+            if (Files.isDirectory(directory) && target.startsWith(directory.toRealPath())) {
+                return target.getFileName().toString().replace("@.", "@" + instance(name) + ".");
+            }
+        }
+        return name;
+    }
+
+    /// The last value of a key in the unit file and its drop-ins; empty if it is not set.
+    private String setting(String unit, String section, String key) throws IOException {
+        var value = "";
+        for (var file : definition(unit)) {
+            var current = "";
+            for (var line : lines(file)) {
+                int equals = line.indexOf('=');
+                if (line.startsWith("[")) {
+                    current = line;
+                } else if (equals > 0 && line.substring(0, equals).strip().equals(key)
+                        && current.equals("[" + section + "]")) {
+                    value = line.substring(equals + 1).strip();
+                }
+            }
+        }
+        return value;
+    }
+
+    /// The unit file and its drop-ins, in the order in which systemd applies them.
+    private List<Path> definition(String unit) throws IOException {
+        var dropIns = new TreeMap<Path, Path>();
+        for (var directory : DIRECTORIES) {
+            for (var name : unit.contains("@") ? List.of(unit, template(unit)) : List.of(unit)) {
+                for (var file : list(root.resolve(directory).resolve(name + ".d"), "*.conf")) {
+                    dropIns.putIfAbsent(file.getFileName(), file);
+                }
+            }
+        }
+        var files = new ArrayList<>(dropIns.values());
+        find(unit).ifPresent(files::addFirst);
+        return files;
+    }
+
+    private static List<String> lines(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return List.of();
+        }
+        try (var in = Files.newInputStream(file)) {
+            var lines = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8).lines().map(String::strip)
+                    .filter(line -> !line.startsWith("#") && !line.startsWith(";")).toList();
+            return String.join("\n", lines).replace("\\\n", " ").lines().toList();
+        }
+    }
+
+    private Optional<Path> find(String unit) {
+        return findFile(unit).or(() -> findFile(template(unit)));
+    }
+
+    private Optional<Path> findFile(String file) {
+        return DIRECTORIES.stream().map(directory -> root.resolve(directory).resolve(file)).filter(Files::exists)
+                .findFirst();
+    }
+
+    /// The links by which one unit pulls in another.
+    private List<Path> wantedIn(List<String> directories) throws IOException {
+        var links = new ArrayList<Path>();
+        for (var directory : directories) {
+            for (var wants : list(root.resolve(directory), "*.{wants,requires,upholds}")) {
+                list(wants, "*").stream().filter(Files::isSymbolicLink).forEach(links::add);
+            }
+        }
+        return links;
+    }
+
+    private static List<Path> list(Path directory, String glob) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        var files = new ArrayList<Path>();
+        try (var entries = Files.newDirectoryStream(directory, glob)) {
+            entries.forEach(files::add);
+        }
+        files.sort(null);
+        return files;
+    }
+
+    private static String stem(String unit) {
+        return unit.substring(0, Math.max(0, unit.lastIndexOf('.')));
+    }
+
+    private static String instance(String unit) {
+        int at = stem(unit).indexOf('@');
+        return at < 0 ? "" : stem(unit).substring(at + 1);
+    }
+
+    private static String template(String unit) {
+        return unit.replace("@" + instance(unit) + ".", "@.");
+    }
+
+    private static RefusedException lacking(String unit, String words) {
+        return RefusedException.lacking(words, "unit", unit);
+    }
+}

@@ -1,0 +1,134 @@
+package io.fci.guard.protocol;
+
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/// A datagram with the cluster it belongs to and the node that claims to have sent it. Whether the claim is believed is
+/// decided by the receiver, from the source address.
+public record Envelope(UUID cluster, String sender, Datagram message) {
+    /// No message of ours is larger; a larger datagram is noise before its first byte is looked at.
+    public static final int LIMIT = 512;
+
+    private static final int MAGIC = 0x46434947; // "FCIG"
+    private static final int VERSION = 2;
+
+    /// Turned over in a number that is smaller, this bit says that the sender's clock is not steered. Guards of the first
+    /// releases have clocks that are, and never look at it: a sequence number they give back as it came, and of readings of
+    /// another clock they know differences only.
+    private static final long UNSTEERED = 1L << 62;
+
+    public Envelope {
+        NameShape.check("node", sender);
+    }
+
+    public byte[] encode() {
+        return write(new Packer(LIMIT)).done();
+    }
+
+    /// Into `into` from its beginning, ready to be read.
+    public void encode(ByteBuffer into) {
+        write(new Packer(into));
+        into.flip();
+    }
+
+    private Packer write(Packer out) {
+        out.i32(MAGIC).tag(VERSION).uuid(cluster).text(sender);
+        switch (message) {
+            case Datagram.Renew m ->
+                profile(out.tag(1).i64(m.incarnation()).i64(marked(m.seq(), m.steered())).i64(m.sentNanos()),
+                        m.profile());
+            case Datagram.Ack m -> answer(out.tag(2), m);
+            case Datagram.Refused m -> answer(out.tag(9), m);
+            case Datagram.Silent m ->
+                out.tag(3).i64(m.acceptorIncarnation()).text(m.holder()).i64(m.incarnation()).i64(m.ageMillis());
+            case Datagram.Ask m -> out.tag(4).text(m.holder()).i64(m.incarnation());
+            case Datagram.Attest m ->
+                out.tag(5).i64(m.acceptorIncarnation()).text(m.holder()).i64(m.incarnation()).i64(m.ageMillis());
+            case Datagram.Heard m -> out.tag(6).text(m.holder()).i64(m.incarnation());
+            case Datagram.Dead m -> out.tag(7).i64(m.incarnation());
+            case Datagram.Revoke m -> out.tag(8).text(m.holder()).i64(m.incarnation());
+            case Datagram.Probe m -> out.tag(10).i64(m.sentNanos());
+            case Datagram.Here m -> out.tag(11).i64(m.sentNanos());
+        }
+        return out;
+    }
+
+    public static Envelope decode(ByteBuffer bytes) throws WireException {
+        if (bytes.remaining() > LIMIT) {
+            throw new WireException("datagram larger than " + LIMIT + " bytes");
+        }
+        return Unpacker.whole(bytes, in -> {
+            if (in.i32() != MAGIC) {
+                throw new WireException("not a datagram of a guard");
+            }
+            if (in.tag() != VERSION) {
+                throw new WireException("datagram of another version");
+            }
+            return new Envelope(in.uuid(), in.text(), message(in));
+        });
+    }
+
+    private static Datagram message(Unpacker in) throws WireException {
+        return switch (in.tag()) {
+            case 1 -> {
+                long incarnation = in.i64();
+                long seq = in.i64();
+                yield new Datagram.Renew(incarnation, unmarked(seq), in.i64(), profile(in), steered(seq));
+            }
+            case 2 -> answer(in, Datagram.Ack::new);
+            case 3 -> new Datagram.Silent(in.i64(), in.text(), in.i64(), in.i64());
+            case 4 -> new Datagram.Ask(in.text(), in.i64());
+            case 5 -> new Datagram.Attest(in.i64(), in.text(), in.i64(), in.i64());
+            case 6 -> new Datagram.Heard(in.text(), in.i64());
+            case 7 -> new Datagram.Dead(in.i64());
+            case 8 -> new Datagram.Revoke(in.text(), in.i64());
+            case 9 -> answer(in, Datagram.Refused::new);
+            case 10 -> new Datagram.Probe(in.i64());
+            case 11 -> new Datagram.Here(in.i64());
+            default -> throw new WireException("datagram of an unknown kind");
+        };
+    }
+
+    private interface Made<T> {
+        T answer(long acceptorIncarnation, String holder, long incarnation, long seq, long sentNanos, long clockNanos,
+                boolean steered);
+    }
+
+    private static void answer(Packer out, Datagram.Answer m) {
+        out.i64(m.acceptorIncarnation()).text(m.holder()).i64(m.incarnation()).i64(m.seq()).i64(m.sentNanos())
+                .i64(marked(m.clockNanos(), m.steered()));
+    }
+
+    private static <T> T answer(Unpacker in, Made<T> made) throws WireException {
+        long acceptorIncarnation = in.i64();
+        var holder = in.text();
+        long incarnation = in.i64();
+        // Marked when a guard of a first release gives it back.
+        long seq = unmarked(in.i64());
+        long sentNanos = in.i64();
+        long clock = in.i64();
+        return made.answer(acceptorIncarnation, holder, incarnation, seq, sentNanos, unmarked(clock), steered(clock));
+    }
+
+    private static long marked(long value, boolean steered) {
+        return steered ? value : value ^ UNSTEERED;
+    }
+
+    private static long unmarked(long value) {
+        return steered(value) ? value : value ^ UNSTEERED;
+    }
+
+    /// The two highest bits of a number that is small, also of one below zero, are the same.
+    private static boolean steered(long value) {
+        return value >> 62 == value >> 63;
+    }
+
+    static Packer profile(Packer out, Profile profile) {
+        return out.text(profile.name()).i32(profile.renewMillis()).i32(profile.leaseMillis())
+                .i32(profile.reactionMillis());
+    }
+
+    static Profile profile(Unpacker in) throws WireException {
+        return new Profile(in.text(), in.i32(), in.i32(), in.i32());
+    }
+}

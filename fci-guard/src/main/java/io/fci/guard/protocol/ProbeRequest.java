@@ -1,0 +1,26 @@
+package io.fci.guard.protocol;
+
+/// A read-only question about a resource. It needs neither a lease nor ownership. Except for [Run], the answer is
+/// [HandsAnswer.Said], which is `well` if the guard found nothing. Identities are its text, one on each line.
+public sealed interface ProbeRequest {
+    /// Is the address configured on this node by something other than FCI?
+    record FindAddress(String literal) implements ProbeRequest {}
+
+    /// Is the storage mounted on this node?
+    record FindMount(String device, String directory, String type, String options) implements ProbeRequest {}
+
+    /// Does the program run on this node outside FCI?
+    record FindProcess(HandsRequest.Spawn program) implements ProbeRequest {}
+
+    /// Does the running resource have a process that a lease expiry would not kill?
+    record FindUncontained(String group, String resource) implements ProbeRequest {}
+
+    /// Which devices, image or share does the storage resolve to on this node?
+    record IdentifyStorage(FindMount storage) implements ProbeRequest {}
+
+    /// Which unit is this an alias of?
+    record IdentifyUnit(String unit) implements ProbeRequest {}
+
+    /// Runs a probe program, such as an OCF monitor. The answer is [HandsAnswer.Examined].
+    record Run(HandsRequest.Examine command) implements ProbeRequest {}
+}

@@ -1,0 +1,103 @@
+package io.fci.guard.protocol;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.UUID;
+
+/// What a guard sends to its daemon.
+public sealed interface ToDaemon {
+    /// `holds`: the incarnation that this guard went on holding without a daemon, and that is to be offered to it again; 0: nothing of an
+    /// earlier one is left on this machine, and the daemon may propose GuardUp for `guard`.
+    /// `tunnels`: IPv6 tunnels can be made here. `concerns`: sentences for the node's status, about what this guard cannot do
+    /// here.
+    record Welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback, boolean tunnels,
+            List<String> concerns, List<String> voters) implements ToDaemon {
+        public Welcome {
+            concerns = List.copyOf(concerns);
+            voters = List.copyOf(voters);
+        }
+
+        public Welcome holding(long incarnation) {
+            return new Welcome(guard, incarnation, profile, realTime, demoLoopback, tunnels, concerns, voters);
+        }
+    }
+
+    /// A majority acknowledged a renewal of this incarnation: the hands act for it from now on. Or they did so all the time, and the daemon
+    /// takes over what runs ([HandsRequest.TakeOver]).
+    ///
+    /// @param unattendedMillis for how long nobody looked after what runs; 0: somebody did, or nothing ran
+    record LeaseHeld(long incarnation, long unattendedMillis) implements ToDaemon {}
+
+    /// This incarnation is over for ever; the teardown is under way.
+    record LeaseLost(long incarnation, String why) implements ToDaemon {}
+
+    /// The teardown of this incarnation ended and was verified: the daemon may propose GuardUp again. 0: of what an earlier
+    /// guard left behind, whatever incarnation that was.
+    record TornDown(long incarnation, String why, List<TeardownStep> steps) implements ToDaemon {
+        public TornDown {
+            steps = List.copyOf(steps);
+        }
+    }
+
+    /// Evidence about other nodes' leases, repeated by its source; a newer one of the same kind replaces an older.
+    sealed interface Evidence extends ToDaemon {}
+
+    record Silent(String acceptor, long acceptorIncarnation, String node, long incarnation,
+            long ageMillis) implements Evidence {}
+
+    record Attest(String acceptor, long acceptorIncarnation, String node, long incarnation,
+            long ageMillis) implements Evidence {}
+
+    record Heard(String acceptor, String node, long incarnation) implements Evidence {}
+
+    record Dead(String node, long incarnation) implements Evidence {}
+
+    /// The main process of a resource ended: by `signal` when that is not 0, else with `status`.
+    ///
+    /// @param pid of the process that was started, which may have named another one as the main one
+    record Exited(String group, long epoch, String resource, long pid, int status, int signal) implements ToDaemon {
+        /// The status of one of which nobody knows how it ended.
+        public static final int UNKNOWN = -1;
+        /// That of one that was to leave another one in the background, and has not.
+        public static final int NOTHING_LEFT = -2;
+        /// With the signal 9: the kernel had no memory for it.
+        public static final int NO_MEMORY = -3;
+    }
+
+    /// Another process is the main one of a resource from now on, and it may say something else of itself.
+    record HandedOver(String group, long epoch, String resource) implements ToDaemon {}
+
+    /// The program that starts or stops a resource has asked for more time. Repeated while the request lasts.
+    ///
+    /// @param millis from now; 0: the work for which it needed the time is over
+    record TimeoutExtended(String group, long epoch, String resource, long millis) implements ToDaemon {}
+
+    /// An address that was added for a resource is no longer on the machine, and the guard did not remove it; or nobody reaches
+    /// it any more, as its interface is down.
+    record AddressLost(String group, long epoch, String resource, InetAddress address) implements ToDaemon {}
+
+    /// How the lease is kept, told about once a second; a newer one replaces an older.
+    record Health(LeaseHealth health) implements ToDaemon {}
+
+    /// Who answers on the lease plane while no lease is held: told soon after [Welcome] and [LeaseLost], and when it changes.
+    /// `majority`: a lease could be had now.
+    record Reach(boolean majority, List<String> unanswered) implements ToDaemon {
+        public Reach {
+            unanswered = List.copyOf(unanswered);
+        }
+    }
+
+    record Reply(long id, HandsAnswer answer) implements ToDaemon {}
+
+    /// The lease thread runs; sent with the rhythm of renewals, whether or not a lease is held. Whoever hears nothing of a
+    /// guard for some of them knows nothing any more of what runs on this machine.
+    record Alive() implements ToDaemon {}
+
+    /// This guard was told to end. What the node runs is to be stopped in order within that time, and to run elsewhere;
+    /// [ToGuard.Emptied] says that it is done. The lease is kept until then.
+    record ShutDown(long millis) implements ToDaemon {}
+
+    /// A newer daemon is connected, and this line ends. What the guard holds from here on it holds for the newer one, so
+    /// whoever hears this must propose nothing more in this node's name.
+    record Superseded() implements ToDaemon {}
+}

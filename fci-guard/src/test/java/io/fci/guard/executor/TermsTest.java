@@ -1,0 +1,85 @@
+package io.fci.guard.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a real process finds.
+class TermsTest {
+    private static final Claim ORDERS = new Claim(1, "orders", 7);
+
+    @TempDir
+    Path home;
+
+    private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
+    private GuardHands hands;
+
+    @BeforeEach
+    void open() throws Exception {
+        var permission = new Permission();
+        permission.until(1, Long.MAX_VALUE);
+        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, permission, _ -> {}), events::add, Optional.empty(), _ -> {});
+        ask(new HandsRequest.Open(ORDERS));
+    }
+
+    private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.perform(request, answer::complete);
+        return answer.get(20, TimeUnit.SECONDS);
+    }
+
+    private HandsAnswer start(HandsRequest.Terms terms, String script) throws Exception {
+        return ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/sh", "-c", script),
+                Map.of("COLOR", "red", "FCI_EPOCH", "7"), Optional.empty(), Optional.empty(),
+                new HandsRequest.Started(), terms));
+    }
+
+    private List<String> said(HandsRequest.Terms terms, String script) throws Exception {
+        assertThat(start(terms, script)).isInstanceOf(HandsAnswer.Spawned.class);
+        assertThat(events.poll(10, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+        return Files.readAllLines(home.resolve("output/orders/web.log"));
+    }
+
+    @Test
+    void withoutAWordItHasTheLimitsOfAService() throws Exception {
+        assertThat(said(HandsRequest.Terms.usual(), "ulimit -n; ulimit -l; ulimit -r")).containsExactly("1024", "8192",
+                "0");
+    }
+
+    @Test
+    void itHasWhatWasSpecified() throws Exception {
+        var file = Files.writeString(home.resolve("environment"), "COLOR='dark blue'\nFCI_EPOCH=8\n");
+        assertThat(said(new HandsRequest.Terms(List.of(file.toString()), Map.of("nofile", "100:200", "core", "0"),
+                OptionalInt.of(7), 0, 0), "ulimit -n; ulimit -Hn; ulimit -c; nice; echo $COLOR $FCI_EPOCH"))
+                .containsExactly("100", "200", "0", "7", "dark blue 7");
+    }
+
+    @Test
+    void whatCannotBeKeptIsNotPromised() throws Exception {
+        assertThat(((HandsAnswer.Refused) start(new HandsRequest.Terms(List.of(), Map.of(), OptionalInt.empty(), 1, 0),
+                "exit")).sentence())
+                .isEqualTo("this node cannot keep memory_max: it runs without control groups");
+    }
+}

@@ -1,0 +1,287 @@
+package io.fci.guard.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Kept;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
+import io.fci.guard.testbed.Deadline;
+import io.fci.guard.testbed.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Real programs that do something to the machine which is there when they have ended, under the real hands.
+class UndoingsTest {
+    private static final Claim ORDERS = new Claim(1, "orders", 7);
+    private static final HandsAnswer DONE = new HandsAnswer.Done();
+
+    @TempDir
+    Path home;
+
+    private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
+    private GuardHands hands;
+    private Path work;
+
+    @BeforeEach
+    void open() throws Exception {
+        work = home.resolve("work");
+        hands = guard();
+        assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(DONE);
+    }
+
+    private GuardHands guard() throws Exception {
+        var permission = new Permission();
+        permission.until(1, Long.MAX_VALUE);
+        return new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, permission, _ -> {}), events::add, Optional.empty(), _ -> {});
+    }
+
+    private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.perform(request, answer::complete);
+        return answer.get(20, TimeUnit.SECONDS);
+    }
+
+    private void start(String resource, String work, String undo) throws Exception {
+        start(ORDERS, resource, work, undo, 2_000);
+    }
+
+    private void online(String group, String resource, String undo, int undoMillis) throws Exception {
+        var claim = new Claim(1, group, 7);
+        assertThat(ask(new HandsRequest.Open(claim))).isEqualTo(DONE);
+        start(claim, resource, "true", undo, undoMillis);
+        assertThat(((HandsAnswer.Said) ask(new HandsRequest.Listen(claim, resource, 15_000))).well()).isTrue();
+    }
+
+    private void start(Claim claim, String resource, String work, String undo, int undoMillis) throws Exception {
+        var answer = ask(new HandsRequest.Spawn(claim, resource, List.of("/bin/sh", "-c", work),
+                Map.of("WORK", this.work.toString(), "OCF_RESKEY_CRM_meta_timeout", "1"), Optional.empty(),
+                Optional.empty(), new HandsRequest.Completed(
+                        undo.isEmpty() ? List.of() : List.of("/bin/sh", "-c", undo), undoMillis),
+                HandsRequest.Terms.usual()));
+        assertThat(answer).isInstanceOf(HandsAnswer.Spawned.class);
+    }
+
+    private HandsAnswer.Said said(String resource) throws Exception {
+        return (HandsAnswer.Said) ask(new HandsRequest.Listen(ORDERS, resource, 10_000));
+    }
+
+    private HandsAnswer undo(String resource) throws Exception {
+        return ask(new HandsRequest.Undo(ORDERS, resource, 10_000));
+    }
+
+    private void end(String resource) throws Exception {
+        assertThat(ask(new HandsRequest.Kill(ORDERS, resource))).isEqualTo(DONE);
+        assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(DONE);
+    }
+
+    @Test
+    void whatWasDoneIsThereUntilItIsTakenBack() throws Exception {
+        start("disk", "touch $WORK", "rm $WORK");
+        assertThat(said("disk")).isEqualTo(new HandsAnswer.Said(true, "its program has done its work"));
+        assertThat(work).exists();
+        assertThat(events).isEmpty();
+
+        assertThat(ask(new HandsRequest.Close(ORDERS))).isInstanceOfSatisfying(HandsAnswer.Refused.class,
+                refused -> assertThat(refused.reason()).isEqualTo(HandsReason.NOT_STOPPED));
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        assertThat(work).doesNotExist();
+        assertThat(undo("disk")).isEqualTo(DONE);
+        end("disk");
+    }
+
+    @Test
+    void aKillAloneTakesNothingBack() throws Exception {
+        start("disk", "touch $WORK", "rm $WORK");
+        assertThat(said("disk").well()).isTrue();
+        assertThat(ask(new HandsRequest.Kill(ORDERS, "disk"))).isEqualTo(DONE);
+        assertThat(ask(new HandsRequest.Close(ORDERS))).isInstanceOfSatisfying(HandsAnswer.Refused.class,
+                refused -> assertThat(refused.sentence()).contains("what resource 'disk' did is not taken back"));
+        assertThat(undo("disk")).isInstanceOf(HandsAnswer.Examined.class);
+        end("disk");
+    }
+
+    @Test
+    void whatCannotBeTakenBackSaysWhyAndStays() throws Exception {
+        start("disk", "touch $WORK", "test ! -e $WORK || { echo target is busy; exit 32; }");
+        assertThat(said("disk").well()).isTrue();
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(32, 0, false, "target is busy\n"));
+        assertThat(hands.undoAll()).isEqualTo(
+                "group 'orders' epoch 7: what resource 'disk' did is not taken back: /bin/sh exits with 32: target is busy");
+        Files.delete(work);
+        assertThat(hands.undoAll()).isEmpty();
+        end("disk");
+    }
+
+    /// What is left running has its output, too, and nobody waits for that.
+    @Test
+    void programsThatLeaveADaemonAreDoneAllTheSame() throws Exception {
+        start("disk", "touch $WORK; sleep 1000 &", "rm $WORK; sleep 1000 &");
+        assertThat(said("disk").well()).isTrue();
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        end("disk");
+    }
+
+    @Test
+    void whatHangsWhenItTakesBackIsEndedInTimeAndTriedAgain() throws Exception {
+        start("disk", "touch $WORK", "trap '' TERM; test ! -e $WORK || { sleep 1000; sleep 1000; }");
+        assertThat(said("disk").well()).isTrue();
+        assertThat(ask(new HandsRequest.Undo(ORDERS, "disk", 300)))
+                .isEqualTo(new HandsAnswer.Examined(0, 9, true, ""));
+        Files.delete(work);
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        end("disk");
+    }
+
+    @Test
+    void oneThatIsStillAtItIsInterruptedFirst() throws Exception {
+        start("disk", "touch $WORK; sleep 1000", "rm $WORK");
+        Deadline.until("it has begun", 10_000, () -> Files.exists(work));
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        assertThat(work).doesNotExist();
+        end("disk");
+    }
+
+    @Test
+    void whatAProgramBeganBeforeItFailedIsTakenBackToo() throws Exception {
+        start("disk", "touch $WORK; exit 3", "rm $WORK");
+        // It may end while it is asked, or before.
+        assertThat(ask(new HandsRequest.Listen(ORDERS, "disk", 10_000))).satisfiesAnyOf(
+                answer -> assertThat(answer).isEqualTo(new HandsAnswer.Said(false, "it has ended")),
+                answer -> assertThat(answer).isInstanceOfSatisfying(HandsAnswer.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(HandsReason.NOT_RUNNING)));
+        assertThat(events.poll(10, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.Exited.class,
+                exited -> assertThat(exited.status()).isEqualTo(3));
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        end("disk");
+    }
+
+    @Test
+    void whereNobodyCouldEndAUnitNothingIsBegun() throws Exception {
+        assertThat(ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/sleep", "1000"), Map.of(), Optional.empty(),
+                Optional.empty(), new HandsRequest.Attending(List.of("/bin/false"), 2_000),
+                HandsRequest.Terms.usual()))).isInstanceOfSatisfying(HandsAnswer.Refused.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(HandsReason.INVALID));
+        assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(DONE);
+    }
+
+    @Test
+    void theGuardThatFollowsADeadOneTakesBackWhatThatLeftTheLastFirst() throws Exception {
+        start("disk", "echo disk >> $WORK", "echo no disk >> $WORK");
+        assertThat(said("disk").well()).isTrue();
+        start("files", "echo files >> $WORK", "echo no files >> $WORK");
+        assertThat(said("files").well()).isTrue();
+
+        assertThat(guard().undoAll()).isEmpty();
+        assertThat(Files.readAllLines(work)).containsExactly("disk", "files", "no files", "no disk");
+        assertThat(guard().undoAll()).isEmpty();
+        assertThat(Files.readAllLines(work)).hasSize(4);
+    }
+
+    @Test
+    void aStopThatFailsOrHangsHoldsUpNoOtherAndStaysOnRecord() throws Exception {
+        online("a", "disk", "echo a >> $WORK", 60_000);
+        online("b", "disk", "echo b >> $WORK", 60_000);
+        online("b", "fails", "exit 1", 1);
+        online("c", "hangs", "sleep 1000", 1);
+        for (var guard : List.<Callable<GuardHands>>of(() -> hands, this::guard)) {
+            assertThat(guard.call().undoAll()).contains("'fails'", "'hangs'").doesNotContain("'disk'");
+            assertThat(Files.readAllLines(work)).containsExactlyInAnyOrder("a", "b");
+        }
+    }
+
+    /// Each command can finish only while the other runs.
+    @Test
+    void groupsAreCleanedUpConcurrently() throws Exception {
+        Shell.run("mkfifo", work.toString());
+        online("a", "disk", "echo > $WORK", 30_000);
+        online("b", "disk", "cat $WORK", 30_000);
+        assertThat(hands.undoAll()).isEmpty();
+    }
+
+    @Test
+    void anUnreadableRecordIsReportedAndTheOthersAreRun() throws Exception {
+        online("a", "disk", "touch $WORK", 60_000);
+        var damaged = Files.write(home.resolve("undo/2"), new byte[]{6, 0});
+        var empty = Files.createFile(home.resolve("undo/3"));
+        assertThat(guard().undoAll()).contains(damaged + " is unreadable", empty + " is unreadable");
+        assertThat(work).exists();
+        assertThat(damaged).exists();
+    }
+
+    /// Its command writes a variable to the file `work`.
+    @Test
+    void aRecordThatRelease18084d3WroteIsRun() throws Exception {
+        var written = Files.write(home.resolve("undo/3"), Base64.getMimeDecoder().decode("""
+                BgAAAAAAAAADYAAAdTAAAAAAAAAAAQADb2xkAAAAAAAAAAUABGRpc2sAAwAHL2Jpbi9zaAACLWMAJWVjaG8gJEEgPiAke0ZD
+                SV9MRUFTRV9GSUxFJS8qLyp9L3dvcmsAAQABQQAHc3RvcHBlZAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=
+                """));
+        assertThat(guard().undoAll()).isEmpty();
+        assertThat(work).hasContent("stopped");
+        assertThat(written).doesNotExist();
+    }
+
+    @Test
+    void aStopProvesNothingWhileTheStartStillRuns() throws Exception {
+        start(ORDERS, "disk", "touch $WORK; exec sleep 1000", "rm -f $WORK", 60_000);
+        Deadline.until("it has begun", 20_000, () -> Files.exists(work));
+        assertThat(guard().undoAll()).contains("'disk' still has processes");
+        assertThat(work).doesNotExist();
+        assertThat(home.resolve("undo/1")).exists();
+        undo("disk");
+        end("disk");
+    }
+
+    @Test
+    void aStopCommandIsToldItsOwnTimeout() throws Exception {
+        online("orders", "disk", "echo $FCI_TIMEOUT_MILLIS $OCF_RESKEY_CRM_meta_timeout", 60_000);
+        assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, "10000 10000\n"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void startAndStopCommandsExtendTheirTimeouts() throws Exception {
+        var extend = "echo 600000000 > $FCI_EXTEND_TIMEOUT_FILE; ";
+        start("disk", extend + "exec sleep 1000", extend + "sleep 3.5");
+        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.TimeoutExtended.class,
+                extended -> assertThat(extended.millis()).isBetween(1L, 600_000L));
+        assertThat(ask(new HandsRequest.Undo(ORDERS, "disk", 3_000)))
+                .isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+        assertThat(home.resolve("extend")).isEmptyDirectory();
+        end("disk");
+    }
+
+    @Test
+    void aNewDaemonIsToldWhichStopCommandsItOwes() throws Exception {
+        online("a", "disk", "true", 60_000);
+        online("b", "disk", "true", 60_000);
+        online("b", "plain", "", 60_000);
+        hands.keep(new ToGuard.Keep(new Claim(1, "a", 7), "disk", Optional.of("online")));
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.takeOver(new HandsRequest.TakeOver(1, 0), () -> {}, answer::complete, () -> {});
+        assertThat(((HandsAnswer.TakenOver) answer.get(20, TimeUnit.SECONDS)).kept()).extracting(Kept::memo)
+                .containsExactly("online", Kept.UNFINISHED);
+    }
+}

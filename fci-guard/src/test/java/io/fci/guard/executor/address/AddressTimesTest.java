@@ -1,0 +1,96 @@
+package io.fci.guard.executor.address;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fci.guard.executor.ownership.Chores;
+import io.fci.guard.executor.ownership.Deeds;
+import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.host.KernelMachine;
+import io.fci.guard.linux.BootClock;
+import io.fci.guard.linux.Self;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.testbed.Deadline;
+import io.fci.guard.testbed.Shell;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How long the guard itself takes to bring an address online, the first announcement included, and to take it away: without
+/// a question to the wire.
+class AddressTimesTest {
+    private static final int ROUNDS = 400;
+
+    @TempDir
+    Path home;
+
+    @Test
+    @Tag("long")
+    void addingAndRemovingAddressesIsMeasured() throws Exception {
+        assumeTrue(Self.root(), "needs root (network namespaces)");
+        System.out.print(Shell.run("chrt", "--rr", "1", "unshare", "--net",
+                ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED", "-cp",
+                System.getProperty("java.class.path"), InNamespace.class.getName(), home.resolve("groups").toString()));
+    }
+
+    static final class InNamespace {
+        private static final Claim ORDERS = new Claim(1, "orders", 7);
+        private static final Ledger.Open OPEN = new Ledger.Open(1);
+
+        public static void main(String[] args) throws Exception {
+            Shell.run("ip", "link", "add", "one", "type", "veth", "peer", "name", "two");
+            Shell.run("ip", "link", "set", "two", "up");
+            Shell.run("ip", "link", "set", "one", "up");
+            Shell.run("ip", "addr", "add", "10.1.0.1/16", "dev", "one");
+            Shell.run("ip", "addr", "add", "fd77::1/64", "dev", "one", "nodad");
+            var machine = KernelMachine.in(Path.of(args[0]), Optional.empty(), Path.of(args[0]).resolveSibling("run"),
+                    1_000_000_000L, System.out::println);
+            machine.gate().openUntil(BootClock.now() + 600_000_000_000L);
+            Deadline.until("the gate is open", 5_000,
+                    () -> Shell.run("nft", "list", "ruleset").split("expires", -1).length == 3);
+            var hands = new AddressHands(machine.addresses(),
+                    new Deeds(machine.processes(), machine.addresses(), new Ledger()), new Chores(System.out::println),
+                    60, System.out::println);
+            measure(hands, "10.1.1.", "the first IPv4 addresses");
+            measure(hands, "10.1.1.", "IPv4 addresses");
+            measure(hands, "fd77::1:", "IPv6 addresses");
+            for (int i = 0; i < 500; i++) {
+                add(hands, InetAddress.ofLiteral("10.1." + (100 + i / 250) + "." + (1 + i % 250)));
+            }
+            measure(hands, "10.1.1.", "IPv4 addresses with 500 there");
+            measure(hands, "fd77::1:", "IPv6 addresses with 500 there");
+            System.exit(0);
+        }
+
+        private static void measure(AddressHands hands, String network, String what) throws Exception {
+            long[] adding = new long[ROUNDS];
+            long[] removing = new long[ROUNDS];
+            for (int i = 0; i < ROUNDS; i++) {
+                var address = InetAddress.ofLiteral(network + (1 + i % 250));
+                long start = System.nanoTime();
+                add(hands, address);
+                long added = System.nanoTime();
+                hands.remove(OPEN, new HandsRequest.RemoveAddress(ORDERS, "ip", address, false), () -> {});
+                adding[i] = added - start;
+                removing[i] = System.nanoTime() - added;
+            }
+            System.out.printf("%s: added in %s, removed in %s%n", what, times(adding), times(removing));
+        }
+
+        private static void add(AddressHands hands, InetAddress address) throws Exception {
+            hands.add(OPEN, new HandsRequest.AddAddress(ORDERS, "ip", address, address.getAddress().length * 4,
+                    Optional.empty(), false, 1, 50), () -> {});
+        }
+
+        private static String times(long[] nanos) {
+            Arrays.sort(nanos);
+            return "%d us (median of %d; 99 %%: %d us; longest %d us)".formatted(nanos[ROUNDS / 2] / 1_000, ROUNDS,
+                    nanos[ROUNDS * 99 / 100] / 1_000, nanos[ROUNDS - 1] / 1_000);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.fci.guard.executor.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A script that an administrator started by hand, as a grandchild of this JVM, which plays the guard.
+class ProcessSearchTest {
+    @TempDir
+    private Path directory;
+    private String script;
+    private Process shell;
+    private String pid;
+
+    @BeforeEach
+    void start() throws IOException {
+        var file = Files.writeString(directory.resolve("serve-with-a-long-name"), "#!/bin/sh\necho $$\nread -r _\n");
+        script = Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------")).toString();
+        shell = new ProcessBuilder("/bin/sh", "-c", "PORT=1 ./serve-with-a-long-name orders; :")
+                .directory(directory.toFile()).start();
+        pid = shell.inputReader().readLine();
+    }
+
+    @AfterEach
+    void stop() throws IOException, InterruptedException {
+        shell.getOutputStream().close();
+        shell.waitFor();
+    }
+
+    @Test
+    void theSameCommandIsFoundUntilItExits() throws IOException, InterruptedException {
+        assertThat(find("orders", "1", Optional.empty())).get().asString().contains("process " + pid);
+        stop();
+        assertThat(find("orders", "1", Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void anotherInstanceOfTheProgramIsNotACopy() throws IOException {
+        assertThat(find("billing", "1", Optional.empty())).isEmpty();
+        assertThat(find("orders", "2", Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void aPidFileCountsUnlessItIsOlderThanTheProcess() throws IOException {
+        var file = Files.writeString(directory.resolve("pid"), pid + "\n/srv/db\n");
+        assertThat(find("--daemon", "1", Optional.of(file.toString()))).get().asString().contains("process " + pid);
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofDays(1))));
+        assertThat(find("--daemon", "1", Optional.of(file.toString()))).isEmpty();
+    }
+
+    private Optional<String> find(String argument, String port, Optional<String> pidFile) throws IOException {
+        return new ProcessSearch(LoopbackMachine.in(directory).processes()).find(new HandsRequest.Spawn(
+                new Claim(1, "orders", 1), "db", List.of(script, argument), Map.of("PORT", port), Optional.empty(),
+                Optional.empty(), new HandsRequest.Forked(pidFile), HandsRequest.Terms.usual()));
+    }
+}

@@ -1,0 +1,53 @@
+package io.fci.guard.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fci.guard.linux.Link;
+import io.fci.guard.linux.RouteNetlink;
+import io.fci.guard.linux.Self;
+import io.fci.guard.testbed.Shell;
+import java.net.InetAddress;
+import org.junit.jupiter.api.Test;
+
+class AddressMonitorTest {
+    @Test
+    void anInterfaceThatWentDownAmongMoreChangesThanTheKernelTellsIsKnownToBeDown() throws Exception {
+        assumeTrue(Self.root(), "needs root (network namespaces)");
+        Shell.run("unshare", "--net", ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp",
+                System.getProperty("java.class.path"), InNamespace.class.getName());
+    }
+
+    static final class InNamespace {
+        private static final int LOOPBACK = 1;
+
+        public static void main(String[] args) throws Exception {
+            for (var link : new String[]{"lo", "here", "there"}) {
+                if (link.equals("here")) {
+                    Shell.run("ip", "link", "add", "here", "type", "veth", "peer", "name", "there");
+                }
+                Shell.run("ip", "link", "set", link, "up");
+            }
+            var kernel = RouteNetlink.open();
+            int here = kernel.links().stream().filter(link -> link.name().equals("here")).map(Link::index).findFirst()
+                    .orElseThrow();
+            var monitor = new AddressMonitor(kernel);
+            Addresses.News news;
+            int read = 0;
+            do {
+                news = monitor.await(0);
+            } while (read++ < 100);
+            for (int i = 0; i < 3_000; i++) {
+                kernel.add(InetAddress.ofLiteral("10.6." + i / 200 + "." + i % 200), LOOPBACK, 60);
+            }
+            Shell.run("ip", "link", "set", "there", "down");
+            for (int i = 0; i < 5_000 && !news.lost(); i++) {
+                news = monitor.await(100);
+                assertThat(news.down()).as("told of before the loss").doesNotContain(news.lost() ? -1 : here);
+            }
+            assertThat(news.lost()).isTrue();
+            assertThat(news.down()).contains(here);
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.fci.guard.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.linux.Self;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.testbed.Deadline;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Real programs that go to the background, in real control groups under the real hands.
+class BackgroundTest {
+    private static final Claim ORDERS = new Claim(1, "orders", 7);
+
+    /// Goes to the background with one worker. HUP replaces it by a successor; with `late` that writes its number only when the old one
+    /// has gone, and has taken away the file.
+    private static final String DAEMON = """
+            import os, signal, sys, time
+            file, late = sys.argv[1], len(sys.argv) > 2
+
+            def serve(before):
+                if late and before:
+                    while os.getppid() == before:
+                        time.sleep(0.01)
+                with open(file + '.new', 'w') as out:
+                    out.write(f'{os.getpid()}\\n')
+                os.rename(file + '.new', file)
+                if os.fork() == 0:
+                    time.sleep(1000)
+                signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGHUP])
+                signal.sigwait([signal.SIGHUP])
+                old = os.getpid()
+                if os.fork() == 0:
+                    serve(old)
+                if late:
+                    os.remove(file)
+                else:
+                    while open(file).read().strip() == str(old):
+                        time.sleep(0.01)
+                os._exit(0)
+
+            if os.fork() == 0:
+                os.setsid()
+                serve(0)
+            """;
+
+    @TempDir
+    Path home;
+
+    private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
+    private Path cgroup;
+    private Path pidFile;
+    private GuardHands hands;
+
+    @BeforeEach
+    void open() throws Exception {
+        assumeTrue(Self.root(), "needs root (cgroups)");
+        var mount = Files.readAllLines(Path.of("/proc/self/mountinfo")).stream()
+                .filter(line -> line.contains(" - cgroup2 ")).map(line -> Path.of(line.split(" ")[4])).findFirst();
+        assumeTrue(mount.isPresent(), "needs a mounted cgroup2 file system");
+        cgroup = mount.get().resolve("fci-background-" + ProcessHandle.current().pid());
+        pidFile = home.resolve("pid");
+        var permission = new Permission();
+        permission.until(1, Long.MAX_VALUE);
+        var plain = LoopbackMachine.in(home);
+        var processes = new CgroupProcesses(cgroup, Optional.of(new UnitSlice(home.resolve("absent.slice"))));
+        hands = new GuardHands(new LoopbackMachine(processes, plain.daemon(), plain.undoing(), plain.addresses()),
+                Profile.LAN, permission, new Reaper(_ -> {}), home, home, new LeaseFiles(home, permission, _ -> {}),
+                events::add, Optional.empty(), _ -> {});
+        assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        if (hands != null) {
+            assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+            assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
+            Files.delete(cgroup);
+        }
+    }
+
+    private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.perform(request, answer::complete);
+        return answer.get(20, TimeUnit.SECONDS);
+    }
+
+    private long start(Optional<String> named, String... command) throws Exception {
+        return ((HandsAnswer.Spawned) ask(new HandsRequest.Spawn(ORDERS, "web", List.of(command), Map.of(),
+                Optional.empty(), Optional.empty(), new HandsRequest.Forked(named), HandsRequest.Terms.usual()))).pid();
+    }
+
+    private long daemon(String... more) throws Exception {
+        var command = new java.util.ArrayList<>(List.of("/usr/bin/env", "python3", "-c", DAEMON, pidFile.toString()));
+        command.addAll(List.of(more));
+        return start(Optional.of(pidFile.toString()), command.toArray(String[]::new));
+    }
+
+    private HandsAnswer.Said said() throws Exception {
+        return (HandsAnswer.Said) ask(new HandsRequest.Listen(ORDERS, "web", 10_000));
+    }
+
+    private long main() throws Exception {
+        assertThat(said().well()).isTrue();
+        return Long.parseLong(said().words().replace("its main process is ", ""));
+    }
+
+    private static void signal(long pid, String name) throws Exception {
+        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(pid)).start().waitFor()).isZero();
+    }
+
+    @Test
+    void itIsReadyWhenItsPidFileNamesAProcessOfItsOwnAndEndsWithThat() throws Exception {
+        long first = daemon();
+        long main = main();
+        assertThat(Files.readString(pidFile).strip()).isEqualTo(Long.toString(main)).isNotEqualTo("" + first);
+        signal(main, "KILL");
+        assertThat(events.poll(2, TimeUnit.SECONDS)).as("at once, although its worker is left")
+                .isEqualTo(new ToDaemon.Exited("orders", 7, "web", first, -1, 0));
+    }
+
+    @Test
+    void itGoesOnWithItsSuccessor() throws Exception {
+        for (var how : List.of(new String[0], new String[]{"late"})) {
+            long first = daemon(how);
+            long main = main();
+            signal(main, "HUP");
+            Deadline.until("the successor is known", 10_000,
+                    () -> said().words().matches("its main process is (?!" + main + "$).*"));
+            assertThat(events.poll()).isEqualTo(new ToDaemon.HandedOver("orders", 7, "web"));
+            assertThat(events).isEmpty();
+            assertThat(ask(new HandsRequest.Signal(ORDERS, "web", 15))).isEqualTo(new HandsAnswer.Done());
+            assertThat(events.poll(10, TimeUnit.SECONDS))
+                    .isEqualTo(new ToDaemon.Exited("orders", 7, "web", first, -1, 0));
+            assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        }
+    }
+
+    @Test
+    void withoutAPidFileItIsTheOnlyOneThatIsLeftApartFromItsChildren() throws Exception {
+        start(Optional.empty(), "/bin/sh", "-c", "(sleep 1000 & sleep 1000) & exit 0");
+        assertThat(ProcessHandle.of(main()).orElseThrow().children()).hasSize(1);
+    }
+
+    @Test
+    void whoeverLeavesNothingIsOver() throws Exception {
+        long pid = start(Optional.empty(), "/bin/true");
+        assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo(
+                new ToDaemon.Exited("orders", 7, "web", pid, ToDaemon.Exited.NOTHING_LEFT, 0));
+        pid = start(Optional.empty(), "/bin/false");
+        assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo(new ToDaemon.Exited("orders", 7, "web", pid, 1, 0));
+    }
+
+    /// Anybody may write a number into a file.
+    @Test
+    void aProcessOfSomebodyElseIsNotItsMainOne() throws Exception {
+        Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
+        start(Optional.of(pidFile.toString()), "/bin/sh", "-c", "sleep 1000 & exit 0");
+        assertThat(((HandsAnswer.Said) ask(new HandsRequest.Listen(ORDERS, "web", 300))).words())
+                .isEqualTo(pidFile + " names none of its processes");
+    }
+
+    @Test
+    void pidFilesAreReadAsDaemonsWriteThem() throws Exception {
+        var link = Files.createSymbolicLink(home.resolve("var-run"), home);
+        for (var format : List.of("%d", "%10d\\n", "%010d\\r\\n", "\\n%d \\n", "%d\\0\\0", "%d sendmail -bd",
+                "%d\\n/var/lib/postgresql/15/m\\344in\\n1735130000\\n5432\\n/var/run/postgresql\\nready   \\n")) {
+            start(Optional.of(link + "//./pid"), "/bin/sh", "-c", "sleep 1000 & printf \"$1\" $! > $0",
+                    pidFile.toString(), format);
+            assertThat(said().well()).as(format).isTrue();
+            assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        }
+    }
+
+    @Test
+    void aStalePidFileMayBeReplacedLate() throws Exception {
+        Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
+        start(Optional.of(pidFile.toString()), "/bin/sh", "-c", "sleep 1000 & echo $! > $0.new", pidFile.toString());
+        Deadline.until("the starter has exited", 10_000, () -> ask(new HandsRequest.Listen(ORDERS, "web", 10))
+                .toString().contains("names none"));
+        var pid = Files.readString(home.resolve("pid.new"));
+        Files.writeString(pidFile, pid);
+        assertThat(main()).isEqualTo(Long.parseLong(pid.strip()));
+    }
+
+    @Test
+    void onlyAGroupFromAnEarlierReleaseKeepsItsLoginSessions() throws Exception {
+        for (var mode : List.of("enforce", "warn")) {
+            ask(new HandsRequest.Spawn(ORDERS, "web",
+                    List.of("/bin/sh", "-c", "echo $FCI_CONTAINMENT:$XDG_SESSION_CLASS"),
+                    Map.of("FCI_CONTAINMENT", mode), Optional.empty(), Optional.empty(), new HandsRequest.Started(),
+                    HandsRequest.Terms.usual()));
+            assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+            assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        }
+        assertThat(Files.readAllLines(home.resolve("output/orders/web.log"))).contains("enforce:none", "warn:");
+    }
+
+    @Test
+    void loaderVariablesReachOnlyTheFinalProgram() throws Exception {
+        var file = Files.writeString(home.resolve("env"), "LD_SHOW_AUXV=1");
+        var terms = new HandsRequest.Terms(List.of(file.toString()), Map.of(), OptionalInt.empty(), 0, 0);
+        ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/true"), Map.of(), Optional.of("nobody"),
+                Optional.of("/tmp/"), new HandsRequest.Started(), terms));
+        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+        assertThat(Files.readAllLines(home.resolve("output/orders/web.log")))
+                .filteredOn(line -> line.startsWith("AT_EXECFN")).singleElement().asString().endsWith("/bin/true");
+    }
+}

@@ -1,0 +1,128 @@
+package io.fci.guard.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// With the files that `systemctl` makes.
+class UnitFilesTest {
+    private static final String PAGE = "page.service";
+
+    @TempDir
+    Path root;
+
+    private Path packaged;
+    private Path configured;
+
+    @BeforeEach
+    void directories() throws IOException {
+        packaged = Files.createDirectories(root.resolve("usr/lib/systemd/system"));
+        configured = Files.createDirectories(root.resolve("etc/systemd/system"));
+    }
+
+    /// Empty: nothing.
+    private String lack(String unit) throws IOException {
+        try {
+            new UnitFiles(root).require(unit);
+            return "";
+        } catch (RefusedException e) {
+            return e.answer().facts().get(RefusedException.LACKS);
+        }
+    }
+
+    @Test
+    void aUnitHasToBeThere() throws IOException {
+        assertThat(lack(PAGE)).isEqualTo("has no unit page.service");
+        Files.writeString(packaged.resolve(PAGE), "[Service]");
+        assertThat(lack(PAGE)).isEmpty();
+        // The template is no unit itself.
+        Files.writeString(packaged.resolve("base@.service"), "[Service]");
+        assertThat(lack("base@15-main.service")).isEmpty();
+        assertThat(lack("base.service")).isEqualTo("has no unit base.service");
+    }
+
+    @Test
+    void aMaskedOneCannotBeStarted() throws IOException {
+        Files.writeString(packaged.resolve(PAGE), "[Service]");
+        var mask = Files.createSymbolicLink(configured.resolve(PAGE), Path.of("/dev/null"));
+        assertThat(lack(PAGE)).startsWith("has page.service masked").endsWith("systemctl unmask page.service");
+        Files.delete(mask);
+        assertThat(lack(PAGE)).isEmpty();
+    }
+
+    private void want(String directory, Path file, String name) throws IOException {
+        Files.createSymbolicLink(Files.createDirectories(root.resolve(directory)).resolve(name), file);
+    }
+
+    @Test
+    void aGeneratedLinkNamesItsSource() throws IOException {
+        var unit = "postgresql@15-my-db.service";
+        want("run/systemd/generator/postgresql.service.wants",
+                Files.writeString(packaged.resolve("postgresql@.service"), "[Service]"), unit);
+        assertThat(lack(unit)).contains("echo manual > /etc/postgresql/15/my-db/start.conf; systemctl daemon-reload");
+        assertThat(lack("postgresql@15-main.service")).isEmpty();
+
+        want("run/systemd/generator/default.target.wants",
+                Files.writeString(packaged.resolve(PAGE), "[Unit]\nSourcePath=/etc/page.container"), PAGE);
+        assertThat(lack(PAGE)).contains("generator", "/etc/page.container");
+    }
+
+    @Test
+    void anAliasIsJudgedByItsTarget() throws IOException {
+        var file = Files.writeString(packaged.resolve("mariadb@.service"), "[Service]");
+        Files.createSymbolicLink(packaged.resolve("mysql@.service"), file.getFileName());
+        assertThat(lack("mysql@a\\x2db.service")).isEmpty();
+        want("run/systemd/system/multi-user.target.wants", file, "mariadb@a\\x2db.service");
+        assertThat(lack("mysql@a\\x2db.service")).endsWith("disable --now --runtime mariadb@a\\x2db.service");
+    }
+
+    @Test
+    void anEnabledTriggerIsFoundUnderAnyName() throws IOException {
+        Files.writeString(packaged.resolve(PAGE), "[Service]");
+        var socket = Files.writeString(packaged.resolve("page.socket"), "[Socket]");
+        assertThat(lack(PAGE)).isEmpty();
+        want("etc/systemd/system/sockets.target.wants", socket, "page.socket");
+        assertThat(lack(PAGE)).endsWith("systemctl disable --now page.socket");
+        for (var harmless : List.of("[Socket]\nAccept=true", "[Socket]\nService=other.service", "")) {
+            Files.writeString(socket, harmless);
+            assertThat(lack(PAGE)).as(harmless).isEmpty();
+        }
+        want("etc/systemd/system/timers.target.wants",
+                Files.writeString(packaged.resolve("nightly.timer"), "[Timer]\nUnit = page.service"), "nightly.timer");
+        assertThat(lack(PAGE)).endsWith("systemctl disable --now nightly.timer");
+    }
+
+    @Test
+    void theWrapperOfAnInitScriptIsRefusedWithAMonitoredAlternative() throws IOException {
+        Files.writeString(packaged.resolve(PAGE),
+                "[Unit]\nSourcePath=/etc/init.d/page\n[Service]\nRemainAfterExit=yes");
+        assertThat(lack(PAGE)).contains("'/etc/init.d/page start'", "SYSTEMCTL_SKIP_REDIRECT=1");
+    }
+
+    @Test
+    void aUnitWithoutALastingProcessIsRefusedUnlessADropInChangesThat() throws IOException {
+        Files.writeString(packaged.resolve(PAGE), "[Service]\nRemainAfterExit=on");
+        assertThat(lack(PAGE)).endsWith("remain_after_exit");
+        Files.writeString(packaged.resolve("page@.service"), "[Service]");
+        assertThat(lack(PAGE)).endsWith("page@INSTANCE.service");
+        Files.writeString(Files.createDirectory(configured.resolve(PAGE + ".d")).resolve("override.conf"),
+                "[Service]\nRemainAfterExit=no\n#Type=oneshot\nEnvironment=A=1 \\\n Type=oneshot");
+        assertThat(lack(PAGE)).isEmpty();
+    }
+
+    @Test
+    void anEnabledOneIsStartedByOthers() throws IOException {
+        var file = Files.writeString(packaged.resolve(PAGE), "[Service]");
+        var wanted = Files.createDirectories(configured.resolve("multi-user.target.wants"));
+        Files.createSymbolicLink(wanted.resolve("other.service"), file);
+        assertThat(lack(PAGE)).isEmpty();
+        Files.createSymbolicLink(wanted.resolve(PAGE), file);
+        assertThat(lack(PAGE)).startsWith("has page.service enabled").endsWith("systemctl disable --now page.service");
+    }
+}

@@ -1,0 +1,167 @@
+package io.fci.api.call;
+
+import com.google.protobuf.Any;
+import com.google.rpc.BadRequest;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import io.fci.api.codec.Malformed;
+import io.fci.core.command.Refusal;
+import io.fci.v1.ErrorReason;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Every failure the API answers is made here: a code for programs that know only gRPC, a reason with its facts for those
+/// that know us, and a sentence for people.
+public final class Statuses {
+    static final String DOMAIN = "fci";
+
+    private static final String PREFIX = "ERROR_REASON_";
+
+    /// Characters of a text that does not fit.
+    private static final int LONG = 6_000;
+    private static final int SHORT = 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Statuses.class);
+
+    private Statuses() {}
+
+    static StatusRuntimeException of(Refusal refusal) {
+        return of(reasonOf(refusal.reason()), refusal.message(), refusal.facts(),
+                Optional.ofNullable(refusal.facts().get("field")));
+    }
+
+    public static StatusRuntimeException of(Malformed malformed) {
+        var refusal = malformed.refusal();
+        return of(reasonOf(refusal.reason()), refusal.message(), refusal.facts(), Optional.of(malformed.field()));
+    }
+
+    /// @param facts name, value, name, value, ...
+    public static StatusRuntimeException of(ErrorReason reason, String message, String... facts) {
+        var map = new TreeMap<String, String>();
+        for (int i = 0; i < facts.length; i += 2) {
+            map.put(facts[i], facts[i + 1]);
+        }
+        return of(reason, message, map, Optional.empty());
+    }
+
+    private static StatusRuntimeException of(ErrorReason reason, String message, Map<String, String> facts,
+            Optional<String> field) {
+        var details = details(reason, message, facts, field);
+        if (!Trailers.fit(message, details)) {
+            // What a caller can do without first is the same sentence once more.
+            details = details(reason, "", facts, field);
+        }
+        return Trailers.fit(message, details) ? thrown(message, details) : shortened(reason, message, facts, field);
+    }
+
+    private static StatusRuntimeException shortened(ErrorReason reason, String message, Map<String, String> facts,
+            Optional<String> field) {
+        LOG.info("a caller is told only the beginning of this: {}", message);
+        for (int most = LONG;; most /= 2) {
+            var cut = new TreeMap<String, String>();
+            for (var fact : facts.entrySet()) {
+                cut.put(fact.getKey(), Trailers.shortened(fact.getValue(), most));
+            }
+            var beginning = Trailers.shortened(message, most);
+            var details = details(reason, "", cut, field);
+            if (Trailers.fit(beginning, details) || most <= SHORT) {
+                return thrown(beginning, details);
+            }
+        }
+    }
+
+    private static StatusRuntimeException thrown(String message, com.google.rpc.Status details) {
+        var status = StatusProto.toStatusRuntimeException(details);
+        return status.getStatus().withDescription(message).asRuntimeException(status.getTrailers());
+    }
+
+    /// @param message as the details repeat it
+    private static com.google.rpc.Status details(ErrorReason reason, String message, Map<String, String> facts,
+            Optional<String> field) {
+        var info = ErrorInfo.newBuilder()
+                .setDomain(DOMAIN)
+                .setReason(reason.name().substring(PREFIX.length()))
+                .putAllMetadata(facts)
+                .build();
+        var status = com.google.rpc.Status.newBuilder()
+                .setCode(codeOf(reason).getNumber())
+                .setMessage(message)
+                .addDetails(Any.pack(info));
+        field.ifPresent(path -> status.addDetails(Any.pack(BadRequest.newBuilder()
+                .addFieldViolations(BadRequest.FieldViolation.newBuilder().setField(path).setDescription(message))
+                .build())));
+        return status.build();
+    }
+
+    /// The core's reasons are those of the API but for two that no caller of it should meet.
+    public static ErrorReason reasonOf(Refusal.Reason reason) {
+        return switch (reason) {
+            case INVALID_FIELD -> ErrorReason.ERROR_REASON_INVALID_FIELD;
+            case DEPENDENCY_CYCLE -> ErrorReason.ERROR_REASON_DEPENDENCY_CYCLE;
+            case UNKNOWN_RESOURCE_TYPE -> ErrorReason.ERROR_REASON_UNKNOWN_RESOURCE_TYPE;
+            case ADDRESS_IN_USE -> ErrorReason.ERROR_REASON_ADDRESS_IN_USE;
+            case REQUEST_ID_REUSED -> ErrorReason.ERROR_REASON_REQUEST_ID_REUSED;
+            case GROUP_NOT_FOUND -> ErrorReason.ERROR_REASON_GROUP_NOT_FOUND;
+            case NODE_NOT_FOUND -> ErrorReason.ERROR_REASON_NODE_NOT_FOUND;
+            case RESOURCE_NOT_FOUND -> ErrorReason.ERROR_REASON_RESOURCE_NOT_FOUND;
+            case OPERATION_NOT_FOUND -> ErrorReason.ERROR_REASON_OPERATION_NOT_FOUND;
+            case GROUP_EXISTS -> ErrorReason.ERROR_REASON_GROUP_EXISTS;
+            case ETAG_MISMATCH -> ErrorReason.ERROR_REASON_ETAG_MISMATCH;
+            case OPERATION_IN_PROGRESS -> ErrorReason.ERROR_REASON_OPERATION_IN_PROGRESS;
+            case OWNER_CHANGED -> ErrorReason.ERROR_REASON_OWNER_CHANGED;
+            case NO_ELIGIBLE_NODE -> ErrorReason.ERROR_REASON_NO_ELIGIBLE_NODE;
+            case NODE_NOT_ELIGIBLE -> ErrorReason.ERROR_REASON_NODE_NOT_ELIGIBLE;
+            case WOULD_DISRUPT -> ErrorReason.ERROR_REASON_WOULD_DISRUPT;
+            case GROUP_ONLINE -> ErrorReason.ERROR_REASON_GROUP_ONLINE;
+            case FENCING_UNAVAILABLE -> ErrorReason.ERROR_REASON_FENCING_UNAVAILABLE;
+            case NODE_NOT_DOWN -> ErrorReason.ERROR_REASON_NODE_NOT_DOWN;
+            case LOCKED -> ErrorReason.ERROR_REASON_LOCKED;
+            case WOULD_LOSE_QUORUM -> ErrorReason.ERROR_REASON_WOULD_LOSE_QUORUM;
+            case UPGRADE_UNFINISHED -> ErrorReason.ERROR_REASON_UPGRADE_UNFINISHED;
+            case LIMIT_EXCEEDED -> ErrorReason.ERROR_REASON_LIMIT_EXCEEDED;
+            case NOT_INITIALIZED -> ErrorReason.ERROR_REASON_NODE_NOT_READY;
+            // Only commands of the cluster's own parts can be stale.
+            case STALE -> ErrorReason.ERROR_REASON_INTERNAL;
+        };
+    }
+
+    /// Whether it says that the request cannot be done as things are, and not that nobody knows.
+    public static boolean isRefusal(StatusRuntimeException e) {
+        return switch (e.getStatus().getCode()) {
+            case ABORTED, INVALID_ARGUMENT, ALREADY_EXISTS, NOT_FOUND, FAILED_PRECONDITION -> true;
+            default -> false;
+        };
+    }
+
+    /// The table of errors.proto.
+    static Code codeOf(ErrorReason reason) {
+        return switch (reason) {
+            case ERROR_REASON_NO_LEADER, ERROR_REASON_NO_QUORUM, ERROR_REASON_OUTCOME_UNKNOWN, ERROR_REASON_NODE_BEHIND,
+                    ERROR_REASON_NODE_NOT_READY, ERROR_REASON_WRONG_CLUSTER ->
+                Code.UNAVAILABLE;
+            case ERROR_REASON_REVISION_COMPACTED -> Code.OUT_OF_RANGE;
+            case ERROR_REASON_SLOW_CONSUMER, ERROR_REASON_ETAG_MISMATCH, ERROR_REASON_OPERATION_IN_PROGRESS ->
+                Code.ABORTED;
+            case ERROR_REASON_INVALID_FIELD, ERROR_REASON_DEPENDENCY_CYCLE, ERROR_REASON_UNKNOWN_RESOURCE_TYPE,
+                    ERROR_REASON_REQUEST_ID_REUSED ->
+                Code.INVALID_ARGUMENT;
+            case ERROR_REASON_ADDRESS_IN_USE, ERROR_REASON_GROUP_EXISTS -> Code.ALREADY_EXISTS;
+            case ERROR_REASON_GROUP_NOT_FOUND, ERROR_REASON_NODE_NOT_FOUND, ERROR_REASON_RESOURCE_NOT_FOUND,
+                    ERROR_REASON_OPERATION_NOT_FOUND, ERROR_REASON_OCF_AGENT_NOT_FOUND ->
+                Code.NOT_FOUND;
+            case ERROR_REASON_OWNER_CHANGED, ERROR_REASON_NO_ELIGIBLE_NODE, ERROR_REASON_NODE_NOT_ELIGIBLE,
+                    ERROR_REASON_WOULD_DISRUPT, ERROR_REASON_GROUP_ONLINE, ERROR_REASON_FENCING_UNAVAILABLE,
+                    ERROR_REASON_NODE_NOT_DOWN, ERROR_REASON_NOT_OWNER, ERROR_REASON_LOCKED,
+                    ERROR_REASON_WOULD_LOSE_QUORUM, ERROR_REASON_UPGRADE_UNFINISHED, ERROR_REASON_OCF_AGENT_SILENT ->
+                Code.FAILED_PRECONDITION;
+            case ERROR_REASON_NO_CREDENTIALS -> Code.UNAUTHENTICATED;
+            case ERROR_REASON_LIMIT_EXCEEDED -> Code.RESOURCE_EXHAUSTED;
+            case ERROR_REASON_INTERNAL, ERROR_REASON_UNSPECIFIED, UNRECOGNIZED -> Code.INTERNAL;
+        };
+    }
+}

@@ -1,0 +1,70 @@
+package io.fci.api.codec;
+
+import io.fci.core.state.Networks;
+import java.util.Optional;
+
+/// An address as people write it, and what is wrong when it is none: each mistake has a way out of its own.
+final class AddressLiteral {
+    private static final int GROUPS = 8;
+
+    private AddressLiteral() {}
+
+    /// The last 32 bits of an IPv6 address may be written as an IPv4 address (RFC 4291, 2.2): here they become groups like the others.
+    static String plain(String text) {
+        int colon = text.lastIndexOf(':');
+        var end = text.substring(colon + 1);
+        if (colon < 0 || end.indexOf('.') < 0 || !Networks.isLiteral(end)) {
+            return text;
+        }
+        var ip = Networks.bytes(end);
+        return text.substring(0, colon + 1) + Integer.toHexString((ip[0] & 0xff) << 8 | ip[1] & 0xff) + ":"
+                + Integer.toHexString((ip[2] & 0xff) << 8 | ip[3] & 0xff);
+    }
+
+    /// Continues "address '...' ".
+    static String mistake(String text) {
+        if (text.indexOf('%') >= 0) {
+            return "names an interface with '%'; leave that out and give the interface by itself";
+        }
+        if (text.startsWith("[")) {
+            return "is in brackets, which belong to a port; leave them out";
+        }
+        return (text.indexOf(':') >= 0 ? mistake6(text) : mistake4(text))
+                .orElse("is not an IP address with the length of its network; write it like 10.77.0.50/24 or 2001:db8::50/64");
+    }
+
+    private static Optional<String> mistake4(String text) {
+        if (text.matches(".*[A-Za-z].*")) {
+            return Optional
+                    .of("is a name; give the address itself, like 10.77.0.50/24, and the name as a network_name");
+        }
+        var numbers = text.split("\\.", -1);
+        if (!text.matches("[0-9.]+") || text.contains("..") || text.startsWith(".") || text.endsWith(".")) {
+            return Optional.empty();
+        }
+        if (numbers.length != 4) {
+            return Optional.of("has " + numbers.length + " numbers; an IPv4 address has four");
+        }
+        for (var number : numbers) {
+            if (number.length() > 3 || Integer.parseInt(number) > 255) {
+                return Optional.of("has the number " + number + "; each is at most 255");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> mistake6(String text) {
+        if (text.indexOf("::") != text.lastIndexOf("::") || text.contains(":::")) {
+            return Optional.of("has '::' twice, so nobody knows how long each is");
+        }
+        for (var group : text.split(":", -1)) {
+            if (!group.matches("[0-9A-Fa-f]{0,4}") && group.indexOf('.') < 0) {
+                return Optional.of("has the group '" + group + "'; each is up to four digits 0-9 and a-f");
+            }
+        }
+        int groups = (int) plain(text).chars().filter(c -> c == ':').count() + 1;
+        return groups == GROUPS || text.contains("::") && groups < GROUPS
+                ? Optional.empty()
+                : Optional.of("has " + groups + " groups; an IPv6 address has eight, or fewer with '::' for zeros");
+    }
+}

@@ -1,0 +1,248 @@
+package io.fci.api.codec;
+
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.ProbeResults;
+import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Foreign;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.Ownership.Unowned;
+import io.fci.core.state.Ownership.Waiting;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceKind.NetworkName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.State;
+import io.fci.core.state.StopSignals;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import io.fci.core.status.GroupStates.ShownResource;
+import io.fci.core.status.NameAddresses;
+import io.fci.core.status.Overlooked;
+import io.fci.core.status.Stopping;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.Instance;
+import io.fci.v1.ObjectMeta;
+import io.fci.v1.ResourceStatus;
+import io.fci.v1.Stop;
+import java.util.List;
+import java.util.Optional;
+
+/// A group as the API shows it: what is wanted, and what is.
+public final class GroupWriter {
+    private GroupWriter() {}
+
+    public static io.fci.v1.Group write(State state, Group group) {
+        return wanted(group).setMeta(meta(group)).setStatus(status(state, group)).build();
+    }
+
+    /// What callers may change of it.
+    public static io.fci.v1.Group.Builder wanted(Group group) {
+        return io.fci.v1.Group.newBuilder()
+                .setName(ApiNames.of(group.name()))
+                .setSpec(SpecWriter.write(group.spec(), group.desired()))
+                .putAllLabels(group.labels());
+    }
+
+    /// Of a deleted group.
+    public static io.fci.v1.Group nameAndMeta(Group group) {
+        return io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name())).setMeta(meta(group)).build();
+    }
+
+    private static ObjectMeta meta(Group group) {
+        var versions = group.versions();
+        return ObjectMeta.newBuilder()
+                .setUid(group.uid())
+                .setEtag(Long.toString(versions.generation()))
+                .setGeneration(versions.generation())
+                .setCreateRevision(versions.createRevision())
+                .setModRevision(versions.modRevision())
+                .setCreateTime(Timestamps.of(versions.createdWall()))
+                .setUpdateTime(Timestamps.of(versions.updatedWall()))
+                .setUpdatedBy(versions.updatedBy())
+                .build();
+    }
+
+    private static GroupStatus status(State state, Group group) {
+        var unknown = GroupStates.unknown(state, group);
+        var summary = GroupStates.of(state, group);
+        var message = GroupStatus.newBuilder()
+                .setState(stateOf(summary))
+                .setRecentFailovers(group.failovers().size());
+        group.owner().ifPresent(o -> message.setOwner(ApiNames.of(o.node())).setOwnerEpoch(o.epoch()));
+        group.spec().resources()
+                .forEach(resource -> message.addResources(resource(state, group, resource, unknown.isPresent())));
+        if (unknown.isEmpty()) {
+            stops(state, group, message);
+        }
+        Placement.standby(state, group).forEach(node -> message.addStandbyNodes(ApiNames.of(node)));
+        message.addAllObstacles(obstacles(state, group.name(), group.spec()));
+        lastChange(state, group).ifPresent(operation -> {
+            message.setLastChange(OperationWriter.write(operation));
+            if (operation.isRunning()) {
+                message.setOperation(ApiNames.operation(operation.id()));
+            }
+        });
+        why(state, group, summary).ifPresent(message::setFailure);
+        group.waiting().ifPresent(waiting -> message.setWait(WaitWriter.write(waiting)));
+        group.former().keySet().forEach(name -> message.addPendingRestart(ApiNames.of(group.name(), name)));
+        group.holds().maintenance().map(HoldWriter::write).ifPresent(message::setMaintenance);
+        safety(state, group, message);
+        instance(state, group, summary).ifPresent(message::setInstance);
+        return message.build();
+    }
+
+    private static void safety(State state, Group group, GroupStatus.Builder message) {
+        for (var report : ProbeResults.all(state, group)) {
+            var finding = report.finding();
+            message.addWarningsBuilder().setReason(finding.kind().name()).setNode(ApiNames.of(report.node()))
+                    .setResource(ApiNames.of(group.name(), finding.resource())).setMessage(finding.message())
+                    .setBlocksStart(finding.blocksStart());
+        }
+        ProbeResults.hold(state, group).ifPresent(message::setProbeWait);
+        for (var resource : group.spec().resources()) {
+            if (resource.kind() instanceof ResourceKind.Program program && program.needsStopAction()) {
+                message.addNotCoveredByLease(ApiNames.of(group.name(), resource.name()));
+            }
+        }
+    }
+
+    /// Possible owners that could not start it now.
+    public static List<GroupStatus.Obstacle> obstacles(State state, GroupName name, GroupSpec spec) {
+        return Verdicts.of(state, name, spec).stream().filter(each -> spec.mayRunOn(each.node()))
+                .flatMap(each -> each.obstacle().map(why -> GroupStatus.Obstacle.newBuilder()
+                        .setNode(ApiNames.of(each.node())).setMessage(why).build()).stream())
+                .toList();
+    }
+
+    private static Optional<Operation> lastChange(State state, Group group) {
+        return group.operation().isEmpty() ? Optional.empty() : state.operation(group.operation().getAsLong());
+    }
+
+    private static GroupStatus.State stateOf(GroupState summary) {
+        return switch (summary) {
+            case ONLINE -> GroupStatus.State.STATE_ONLINE;
+            case OFFLINE -> GroupStatus.State.STATE_OFFLINE;
+            case PARTIAL -> GroupStatus.State.STATE_PARTIALLY_ONLINE;
+            case FAILED -> GroupStatus.State.STATE_FAILED;
+            case STARTING -> GroupStatus.State.STATE_STARTING;
+            case STOPPING -> GroupStatus.State.STATE_STOPPING;
+            case BLOCKED -> GroupStatus.State.STATE_BLOCKED;
+            case RECOVERING -> GroupStatus.State.STATE_RECOVERING;
+        };
+    }
+
+    private static ResourceStatus resource(State state, Group group, ResourceSpec spec, boolean unknown) {
+        var its = group.resource(spec.name());
+        var message = ResourceStatus.newBuilder()
+                .setName(ApiNames.of(group.name(), spec.name()))
+                .setDependencyExpression(DependencyExpression.text(spec.dependsOn()))
+                .setState(unknown
+                        ? ResourceStatus.State.STATE_UNKNOWN
+                        : stateOf(GroupStates.of(state, group, spec.name())))
+                .setSince(Timestamps.of(its.sinceWall()))
+                .setKeptOffline(group.kept().contains(spec.name()))
+                .setRestarts(its.restarts().size());
+        Optional.ofNullable(group.holds().maintained().get(spec.name())).map(HoldWriter::write)
+                .ifPresent(message::setMaintenance);
+        Optional.ofNullable(group.holds().locked().get(spec.name())).map(HoldWriter::write)
+                .ifPresent(message::setLock);
+        leftOut(state, group, spec).ifPresent(message::setLeftOut);
+        Overlooked.of(state, group, spec.name()).ifPresent(message::setEnded);
+        its.health().map(HealthWriter::write).ifPresent(message::setHealth);
+        its.failure().ifPresent(why -> message.setLastFailure(OperationWriter.failure("RESOURCE_FAILED", why)));
+        return message.build();
+    }
+
+    private static void stops(State state, Group group, GroupStatus.Builder message) {
+        Stopping.of(state, group).forEach(each -> message.getResourcesBuilderList().stream()
+                .filter(resource -> resource.getName().equals(ApiNames.of(group.name(), each.resource())))
+                .forEach(resource -> resource.setStop(Stop.newBuilder()
+                        .setSignal(StopSignals.name(each.signal()))
+                        .setSince(Timestamps.of(each.since().wall()))
+                        .setForced(Timestamps.of(each.since().wall() + each.allowedMillis())))));
+    }
+
+    private static Optional<String> leftOut(State state, Group group, ResourceSpec spec) {
+        return Foreign.where(state, group).contains(spec.name())
+                ? group.owner().flatMap(owner -> state.node(owner.node()))
+                        .map(node -> node.name() + " " + Foreign.cause(state, node, group.inEffect(), spec))
+                : Optional.empty();
+    }
+
+    private static ResourceStatus.State stateOf(ShownResource resource) {
+        return switch (resource) {
+            case OFFLINE -> ResourceStatus.State.STATE_OFFLINE;
+            case STARTING -> ResourceStatus.State.STATE_STARTING;
+            case ONLINE -> ResourceStatus.State.STATE_ONLINE;
+            case STOPPING -> ResourceStatus.State.STATE_STOPPING;
+            case FAILED, STUCK -> ResourceStatus.State.STATE_FAILED;
+            case WAITING -> ResourceStatus.State.STATE_WAITING;
+            case UNKNOWN -> ResourceStatus.State.STATE_UNKNOWN;
+        };
+    }
+
+    /// One sentence for a group that is not where it should be.
+    private static Optional<io.fci.v1.Failure> why(State state, Group group, GroupState summary) {
+        return switch (summary) {
+            case RECOVERING -> group.waiting().map(waiting -> WaitWriter.failure(state, waiting));
+            case BLOCKED -> switch (group.ownership()) {
+                case Unowned(var reason) -> reason.map(why -> OperationWriter.failure("NO_ELIGIBLE_NODE", why));
+                case Waiting waiting -> Optional.<io.fci.v1.Failure>empty();
+                case Owned owned -> GroupStates.stuck(group)
+                        .map(name -> OperationWriter.failure("RESOURCE_NOT_STOPPED", "resource '" + name
+                                + "' cannot be stopped on " + owned.node() + ", and the group waits there: "
+                                + group.resource(name).failure().orElse("it does not end")))
+                        .or(() -> GroupStates.unknown(state, group)
+                                .map(why -> OperationWriter.failure("OWNER_QUIET", why)));
+            };
+            case FAILED -> group.resources()
+                    .entrySet()
+                    .stream()
+                    .filter(e -> e.getValue().abandoned())
+                    .findFirst()
+                    .map(e -> OperationWriter.failure("RESOURCE_FAILED",
+                            "resource '" + e.getKey() + "' was given up: "
+                                    + e.getValue().failure().orElse("it failed")));
+            case ONLINE -> group.owner().flatMap(owner -> state.node(owner.node()))
+                    .flatMap(node -> Foreign.cause(state, node, group.inEffect()).map(why -> node.name() + " " + why))
+                    .map(why -> OperationWriter.failure("OWNER_CUT_OFF", "clients cannot reach it: " + why));
+            case OFFLINE, PARTIAL, STARTING, STOPPING -> Optional.empty();
+        };
+    }
+
+    /// As resolvers are told; before anybody can be told, all that it has.
+    private static List<String> addresses(State state, Group group) {
+        return group.inEffect().resources().stream()
+                .filter(resource -> resource.kind() instanceof NetworkName)
+                .findFirst()
+                .map(resource -> {
+                    var told = NameAddresses.told(state, group, resource, (NetworkName) resource.kind());
+                    return told.isEmpty() ? List.copyOf(NameAddresses.all(group, resource).values()) : told;
+                })
+                .orElseThrow();
+    }
+
+    private static Optional<Instance> instance(State state, Group group, GroupState summary) {
+        return group.inEffect().networkName().map(name -> {
+            var message = Instance.newBuilder()
+                    .setGroup(ApiNames.of(group.name()))
+                    .setNetworkName(name.fqdn())
+                    .addAllAliases(name.aliases())
+                    .setReadiness(switch (summary) {
+                        case ONLINE -> Instance.Readiness.READINESS_READY;
+                        case STARTING, STOPPING -> Instance.Readiness.READINESS_MOVING;
+                        case OFFLINE, PARTIAL, FAILED, BLOCKED, RECOVERING ->
+                            Instance.Readiness.READINESS_UNAVAILABLE;
+                    })
+                    .setRevision(state.revision());
+            message.addAllAddresses(addresses(state, group));
+            if (group.ownership() instanceof Owned owned) {
+                message.setOwner(ApiNames.of(owned.node())).setOwnerEpoch(owned.epoch());
+            }
+            return message.build();
+        });
+    }
+}

@@ -1,0 +1,123 @@
+package io.fci.api.codec;
+
+import static io.fci.api.codec.Durations.DAY;
+
+import io.fci.core.state.Names;
+import io.fci.core.state.Provision;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.ResourceKind;
+import io.fci.v1.Process;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/// How a process is run, as a service manager would.
+final class ServiceReader {
+    private static final long LEAST_WATCHDOG = 100;
+    private static final int MOST_FILES = 16;
+    /// The kernel gives out no more numbers.
+    private static final int MOST_PIDS = 4 << 20;
+
+    /// What systemd allows in names. A template without an instance is none.
+    private static final Pattern UNIT = Pattern.compile("[A-Za-z0-9_:][A-Za-z0-9:_.@\\\\-]{0,246}(?<!@)\\.service");
+    private static final Pattern UNIT_TYPE = Pattern
+            .compile("\\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)\\z");
+
+    private ServiceReader() {}
+
+    /// Like `systemctl`, takes a name without a type for a service.
+    static ResourceKind.SystemdUnit unit(String field, String given) {
+        var unit = UNIT_TYPE.matcher(given).find() ? given : given + ".service";
+        if (unit.endsWith("@.service")) {
+            throw Malformed.field(field, "unit '" + Names.abbreviate(given)
+                    + "' is a template; add the instance, like postgresql@15-main.service");
+        }
+        if (!UNIT.matcher(unit).matches()) {
+            throw Malformed.field(field, "unit '" + Names.abbreviate(given)
+                    + "' is not the name of a service, like nginx.service or postgresql@15-main.service"
+                    + (given.contains("@") ? "; systemd-escape encodes other characters of an instance" : ""));
+        }
+        return new ResourceKind.SystemdUnit(unit);
+    }
+
+    static Readiness readiness(String field, Process process) {
+        if (process.hasWatchdog() && !process.getSdNotify()) {
+            throw Malformed.field(field + ".watchdog",
+                    "a watchdog is for a program that says that it lives; give sd_notify, too, or checks instead");
+        }
+        if (process.getRemainAfterExit()) {
+            if (process.getForking() || process.getSdNotify()) {
+                throw Malformed.field(field + ".remain_after_exit",
+                        "a program that does its work and ends neither goes to the background nor says that it is"
+                                + " ready; give remain_after_exit, forking or sd_notify");
+            }
+            return new Readiness.Completed();
+        }
+        if (process.getForking()) {
+            return forked(field, process);
+        }
+        if (!process.getPidFile().isEmpty()) {
+            throw Malformed.field(field + ".pid_file",
+                    "a pid file is for a program that goes to the background; give forking, too, or leave it out");
+        }
+        return process.getSdNotify()
+                ? new Readiness.Notified(process.hasWatchdog()
+                        ? Durations.millis(field + ".watchdog", "watchdog", process.getWatchdog(), LEAST_WATCHDOG, DAY)
+                        : 0)
+                : new Readiness.Started();
+    }
+
+    private static Readiness forked(String field, Process process) {
+        if (process.getSdNotify()) {
+            throw Malformed.field(field + ".forking",
+                    "a program either goes to the background or says itself when it is"
+                            + " ready; give forking or sd_notify");
+        }
+        var file = Texts.line(field + ".pid_file", "path of the pid file", process.getPidFile(),
+                ProcessReader.MOST_ARGUMENT);
+        if (!file.isEmpty() && !file.startsWith("/")) {
+            throw Malformed.field(field + ".pid_file", "pid file '" + Names.abbreviate(file)
+                    + "' is not absolute; write it from '/'");
+        }
+        return new Readiness.Forked(file.isEmpty() ? Optional.empty() : Optional.of(file));
+    }
+
+    static Provision provision(String field, Process process) {
+        return new Provision(files(field + ".environment_files", process.getEnvironmentFilesList()),
+                LimitReader.read(field + ".limits", process.getLimitsMap()),
+                process.hasNice()
+                        ? OptionalInt.of(Numbers.within(field + ".nice", "niceness", process.getNice(), -20, 19))
+                        : OptionalInt.empty(),
+                process.getMemoryMax().isEmpty()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(memory(field + ".memory_max", process.getMemoryMax())),
+                process.hasPidsMax()
+                        ? OptionalInt.of(Numbers.within(field + ".pids_max", "pids_max", process.getPidsMax(), 1,
+                                MOST_PIDS))
+                        : OptionalInt.empty());
+    }
+
+    private static long memory(String field, String text) {
+        long bytes = LimitReader.bytes(field, "memory_max", text);
+        if (bytes == 0) {
+            throw Malformed.field(field, "memory_max is 0, and nothing runs without memory; leave it out for no limit");
+        }
+        return bytes;
+    }
+
+    static List<String> files(String field, List<String> files) {
+        if (files.size() > MOST_FILES) {
+            throw Malformed.field(field, "there are " + files.size() + " environment files; the most is " + MOST_FILES);
+        }
+        for (int i = 0; i < files.size(); i++) {
+            var file = Texts.line(field + "[" + i + "]", "environment file", files.get(i), ProcessReader.MOST_ARGUMENT);
+            if (!file.startsWith("/") && !file.startsWith("-/")) {
+                throw Malformed.field(field + "[" + i + "]", "environment file '" + Names.abbreviate(file)
+                        + "' is not absolute; write it from '/', with a '-' in front if it may be missing");
+            }
+        }
+        return files;
+    }
+}

@@ -1,0 +1,67 @@
+package io.fci.api.service;
+
+import io.fci.api.call.Consensus;
+import io.fci.api.call.InTouch;
+import io.fci.api.call.UnaryCalls;
+import io.grpc.BindableService;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.protobuf.services.HealthStatusManager;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/// What load balancers and probes are told by gRPC's own health service: whether this node can answer for the cluster. It serves when
+/// there is a cluster and this node is in touch with a majority of it; an open port alone means nothing.
+public final class Health implements AutoCloseable {
+    private static final int EVERY_MILLIS = 250;
+
+    private final HealthStatusManager manager = new HealthStatusManager();
+    private final Consensus consensus;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("fci-health").daemon().factory());
+    private final InTouch inTouch;
+    private boolean served;
+
+    public Health(Consensus consensus) {
+        this.consensus = consensus;
+        this.inTouch = new InTouch(consensus, System.nanoTime());
+        tell(ServingStatus.NOT_SERVING);
+        thread.scheduleWithFixedDelay(this::look, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public BindableService service() {
+        return manager.getHealthService();
+    }
+
+    private void look() {
+        boolean serves;
+        try {
+            serves = serves();
+        } catch (RuntimeException e) {
+            // Whoever is asked again in a moment must not go on saying what was true before.
+            UnaryCalls.bug(e);
+            serves = false;
+        }
+        if (serves != served) {
+            served = serves;
+            tell(serves ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+        }
+    }
+
+    /// An election does not end what was served, and does not begin it either.
+    private boolean serves() {
+        return inTouch.look(System.nanoTime()) && (served || !consensus.cutOff())
+                && consensus.journal().state().clusterId().isPresent();
+    }
+
+    private void tell(ServingStatus status) {
+        manager.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
+        manager.setStatus("fci.v1", status);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        manager.enterTerminalState();
+    }
+}

@@ -1,0 +1,66 @@
+package io.fci.cluster.fencing;
+
+import io.fci.consensus.Journal;
+import io.fci.core.state.Fencing.Device;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/// The machine that a device is to turn off, as the log knows it at the moment of each question. Safe for use by any thread.
+interface FencedMachine {
+    NodeName name();
+
+    /// Under which the other nodes reach it.
+    String address();
+
+    /// The incarnation under which it is up; empty: it is lost.
+    OptionalLong life();
+
+    /// Whether the device's plug was on when somebody looked last while it could be: then it is the plug of a machine that ran.
+    boolean wasSeenOn(Device device);
+
+    void seenOn(Device device);
+
+    /// @param seenOn is told what was found out about a device
+    static FencedMachine of(Journal journal, NodeName name, Consumer<Device> seenOn) {
+        return new FencedMachine() {
+            @Override
+            public NodeName name() {
+                return name;
+            }
+
+            @Override
+            public String address() {
+                return node().map(node -> host(node.addresses().lease())).orElse(name.value());
+            }
+
+            @Override
+            public OptionalLong life() {
+                return node().filter(Node::isUp).map(node -> OptionalLong.of(node.life().last()))
+                        .orElse(OptionalLong.empty());
+            }
+
+            @Override
+            public boolean wasSeenOn(Device device) {
+                return node().flatMap(node -> Optional.ofNullable(node.fencing().tests().get(device.id())))
+                        .filter(test -> test.failure().isEmpty()).isPresent();
+            }
+
+            @Override
+            public void seenOn(Device device) {
+                seenOn.accept(device);
+            }
+
+            private Optional<Node> node() {
+                return journal.state().node(name);
+            }
+        };
+    }
+
+    private static String host(String hostAndPort) {
+        var host = hostAndPort.substring(0, hostAndPort.lastIndexOf(':'));
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+}

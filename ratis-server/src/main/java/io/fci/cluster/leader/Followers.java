@@ -1,0 +1,101 @@
+package io.fci.cluster.leader;
+
+import io.fci.consensus.Elections;
+import io.fci.consensus.Journal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Handover.Follower;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has the log say, while this node leads, which nodes hold their lease but do not follow the log, or follow it and cannot
+/// answer: what is decided for them would be done by nobody, or nobody would know. So they take no groups. That it is over a
+/// node says itself ([io.fci.node.GuardVoice]), as soon as it reads of it.
+///
+/// Called by one thread, with the rhythm of the guard's signs of life; never blocks.
+public final class Followers {
+    private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
+    /// A machine that is gone is lost before.
+    private static final Duration LEAST = Duration.ofSeconds(2);
+
+    private final NodeName self;
+    private final Journal journal;
+    private final Elections elections;
+    private final long patienceMillis;
+    /// Who was said to be mute. Whoever says afterwards that it is over is not, whatever was found out before.
+    private final Set<NodeName> toldMute = ConcurrentHashMap.newKeySet();
+    private CompletableFuture<Outcome> told = CompletableFuture.completedFuture(null);
+
+    /// @param patience how long a follower may say nothing before it counts as not heard
+    public Followers(NodeName self, Journal journal, Elections elections, Duration patience) {
+        this.self = self;
+        this.journal = journal;
+        this.elections = elections;
+        this.patienceMillis = Math.max(LEAST.toMillis(), patience.toMillis());
+    }
+
+    /// Tells of one at a time; what is not decided is told again at a later look.
+    public void look() {
+        if (!told.isDone() || !journal.leads()) {
+            return;
+        }
+        var state = journal.state();
+        toldMute.retainAll(elections.mute());
+        var mute = new TreeSet<>(elections.mute());
+        mute.removeAll(toldMute);
+        elections.followers().entrySet().stream()
+                .filter(each -> !each.getKey().equals(self)
+                        && (isLost(each.getValue()) || mute.contains(each.getKey())))
+                .flatMap(each -> state.node(each.getKey()).stream())
+                .filter(node -> node.isUp() && node.quiet().isEmpty() && node.guard().isPresent())
+                .findFirst().ifPresent(node -> tell(node, state, mute.contains(node.name())));
+    }
+
+    /// What this leader knows of nodes that can say nothing themselves: they have no life in the log, and cannot ask for one.
+    public List<String> concerns() {
+        var state = journal.state();
+        return elections.mute().stream().flatMap(name -> state.node(name).stream()).filter(node -> !node.isUp())
+                .map(node -> "node " + node.name() + " runs and takes no part: " + mute(state)).toList();
+    }
+
+    private static String deaf(Node node) {
+        return "its daemon does not follow the log: no answer from its TCP port " + port(node.addresses().raft());
+    }
+
+    private String mute(State state) {
+        return "its daemon does not reach TCP port " + port(state.node(self).orElseThrow().addresses().api()) + " of "
+                + self + ", which leads";
+    }
+
+    private static String port(String address) {
+        return address.substring(address.lastIndexOf(':') + 1);
+    }
+
+    private boolean isLost(Follower follower) {
+        return follower.heardMillisAgo() >= patienceMillis;
+    }
+
+    private void tell(Node node, State state, boolean isMute) {
+        var words = isMute ? mute(state) : deaf(node);
+        LOG.warn("node {} holds its lease, and {}", node.name(), words);
+        var report = new Command.ReportGuard(node.name(), node.guard().orElseThrow().guardUuid(), Optional.of(words));
+        told = journal.propose(Proposal.of(report)).whenComplete((outcome, failure) -> {
+            if (failure != null) {
+                LOG.debug("what is known of node {} is not decided yet: {}", node.name(), failure.getMessage());
+            } else if (isMute) {
+                toldMute.add(node.name());
+            }
+        });
+    }
+}

@@ -1,0 +1,163 @@
+package io.fci.consensus.codec;
+
+import static io.fci.consensus.codec.SpecCodec.GROUP;
+import static io.fci.consensus.codec.SpecCodec.NODE;
+import static io.fci.consensus.codec.SpecCodec.RESOURCE;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceName;
+import io.fci.proto.journal.EntryProto;
+
+/// Commands about groups and their resources, as entries hold them.
+final class GroupCommandCodec {
+    private GroupCommandCodec() {}
+
+    static EntryProto.CreateGroup encode(Command.CreateGroup c) {
+        return EntryProto.CreateGroup.newBuilder()
+                .setGroup(c.group().value())
+                .setSpec(SpecCodec.encode(c.spec()))
+                .addAllLabels(SpecCodec.encode(c.labels()))
+                .setDesired(SpecCodec.encode(c.desired()))
+                .addAllLacks(LackCodec.encode(c.lacks()))
+                .build();
+    }
+
+    static Command decode(EntryProto.CreateGroup in, At at) {
+        at.known(in);
+        return new Command.CreateGroup(group(in.getGroup(), at),
+                at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
+                SpecCodec.labels("labels", in.getLabelsList(), at),
+                SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at), LackCodec.byNode(in.getLacksList(), at));
+    }
+
+    static EntryProto.UpdateGroup encode(Command.UpdateGroup update) {
+        var out = EntryProto.UpdateGroup.newBuilder()
+                .setGroup(update.group().value())
+                .setSpec(SpecCodec.encode(update.spec()))
+                .addAllLabels(SpecCodec.encode(update.labels()))
+                .setAllowDisruption(update.allowDisruption())
+                .setDefer(update.defer())
+                .addAllLacks(LackCodec.encode(update.lacks()));
+        update.generation().ifPresent(out::setGeneration);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.UpdateGroup in, At at) {
+        at.known(in);
+        return new Command.UpdateGroup(group(in.getGroup(), at),
+                at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
+                SpecCodec.labels("labels", in.getLabelsList(), at),
+                at.natural("generation", in.hasGeneration(), in.getGeneration()), in.getAllowDisruption(),
+                in.getDefer(), LackCodec.byNode(in.getLacksList(), at));
+    }
+
+    static EntryProto.DeleteGroup encode(Command.DeleteGroup c) {
+        var out = EntryProto.DeleteGroup.newBuilder().setGroup(c.group().value()).setForce(c.force());
+        c.generation().ifPresent(out::setGeneration);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.DeleteGroup in, At at) {
+        at.known(in);
+        return new Command.DeleteGroup(group(in.getGroup(), at),
+                at.natural("generation", in.hasGeneration(), in.getGeneration()), in.getForce());
+    }
+
+    static EntryProto.RenameGroup encode(Command.RenameGroup c) {
+        var out = EntryProto.RenameGroup.newBuilder().setGroup(c.group().value()).setTo(c.to().value());
+        c.generation().ifPresent(out::setGeneration);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.RenameGroup in, At at) {
+        at.known(in);
+        return new Command.RenameGroup(group(in.getGroup(), at), GROUP.apply(in.getTo(), at.in("to")),
+                at.natural("generation", in.hasGeneration(), in.getGeneration()));
+    }
+
+    static EntryProto.BringOnline encode(Command.BringOnline c) {
+        var out = EntryProto.BringOnline.newBuilder().setGroup(c.group().value());
+        c.node().map(NodeName::value).ifPresent(out::setNode);
+        c.generation().ifPresent(out::setGeneration);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.BringOnline in, At at) {
+        at.known(in);
+        return new Command.BringOnline(group(in.getGroup(), at), at.optional("node", in.hasNode(), in.getNode(), NODE),
+                at.natural("generation", in.hasGeneration(), in.getGeneration()));
+    }
+
+    static EntryProto.TakeOffline encode(Command.TakeOffline c) {
+        var out = EntryProto.TakeOffline.newBuilder().setGroup(c.group().value());
+        c.generation().ifPresent(out::setGeneration);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.TakeOffline in, At at) {
+        at.known(in);
+        return new Command.TakeOffline(group(in.getGroup(), at),
+                at.natural("generation", in.hasGeneration(), in.getGeneration()));
+    }
+
+    static EntryProto.MoveGroup encode(Command.MoveGroup move) {
+        var out = EntryProto.MoveGroup.newBuilder().setGroup(move.group().value()).setPreempt(move.preempt());
+        move.node().map(NodeName::value).ifPresent(out::setNode);
+        move.expectedOwner().map(NodeName::value).ifPresent(out::setExpectedOwner);
+        move.generation().ifPresent(out::setGeneration);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.MoveGroup in, At at) {
+        at.known(in);
+        return new Command.MoveGroup(group(in.getGroup(), at), at.optional("node", in.hasNode(), in.getNode(), NODE),
+                at.optional("expected_owner", in.hasExpectedOwner(), in.getExpectedOwner(), NODE),
+                at.natural("generation", in.hasGeneration(), in.getGeneration()), in.getPreempt());
+    }
+
+    static EntryProto.ActOnResource encode(Command.ActOnResource c) {
+        return EntryProto.ActOnResource.newBuilder()
+                .setGroup(c.group().value())
+                .setResource(c.resource().value())
+                .setAct(switch (c.act()) {
+                    case OFFLINE -> EntryProto.ActOnResource.Act.OFFLINE;
+                    case ONLINE -> EntryProto.ActOnResource.Act.ONLINE;
+                    case RESTART -> EntryProto.ActOnResource.Act.RESTART;
+                    case FAIL -> EntryProto.ActOnResource.Act.FAIL;
+                })
+                .build();
+    }
+
+    static Command decode(EntryProto.ActOnResource in, At at) {
+        at.known(in);
+        var act = switch (in.getAct()) {
+            case OFFLINE -> Command.ActOnResource.Act.OFFLINE;
+            case ONLINE -> Command.ActOnResource.Act.ONLINE;
+            case RESTART -> Command.ActOnResource.Act.RESTART;
+            case FAIL -> Command.ActOnResource.Act.FAIL;
+            case ACT_UNSPECIFIED, UNRECOGNIZED -> throw at.in("act").wrong("unknown value " + in.getActValue());
+        };
+        return new Command.ActOnResource(group(in.getGroup(), at),
+                RESOURCE.apply(in.getResource(), at.in("resource")), act);
+    }
+
+    static EntryProto.ClearFailures encode(Command.ClearFailures c) {
+        var out = EntryProto.ClearFailures.newBuilder().setGroup(c.group().value());
+        c.resource().map(ResourceName::value).ifPresent(out::setResource);
+        c.why().ifPresent(out::setWhy);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.ClearFailures in, At at) {
+        at.known(in);
+        return new Command.ClearFailures(group(in.getGroup(), at),
+                at.optional("resource", in.hasResource(), in.getResource(), RESOURCE),
+                at.optional("why", in.hasWhy(), in.getWhy(), At::text));
+    }
+
+    private static GroupName group(String name, At at) {
+        return GROUP.apply(name, at.in("group"));
+    }
+}

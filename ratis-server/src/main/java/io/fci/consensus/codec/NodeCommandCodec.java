@@ -1,0 +1,165 @@
+package io.fci.consensus.codec;
+
+import static io.fci.consensus.codec.SpecCodec.NODE;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.state.NodeName;
+import io.fci.proto.journal.EntryProto;
+
+/// Commands about members of the cluster and the lives of their guards, as entries hold them.
+final class NodeCommandCodec {
+    private NodeCommandCodec() {}
+
+    static EntryProto.ClusterInit encode(Command.ClusterInit init) {
+        var out = EntryProto.ClusterInit.newBuilder().setClusterId(init.clusterId());
+        for (var member : init.members()) {
+            out.addMembers(EntryProto.ClusterInit.Member.newBuilder()
+                    .setName(member.name().value())
+                    .setAddresses(SpecCodec.encode(member.addresses()))
+                    .setVoter(member.voter()));
+        }
+        return out.build();
+    }
+
+    static Command decode(EntryProto.ClusterInit in, At at) {
+        at.known(in);
+        return new Command.ClusterInit(in.getClusterId(), at.list("members", in.getMembersList(), (member, place) -> {
+            place.known(member);
+            return new Command.ClusterInit.Member(NODE.apply(member.getName(), place.in("name")),
+                    place.required("addresses", member.hasAddresses(), member.getAddresses(), SpecCodec::decode),
+                    member.getVoter());
+        }));
+    }
+
+    static EntryProto.RemoveNode encode(Command.RemoveNode c) {
+        return EntryProto.RemoveNode.newBuilder().setNode(c.node().value()).build();
+    }
+
+    static Command decode(EntryProto.RemoveNode in, At at) {
+        at.known(in);
+        return new Command.RemoveNode(node(in.getNode(), at));
+    }
+
+    static EntryProto.GuardUp encode(Command.GuardUp c) {
+        var out = EntryProto.GuardUp.newBuilder()
+                .setNode(c.node().value())
+                .setGuardUuid(c.guardUuid())
+                .setPreviousIncarnation(c.previousIncarnation())
+                .setProfile(c.profile())
+                .addAllConcerns(c.concerns())
+                .addAllNetworks(c.networks())
+                .setTunnels(c.tunnels())
+                .setEndedMillis(c.endedMillis());
+        c.teardown().map(TeardownCodec::encode).ifPresent(out::setTeardown);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.GuardUp in, At at) {
+        at.known(in);
+        return new Command.GuardUp(node(in.getNode(), at), in.getGuardUuid(),
+                at.natural("previous_incarnation", in.getPreviousIncarnation()), in.getProfile(), in.getConcernsList(),
+                in.getNetworksList(), in.getTunnels(),
+                at.optional("teardown", in.hasTeardown(), in.getTeardown(), TeardownCodec::decode),
+                at.natural("ended_millis", in.getEndedMillis()));
+    }
+
+    static EntryProto.ReportGuard encode(Command.ReportGuard c) {
+        var out = EntryProto.ReportGuard.newBuilder().setNode(c.node().value()).setGuardUuid(c.guardUuid());
+        c.quiet().ifPresent(out::setQuiet);
+        return out.build();
+    }
+
+    static Command decode(EntryProto.ReportGuard in, At at) {
+        at.known(in);
+        return new Command.ReportGuard(NODE.apply(in.getNode(), at.in("node")), in.getGuardUuid(),
+                at.optional("quiet", in.hasQuiet(), in.getQuiet(), At::text));
+    }
+
+    static EntryProto.ReportConcerns encode(Command.ReportConcerns c) {
+        return EntryProto.ReportConcerns.newBuilder()
+                .setNode(c.node().value())
+                .setIncarnation(c.incarnation())
+                .addAllConcerns(c.concerns())
+                .build();
+    }
+
+    static Command decode(EntryProto.ReportConcerns in, At at) {
+        at.known(in);
+        return new Command.ReportConcerns(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
+                in.getConcernsList());
+    }
+
+    static EntryProto.ReportNetworks encode(Command.ReportNetworks c) {
+        return EntryProto.ReportNetworks.newBuilder()
+                .setNode(c.node().value())
+                .setIncarnation(c.incarnation())
+                .addAllNetworks(c.networks())
+                .build();
+    }
+
+    static Command decode(EntryProto.ReportNetworks in, At at) {
+        at.known(in);
+        return new Command.ReportNetworks(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
+                in.getNetworksList());
+    }
+
+    static EntryProto.NodeLost encode(Command.NodeLost c) {
+        return EntryProto.NodeLost.newBuilder()
+                .setNode(c.node().value())
+                .setIncarnation(c.incarnation())
+                .setEvidence(encode(c.evidence()))
+                .build();
+    }
+
+    static Command decode(EntryProto.NodeLost in, At at) {
+        at.known(in);
+        return new Command.NodeLost(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
+                at.required("evidence", in.hasEvidence(), in.getEvidence(), NodeCommandCodec::decode));
+    }
+
+    private static EntryProto.Evidence encode(Evidence evidence) {
+        var out = EntryProto.Evidence.newBuilder();
+        switch (evidence) {
+            case Evidence.Attests attests -> {
+                var attest = EntryProto.Attests.newBuilder().setSilentMillis(attests.silentMillis());
+                attests.acceptors()
+                        .forEach((acceptor, incarnation) -> attest.addAcceptors(EntryProto.Attests.Attest.newBuilder()
+                                .setAcceptor(acceptor.value())
+                                .setIncarnation(incarnation)));
+                out.setAttests(attest);
+            }
+            case Evidence.Fenced fenced -> out.setFenced(FencingCommandCodec.encode(fenced));
+            case Evidence.Dead dead -> out.setDead(EntryProto.Dead.newBuilder().setWhy(dead.why())
+                    .setEndedMillis(dead.endedMillis()));
+        }
+        return out.build();
+    }
+
+    private static Evidence decode(EntryProto.Evidence in, At at) {
+        at.known(in);
+        return switch (in.getEvidenceCase()) {
+            case ATTESTS -> decode(in.getAttests(), at.in("attests"));
+            case DEAD -> {
+                at.in("dead").known(in.getDead());
+                yield new Evidence.Dead(in.getDead().getWhy(),
+                        at.in("dead").natural("ended_millis", in.getDead().getEndedMillis()));
+            }
+            case FENCED -> FencingCommandCodec.decode(in.getFenced(), at.in("fenced"));
+            case EVIDENCE_NOT_SET -> throw at.wrong("missing");
+        };
+    }
+
+    private static Evidence decode(EntryProto.Attests in, At at) {
+        at.known(in);
+        return new Evidence.Attests(at.map("acceptors", in.getAcceptorsList(), (attest, place) -> {
+            place.known(attest);
+            return NODE.apply(attest.getAcceptor(), place.in("acceptor"));
+        }, (attest, place) -> place.natural("incarnation", attest.getIncarnation())),
+                at.natural("silent_millis", in.getSilentMillis()));
+    }
+
+    private static NodeName node(String name, At at) {
+        return NODE.apply(name, at.in("node"));
+    }
+}

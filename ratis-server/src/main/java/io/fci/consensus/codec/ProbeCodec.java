@@ -1,0 +1,110 @@
+package io.fci.consensus.codec;
+
+import static io.fci.consensus.codec.SpecCodec.GROUP;
+import static io.fci.consensus.codec.SpecCodec.NODE;
+import static io.fci.consensus.codec.SpecCodec.RESOURCE;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ProbeState;
+import io.fci.proto.journal.ProbeProto;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Translates probe settings, reports and results.
+final class ProbeCodec {
+    private ProbeCodec() {}
+
+    static ProbeProto.ProbeSetting encode(ProbeMethod.Setting setting) {
+        return switch (setting) {
+            case AUTOMATIC -> ProbeProto.ProbeSetting.PROBE_SETTING_UNSPECIFIED;
+            case SKIP -> ProbeProto.ProbeSetting.PROBE_SETTING_SKIP;
+            case CHECKS -> ProbeProto.ProbeSetting.PROBE_SETTING_CHECKS;
+        };
+    }
+
+    static ProbeMethod.Setting decode(ProbeProto.ProbeSetting in, At at) {
+        return switch (in) {
+            case PROBE_SETTING_UNSPECIFIED -> ProbeMethod.Setting.AUTOMATIC;
+            case PROBE_SETTING_SKIP -> ProbeMethod.Setting.SKIP;
+            case PROBE_SETTING_CHECKS -> ProbeMethod.Setting.CHECKS;
+            case UNRECOGNIZED -> throw at.wrong("unknown value");
+        };
+    }
+
+    static ProbeProto.ReportProbes encode(Command.ReportProbes c) {
+        var out = ProbeProto.ReportProbes.newBuilder().setNode(c.node().value()).setIncarnation(c.incarnation());
+        c.result().ifPresent(result -> out.getResultBuilder().setGroup(result.group().value())
+                .setRevision(result.revision()).addAllFindings(encode(result.findings())));
+        return out.build();
+    }
+
+    static Command decode(ProbeProto.ReportProbes in, At at) {
+        at.known(in);
+        return new Command.ReportProbes(NODE.apply(in.getNode(), at.in("node")),
+                at.natural("incarnation", in.getIncarnation()),
+                at.optional("result", in.hasResult(), in.getResult(), ProbeCodec::decode));
+    }
+
+    private static Command.ProbeResult decode(ProbeProto.ReportProbes.Result in, At at) {
+        at.known(in);
+        return new Command.ProbeResult(GROUP.apply(in.getGroup(), at.in("group")),
+                at.natural("revision", in.getRevision()),
+                at.list("findings", in.getFindingsList(), ProbeCodec::decode));
+    }
+
+    static ProbeProto.ProbeState encode(ProbeState probes) {
+        var out = ProbeProto.ProbeState.newBuilder().setStartHeld(probes.startHeld());
+        probes.requests()
+                .forEach((node, revision) -> out.addRequestsBuilder().setNode(node.value()).setRevision(revision));
+        probes.findings()
+                .forEach((node, found) -> out.addFindingsBuilder().setNode(node.value()).addAllFindings(encode(found)));
+        probes.heldResources().forEach(name -> out.addHeldResources(name.value()));
+        probes.uncleanNodes().forEach(node -> out.addUncleanNodes(node.value()));
+        return out.build();
+    }
+
+    static ProbeState decode(ProbeProto.ProbeState in, At at) {
+        at.known(in);
+        return new ProbeState(
+                at.map("requests", in.getRequestsList(), (each, place) -> NODE.apply(each.getNode(), place.in("node")),
+                        ProbeCodec::revision),
+                at.map("findings", in.getFindingsList(), (each, place) -> NODE.apply(each.getNode(), place.in("node")),
+                        ProbeCodec::findings),
+                in.getStartHeld(), new TreeSet<>(at.list("held_resources", in.getHeldResourcesList(), RESOURCE)),
+                new TreeSet<>(at.list("unclean_nodes", in.getUncleanNodesList(), NODE)));
+    }
+
+    private static long revision(ProbeProto.ProbeState.Request in, At at) {
+        at.known(in);
+        return at.natural("revision", in.getRevision());
+    }
+
+    private static List<ProbeFinding> findings(ProbeProto.ProbeState.NodeFindings in, At at) {
+        at.known(in);
+        return at.list("findings", in.getFindingsList(), ProbeCodec::decode);
+    }
+
+    private static List<ProbeProto.ProbeFinding> encode(List<ProbeFinding> findings) {
+        return findings.stream().map(finding -> ProbeProto.ProbeFinding.newBuilder()
+                .setResource(finding.resource().value()).setMessage(finding.message())
+                .setKind(switch (finding.kind()) {
+                    case ACTIVE -> ProbeProto.ProbeFinding.Kind.ACTIVE;
+                    case UNKNOWN -> ProbeProto.ProbeFinding.Kind.UNKNOWN;
+                    case PROBE_FAILED -> ProbeProto.ProbeFinding.Kind.PROBE_FAILED;
+                    case UNCONTAINED -> ProbeProto.ProbeFinding.Kind.UNCONTAINED;
+                }).build()).toList();
+    }
+
+    private static ProbeFinding decode(ProbeProto.ProbeFinding in, At at) {
+        at.known(in);
+        return new ProbeFinding(RESOURCE.apply(in.getResource(), at.in("resource")), switch (in.getKind()) {
+            case ACTIVE -> ProbeFinding.Kind.ACTIVE;
+            case UNKNOWN -> ProbeFinding.Kind.UNKNOWN;
+            case PROBE_FAILED -> ProbeFinding.Kind.PROBE_FAILED;
+            case UNCONTAINED -> ProbeFinding.Kind.UNCONTAINED;
+            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw at.in("kind").wrong("unknown value " + in.getKindValue());
+        }, in.getMessage());
+    }
+}

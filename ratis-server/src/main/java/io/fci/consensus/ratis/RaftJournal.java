@@ -1,0 +1,395 @@
+package io.fci.consensus.ratis;
+
+import io.fci.config.NodeConfig;
+import io.fci.consensus.Elections;
+import io.fci.consensus.Journal;
+import io.fci.consensus.ratis.election.FirstStart;
+import io.fci.consensus.ratis.election.LeaderWatch;
+import io.fci.consensus.ratis.election.LostLogs;
+import io.fci.consensus.ratis.leader.ClusterInitialisation;
+import io.fci.consensus.ratis.leader.Duties;
+import io.fci.consensus.ratis.leader.LeaderDuties;
+import io.fci.consensus.ratis.leader.Upgrade;
+import io.fci.consensus.ratis.proposal.Barriers;
+import io.fci.consensus.ratis.proposal.GroupCommit;
+import io.fci.consensus.ratis.proposal.ProposalRoute;
+import io.fci.consensus.ratis.proposal.Proposals;
+import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.consensus.ratis.settings.RatisSettings;
+import io.fci.consensus.ratis.settings.Timing;
+import io.fci.consensus.ratis.statemachine.Applicator;
+import io.fci.consensus.ratis.statemachine.Applying;
+import io.fci.consensus.ratis.statemachine.Replica;
+import io.fci.consensus.ratis.storage.Birthmark;
+import io.fci.consensus.ratis.storage.DataDirectory;
+import io.fci.consensus.ratis.storage.DiskProbe;
+import io.fci.consensus.ratis.storage.DiskWatch;
+import io.fci.consensus.ratis.storage.RoomToStart;
+import io.fci.consensus.ratis.storage.SnapshotWriter;
+import io.fci.consensus.ratis.support.Causes;
+import io.fci.consensus.ratis.support.Fatal;
+import io.fci.consensus.ratis.support.Vital;
+import io.fci.consensus.ratis.transport.Decision;
+import io.fci.consensus.ratis.transport.ForwardService;
+import io.fci.consensus.ratis.transport.Forwarder;
+import io.fci.consensus.ratis.transport.OneWay;
+import io.fci.consensus.ratis.transport.PeerClient;
+import io.fci.consensus.ratis.transport.Peers;
+import io.fci.consensus.ratis.workaround.CommitRecord;
+import io.fci.consensus.ratis.workaround.LifeWatch;
+import io.fci.consensus.ratis.workaround.LogRecovery;
+import io.fci.consensus.ratis.workaround.Reconnecting;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Handover;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.status.MemberList;
+import io.fci.time.Clock;
+import io.fci.transport.tls.Credentials;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.ClientId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The journal of a node of a cluster: its replica of the Raft log, and the way of its proposals to the leader.
+///
+/// Order of use: construct, add [#forwardService] to the server of the node's API port, [#start], use, [#close].
+/// Each proposal has a virtual thread of its own while it is under way; none of Ratis' threads ever runs a caller's code,
+/// except the subscribers of [#follow].
+public final class RaftJournal implements Journal, Elections {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftJournal.class);
+
+    /// At most; what a build records needs a round or two.
+    private static final Duration REHEARSAL = Duration.ofSeconds(5);
+
+    private static final Duration HANDED_OVER = Duration.ofSeconds(1);
+
+    private final NodeConfig config;
+    private final Applicator rules;
+    private final Clock clock;
+    private final Timing timing;
+    private final int snapshotEvery;
+    private final Optional<Credentials> credentials;
+    private final Fatal fatal;
+    private final Duties duties;
+    private final ClientId client = ClientId.randomId();
+    private final Replica replica;
+    private final GroupCommit groupCommit;
+    private final Forwarder forwarder;
+    private final ProposalRoute route;
+    private final Barriers barriers;
+    private final Applying applying;
+    private final Peers peers;
+    private final PeerHelp help;
+    private final Proposals proposals;
+    private final ElectionRequests elections;
+    private final OneWay oneWay;
+    private final LostLogs lostLogs;
+    private final DiskProbe diskProbe;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("raft-watch").daemon().factory());
+    // Of their own, because one of the two waits for answers of other nodes: a leader for other ones than a node that has none.
+    private final ScheduledExecutorService peerWatch = Executors.newScheduledThreadPool(2,
+            Thread.ofPlatform().name("raft-peers-", 0).daemon().factory());
+    // Separate, because its tasks wait for the disk.
+    private final ScheduledExecutorService storage = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("raft-storage").daemon().factory());
+    private volatile @Nullable FirstStart firstStart;
+    private volatile @Nullable RatisServer member;
+
+    /// @param rules `Cluster::apply`
+    /// @param duties told when this node leads, after the cluster exists
+    /// @param fatal ends the process; called at most once, on a thread of Ratis, so it must not close this journal
+    /// @param credentials empty: plain text
+    public RaftJournal(NodeConfig config, Applicator rules, Clock clock, LeaderDuties duties, Consumer<Throwable> fatal,
+            Optional<Credentials> credentials) {
+        this(config, rules, clock, duties, fatal, credentials, RatisSettings.SNAPSHOT_EVERY);
+    }
+
+    RaftJournal(NodeConfig config, Applicator rules, Clock clock, LeaderDuties duties, Consumer<Throwable> fatal,
+            Optional<Credentials> credentials, int snapshotEvery) {
+        this.config = config;
+        this.diskProbe = new DiskProbe(config.data());
+        this.rules = rules;
+        this.clock = clock;
+        this.timing = Timing.of(config.profile());
+        this.snapshotEvery = snapshotEvery;
+        this.credentials = credentials;
+        this.fatal = new Fatal(fatal);
+        this.duties = new Duties(new ClusterInitialisation(config, this, duties), this.fatal);
+        this.replica = new Replica(rules, clock, config.clusterId().toString(), client, this.duties, this.fatal);
+        this.groupCommit = new GroupCommit(this::append, this::state, threads);
+        this.peers = new Peers(config, this::state, Credentials.forPeers(credentials), threads, clock);
+        this.help = new PeerHelp(config, peers, this::state, clock);
+        this.forwarder = peers.forwarder();
+        this.route = new ProposalRoute(config.node(), this::leader, groupCommit, forwarder, replica.applied(), timing,
+                clock);
+        this.proposals = new Proposals(route::decide, threads);
+        this.elections = new ElectionRequests(this::member, threads);
+        this.applying = new Applying(clock);
+        this.oneWay = new OneWay(this::leads, peers::cutOff);
+        this.lostLogs = new LostLogs(config.node(), () -> leader().isPresent(), () -> log() == PeerClient.Log.SOME,
+                peers::logs);
+        this.barriers = new Barriers(route::decideRepeatable, this::state, threads);
+    }
+
+    /// Waits up to a minute until the disk has the room that a start needs. Before anything is written there.
+    public static void awaitRoom(NodeConfig config, Clock clock) throws CannotStart {
+        RoomToStart.await(config.data(), clock);
+    }
+
+    /// Runs what a leader does in its worst moment. Before [#start]; takes five seconds at most.
+    public void rehearse() {
+        ElectionRehearsal.run(rules, clock, config.data().resolve("rehearsal"), REHEARSAL);
+    }
+
+    /// Until when this node was alive before, by its own clock in milliseconds. Before [#start].
+    public OptionalLong aliveMillis() {
+        return new Birthmark(config.data()).aliveMillis();
+    }
+
+    /// Opens the log. When it throws, the process must end: what Ratis has begun cannot be undone. The first start of a node
+    /// waits for all the others; until then nothing is proposed and nothing applied.
+    public void start() throws CannotStart {
+        try (var others = peers.connect()) {
+            open(why -> {
+                firstStart = new FirstStart(why, new TreeSet<>(peers.names()), other -> others.to(other).ask(), clock);
+                return firstStart.votes();
+            });
+        }
+    }
+
+    /// Opens a log of which it is known that it is the first.
+    void startAnew() throws CannotStart {
+        open(_ -> true);
+    }
+
+    private void open(RatisServer.FirstVote firstVote) throws CannotStart {
+        DataDirectory.require(config.data());
+        // Before there is a replica: one whose disk stops within its start may lead already.
+        every(DiskWatch.EVERY_MILLIS, watch, new DiskWatch(config.data(), diskProbe::attempt, fatal));
+        var started = RatisServer.start(config, credentials, timing, snapshotEvery, client, replica, firstVote);
+        member = started;
+        every(LifeWatch.EVERY_MILLIS, watch, new LifeWatch(started::life, fatal::because));
+        every(Reconnecting.EVERY_MILLIS, peerWatch, started.reconnecting(timing));
+        every(Reconnecting.EVERY_MILLIS, peerWatch, this::followLeader);
+        every(CommitRecord.EVERY_MILLIS, peerWatch, started.commitRecord());
+        every(LogRecovery.SYNC_MILLIS, storage, () -> syncWatermark(started));
+        every(SnapshotWriter.POLL_MILLIS, storage, started::requestSnapshotIfNeeded);
+        every(OneWay.EVERY_MILLIS, peerWatch, oneWay);
+        every(LostLogs.EVERY_MILLIS, peerWatch, lostLogs);
+        if (started.voter()) {
+            every(Birthmark.EVERY_MILLIS, peerWatch, started::renewMarker);
+            every(Birthmark.ALIVE_MILLIS, peerWatch, () -> started.alive(clock.wallMillis()));
+            every(LeaderWatch.EVERY_MILLIS, peerWatch,
+                    new LeaderWatch(started::leadership, () -> help.fed(started), clock));
+        }
+        threads.execute(new Vital(new Upgrade(config.node(), this, peers::levels), fatal));
+    }
+
+    private void every(long millis, ScheduledExecutorService thread, Runnable work) {
+        thread.scheduleWithFixedDelay(new Vital(work, fatal), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void syncWatermark(RatisServer server) {
+        try {
+            server.recovery().sync();
+        } catch (IOException e) {
+            fatal.because("the Raft log cannot be written: " + Causes.sentence(e));
+        }
+    }
+
+    private void followLeader() {
+        var leader = leader();
+        if (leader.isEmpty()) {
+            forwarder.leaderLost();
+        } else if (!leader.get().equals(config.node())) {
+            forwarder.prepare(leader.get());
+        }
+    }
+
+    /// Whether this node has lost its log, and neither votes nor campaigns before another process has taken over.
+    public boolean catchesUp() {
+        return member().filter(present -> !present.voter()).isPresent();
+    }
+
+    /// Waits until all that was acknowledged is here again, and notes it. The process then ends, for the next one to vote.
+    public void catchUp() throws CannotStart, InterruptedException {
+        var present = member().orElseThrow();
+        help.catchUp(present);
+        present.caughtUp();
+    }
+
+    /// Before this process ends because its replica cannot go on: has another node lead, since a leader that cannot write commits
+    /// nothing, and has the others put on record why. Takes a little more than two seconds at most.
+    public void leave(String why) {
+        if (leads()) {
+            elections.startOver(config.node().value())
+                    .completeOnTimeout(false, HANDED_OVER.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(_ -> false)
+                    .join();
+        }
+        help.report(why);
+    }
+
+    /// What peers send their proposals to. Admit nodes of the cluster only.
+    public ForwardService forwardService() {
+        return new ForwardService(config.clusterId().toString(), proposal -> leads()
+                ? groupCommit.offer(proposal)
+                : CompletableFuture.completedFuture(
+                        new Decision.NotAppended("node " + config.node() + " does not lead", true)),
+                this::log, elections::startOver, node -> peers.reaches(node, forwarder));
+    }
+
+    private PeerClient.Log log() {
+        var present = member();
+        if (present.isPresent()) {
+            return present.get().hasLog() ? PeerClient.Log.SOME : PeerClient.Log.BEGINS;
+        }
+        var starting = firstStart;
+        return starting == null ? PeerClient.Log.NOT_SAID : starting.says();
+    }
+
+    /// Whether this node applies what is committed; false for a replica that stands still although it should not.
+    public boolean applies() {
+        return member().map(present -> applying.goesOn(present.committedIndex(), present.appliedIndex())).orElse(true);
+    }
+
+    @Override
+    public State state() {
+        return replica.published().state();
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Proposal proposal) {
+        return proposals.propose(proposal);
+    }
+
+    @Override
+    public CompletableFuture<State> barrier() {
+        return barriers.join();
+    }
+
+    @Override
+    public Subscription follow(Subscriber subscriber) {
+        return replica.published().follow(subscriber);
+    }
+
+    @Override
+    public Leadership leadership() {
+        return member().map(RatisServer::leadership).orElse(new Leadership(Optional.empty(), false, 0, -1));
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        return member().filter(present -> present.leader().isEmpty())
+                .flatMap(present -> present.recovery().missingEntries())
+                .map(text -> "node " + config.node() + " " + text)
+                .or(lostLogs::known)
+                .or(() -> MemberList.mismatch(state(), config.nodes().keySet().stream().map(NodeName::value).toList())
+                        .map(text -> "node " + config.node() + " may not reach the leader, because " + text));
+    }
+
+    @Override
+    public long clusterTime() {
+        return member().map(RatisServer::clusterTime).orElseGet(() -> state().clusterTime());
+    }
+
+    @Override
+    public SortedMap<NodeName, Handover.Follower> followers() {
+        return elections.followers();
+    }
+
+    @Override
+    public SortedSet<NodeName> mute() {
+        return oneWay.known();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOver(NodeName to) {
+        return elections.handOver(to);
+    }
+
+    @Override
+    public void standAgainst(NodeName leader) {
+        elections.standAgainst(leader);
+    }
+
+    /// Whoever lives answers its leader within this: it is asked twice as often.
+    public Duration answer() {
+        return timing.electionMin();
+    }
+
+    /// How long a peer may say nothing before it counts as not heard.
+    public Duration patience() {
+        return timing.silence();
+    }
+
+    @Override
+    public void close() {
+        fatal.closing();
+        watch.shutdownNow();
+        peerWatch.shutdownNow();
+        storage.shutdownNow();
+        duties.close();
+        groupCommit.close();
+        forwarder.close();
+        peers.close();
+        var present = member;
+        if (present != null) {
+            try {
+                present.close();
+            } catch (IOException e) {
+                LOG.warn("closing the Raft log: {}", Causes.sentence(e), e);
+            }
+        }
+        threads.shutdownNow();
+        awaitWatches();
+    }
+
+    /// They write into the data directory, which is somebody else's once this is closed.
+    private void awaitWatches() {
+        try {
+            if (!(watch.awaitTermination(1, TimeUnit.SECONDS) && peerWatch.awaitTermination(1, TimeUnit.SECONDS)
+                    && storage.awaitTermination(1, TimeUnit.SECONDS) && diskProbe.awaitEnd(Duration.ofSeconds(1)))) {
+                LOG.warn("the log is closed, and one of its watches has not ended");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Empty: not started yet.
+    private Optional<RatisServer> member() {
+        return Optional.ofNullable(member);
+    }
+
+    private CompletableFuture<GroupCommit.Result> append(byte[] batch) {
+        return member().map(present -> present.append(batch)).orElseGet(() -> CompletableFuture.completedFuture(
+                new GroupCommit.Result.NotAppended("not started yet", true)));
+    }
+
+    private Optional<NodeName> leader() {
+        return member().flatMap(RatisServer::leader);
+    }
+
+    @Override
+    public boolean leads() {
+        return member().filter(RatisServer::leads).isPresent();
+    }
+}

@@ -1,0 +1,370 @@
+package io.fci.consensus.ratis;
+
+import io.fci.config.NodeConfig;
+import io.fci.consensus.Journal.Leadership;
+import io.fci.consensus.codec.CodecException;
+import io.fci.consensus.codec.OutcomeCodec;
+import io.fci.consensus.ratis.proposal.GroupCommit;
+import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.consensus.ratis.settings.RatisSettings;
+import io.fci.consensus.ratis.settings.Timing;
+import io.fci.consensus.ratis.statemachine.Replica;
+import io.fci.consensus.ratis.storage.DataLock;
+import io.fci.consensus.ratis.storage.DataMarker;
+import io.fci.consensus.ratis.support.Causes;
+import io.fci.consensus.ratis.workaround.Campaigns;
+import io.fci.consensus.ratis.workaround.CommitRecord;
+import io.fci.consensus.ratis.workaround.LastContact;
+import io.fci.consensus.ratis.workaround.LogRecovery;
+import io.fci.consensus.ratis.workaround.PromptGrpc;
+import io.fci.consensus.ratis.workaround.Reconnecting;
+import io.fci.consensus.ratis.workaround.ReplayCache;
+import io.fci.consensus.ratis.workaround.SnapshotDirectory;
+import io.fci.consensus.ratis.workaround.TermAndVote;
+import io.fci.core.state.NodeName;
+import io.fci.transport.tls.Credentials;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// This node's Ratis server: started once, asked by any thread.
+final class RatisServer {
+    /// Ratis' copy of gRPC tells standard error about its transport through the JDK's logging. Kept in a field, because a
+    /// logger that nobody holds forgets its level.
+    private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
+    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(RatisServer.class);
+    private static final long SNAPSHOT_REQUEST_MILLIS = 10_000;
+
+    private final RaftServer server;
+    private final RaftGroupId group;
+    private final ClientId client;
+    private final Replica replica;
+    private final DataLock lock;
+    private final DataMarker marker;
+    private final LogRecovery recovery;
+    private final boolean voter;
+    private final AtomicLong calls = new AtomicLong();
+    private final Campaigns campaigns;
+    private final LastContact contact;
+    private final Map<RaftPeerId, InetSocketAddress> others;
+
+    private RatisServer(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others,
+            ClientId client,
+            Replica replica,
+            DataLock lock, DataMarker marker, LogRecovery recovery, boolean voter) {
+        this.recovery = recovery;
+        this.others = others;
+        this.marker = marker;
+        this.voter = voter;
+        this.lock = lock;
+        this.server = server;
+        this.group = group;
+        this.client = client;
+        this.replica = replica;
+        this.contact = new LastContact(replica.clock());
+        this.campaigns = new Campaigns(server, group, client, calls);
+    }
+
+    Campaigns campaigns() {
+        return campaigns;
+    }
+
+    CommitRecord commitRecord() {
+        return new CommitRecord(server, group, replica.applied()::value, campaigns);
+    }
+
+    Reconnecting reconnecting(Timing timing) {
+        return new Reconnecting(server, group, others, client, calls, timing.silence(), timing.request());
+    }
+
+    /// @param client under which the requests of this member go; one per process, because call numbers are never reused
+    /// Whether a node that does not know what it has acknowledged may vote; waits for as long as it takes.
+    interface FirstVote {
+        /// @param why it does not, in words
+        boolean allowed(String why) throws InterruptedException;
+    }
+
+    /// @param firstVote asked when this node has never voted, or its log is a copy
+    static RatisServer start(NodeConfig config, Optional<Credentials> credentials, Timing timing, int snapshotEvery,
+            ClientId client, Replica replica, FirstVote firstVote) throws CannotStart {
+        var lock = DataLock.take(config.data());
+        try {
+            requirePort(config);
+            return start(config, credentials, timing, snapshotEvery, client, replica, firstVote, lock);
+        } catch (InterruptedException e) {
+            var stopped = new CannotStart("this node was told to end while it started", e);
+            release(lock, stopped);
+            throw stopped;
+        } catch (CannotStart e) {
+            release(lock, e);
+            throw e;
+        }
+    }
+
+    private static RatisServer start(NodeConfig config, Optional<Credentials> credentials, Timing timing,
+            int snapshotEvery,
+            ClientId client, Replica replica, FirstVote firstVote, DataLock lock)
+            throws CannotStart, InterruptedException {
+        // When the port is taken Ratis would end the process by itself, without a word that helps.
+        ExitUtils.disableSystemExit();
+        GRPC.setLevel(Level.WARNING);
+        var marker = new DataMarker(config);
+        var admission = marker.admit();
+        var recovery = recover(config, marker);
+        replica.acknowledgeTo(recovery);
+        boolean voter = admission.voter() || firstVote.allowed(admission.copy()
+                ? "the log of this node is a copy"
+                : admission.create() ? "this node has no log" : "this node does not know what it agreed to");
+        var group = RaftGroupId.valueOf(config.clusterId());
+        var peers = config.nodes().keySet().stream().map(name -> peer(config, name)).toList();
+        var self = RaftPeerId.valueOf(config.node().value());
+        var parameters = RatisSettings.parameters(config, credentials, voter);
+        PromptGrpc.setRecovery(parameters, recovery);
+        RaftServer server = null;
+        try {
+            server = RaftServer.newBuilder()
+                    .setServerId(self)
+                    .setGroup(RaftGroup.valueOf(group, peers))
+                    .setStateMachine(replica)
+                    .setOption(admission.create() ? StartupOption.FORMAT : StartupOption.RECOVER)
+                    .setProperties(RatisSettings.properties(config, voter ? timing : timing.patient(),
+                            snapshotEvery))
+                    .setParameters(parameters)
+                    .build();
+            server.start();
+            ReplayCache.allowEviction(server.getDivision(group).getRaftLog(), recovery.lastClosedIndex());
+        } catch (IOException | RuntimeException e) {
+            throw cannotStart(config, e, server);
+        }
+        if (voter) {
+            marker.joined();
+        }
+        var others = config.nodes().entrySet().stream()
+                .filter(each -> !each.getKey().equals(config.node()))
+                .collect(Collectors.toMap(each -> RaftPeerId.valueOf(each.getKey().value()),
+                        each -> new InetSocketAddress(each.getValue(), config.ports().raft())));
+        return new RatisServer(server, group, others, client, replica, lock, marker, recovery, voter);
+    }
+
+    /// Repairs what a crash or a disk fault left behind.
+    private static LogRecovery recover(NodeConfig config, DataMarker marker) throws CannotStart {
+        var peers = config.nodes().keySet().stream().filter(name -> !name.equals(config.node())).map(NodeName::value)
+                .collect(Collectors.toSet());
+        try {
+            SnapshotDirectory.putBack(marker.current().getParent());
+            new TermAndVote(marker.current()).mend(config.node());
+            var recovery = LogRecovery.run(marker.current(), peers);
+            var missing = recovery.missingEntries();
+            if (missing.isPresent() && peers.isEmpty()) {
+                recovery.close();
+                throw new CannotStart("node " + config.node() + " " + missing.get());
+            }
+            missing.ifPresent(text -> LOG.warn("Node {} {}", config.node(), text));
+            return recovery;
+        } catch (IOException e) {
+            throw cannotStart(config, e, null);
+        }
+    }
+
+    LogRecovery recovery() {
+        return recovery;
+    }
+
+    /// Ratis triggers snapshots by the number of entries only, and does not know when a background write has finished.
+    void requestSnapshotIfNeeded() {
+        if (replica.needsSnapshotCall()) {
+            server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), group,
+                    calls.incrementAndGet(), SNAPSHOT_REQUEST_MILLIS, 1)).exceptionally(error -> {
+                        LOG.debug("The snapshot request failed and will be repeated: {}", Causes.sentence(error));
+                        return null;
+                    });
+        }
+    }
+
+    /// Whether this node votes; one that lost its log takes entries, and neither votes nor campaigns in this process.
+    boolean voter() {
+        return voter;
+    }
+
+    void renewMarker() {
+        marker.renew();
+    }
+
+    void alive(long wallMillis) {
+        marker.alive(wallMillis);
+    }
+
+    /// Everything acknowledged is here again: the next process votes.
+    void caughtUp() throws CannotStart {
+        marker.joined();
+    }
+
+    /// Whether there is any entry, of whatever kind.
+    boolean hasLog() {
+        try {
+            return appliedIndex() >= 0 || server.getDivision(group).getRaftLog().getLastEntryTermIndex() != null;
+        } catch (IOException e) {
+            // The watch sees the same and ends the process.
+            return true;
+        }
+    }
+
+    private static RaftPeer peer(NodeConfig config, NodeName name) {
+        return RaftPeer.newBuilder().setId(name.value()).setAddress(config.addressesOf(name).raft()).build();
+    }
+
+    /// Before anything is written. Somebody may still take it until Ratis does; that ends in the same sentence.
+    private static void requirePort(NodeConfig config) throws CannotStart {
+        try (var socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(config.address(), config.ports().raft()));
+        } catch (IOException e) {
+            throw cannotListen(config, e);
+        }
+    }
+
+    private static CannotStart cannotListen(NodeConfig config, Exception error) {
+        return new CannotStart("cannot listen on " + config.addressesOf(config.node()).raft() + " (Raft): "
+                + Causes.sentence(error) + "; stop what uses the port, or correct the node's address or ports.raft in"
+                + " the node file", error);
+    }
+
+    private static void release(DataLock lock, Exception error) {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            error.addSuppressed(e);
+        }
+    }
+
+    private static CannotStart cannotStart(NodeConfig config, Exception error, @Nullable RaftServer server) {
+        if (server != null) {
+            try {
+                server.close();
+            } catch (IOException e) {
+                error.addSuppressed(e);
+            }
+        }
+        if (Causes.portTaken(error)) {
+            return cannotListen(config, error);
+        }
+        return new CannotStart("cannot start the Raft log in " + config.data() + ": " + Causes.sentence(error)
+                + "; if data there is lost or damaged, " + CannotStart.getAnew(config.data()), error);
+    }
+
+    /// Has a batch appended and applied. May be answered on the applying thread.
+    CompletableFuture<GroupCommit.Result> append(byte[] batch) {
+        long call = calls.incrementAndGet();
+        var request = RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(server.getId())
+                .setGroupId(group)
+                .setCallId(call)
+                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(batch)))
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+        try {
+            return server.submitClientRequestAsync(request).handle((reply, error) -> result(call, reply, error));
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.completedFuture(result(call, null, e));
+        }
+    }
+
+    private GroupCommit.Result result(long call, @Nullable RaftClientReply reply, @Nullable Throwable error) {
+        boolean appended = replica.forgetAppended(call);
+        if (error == null && reply != null && reply.isSuccess()) {
+            try {
+                return new GroupCommit.Result.Applied(reply.getLogIndex(),
+                        OutcomeCodec.decodeOutcomes(reply.getMessage().getContent().toByteArray()));
+            } catch (CodecException e) {
+                return new GroupCommit.Result.Unclear(e.getMessage());
+            }
+        }
+        var cause = error != null ? error : reply != null ? reply.getException() : null;
+        var why = cause == null ? "no answer" : Causes.sentence(cause);
+        if (appended) {
+            // Ratis says "not leader" also for what it has appended and the next leader may commit.
+            return new GroupCommit.Result.Unclear("leadership was lost while the entry was in flight (" + why + ")");
+        }
+        boolean malformed = reply != null && reply.getStateMachineException() != null;
+        return new GroupCommit.Result.NotAppended(why, !malformed);
+    }
+
+    /// Who leads, as far as this node knows.
+    Optional<NodeName> leader() {
+        return division().map(DivisionInfo::getLeaderId).map(id -> new NodeName(id.toString()));
+    }
+
+    boolean leads() {
+        return division().filter(d -> d.isLeader() && d.isLeaderReady()).isPresent();
+    }
+
+    long clusterTime() {
+        return replica.clusterTime();
+    }
+
+    Leadership leadership() {
+        return division()
+                .map(d -> new Leadership(Optional.ofNullable(d.getLeaderId()).map(id -> new NodeName(id.toString())),
+                        d.isLeader() && d.isLeaderReady(), d.getCurrentTerm(), contact.millisAgo(d)))
+                .orElse(new Leadership(Optional.empty(), false, 0, -1));
+    }
+
+    /// Of every kind of entry, also of those that Ratis writes for itself and that change no state.
+    long appliedIndex() {
+        return division().map(DivisionInfo::getLastAppliedIndex).orElse(-1L);
+    }
+
+    long committedIndex() {
+        try {
+            return server.getDivision(group).getRaftLog().getLastCommittedIndex();
+        } catch (IOException e) {
+            // The watch sees the same and ends the process.
+            return -1;
+        }
+    }
+
+    /// How the division lives; nothing else tells that it has died.
+    LifeCycle.State life() {
+        return division().map(DivisionInfo::getLifeCycleState).orElse(LifeCycle.State.CLOSED);
+    }
+
+    void close() throws IOException {
+        try (lock; recovery) {
+            server.close();
+        }
+    }
+
+    private Optional<DivisionInfo> division() {
+        try {
+            return Optional.of(server.getDivision(group).getInfo());
+        } catch (IOException e) {
+            // The watch sees the same and ends the process.
+            return Optional.empty();
+        }
+    }
+}

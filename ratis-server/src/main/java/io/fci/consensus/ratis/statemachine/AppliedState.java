@@ -1,0 +1,61 @@
+package io.fci.consensus.ratis.statemachine;
+
+import io.fci.consensus.Change;
+import io.fci.consensus.Journal.Subscriber;
+import io.fci.consensus.Journal.Subscription;
+import io.fci.core.state.Event;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The present state and who follows it. Changes come from the applying thread alone; reads and subscriptions from any.
+/// The lock is held during the calls, so that a new subscriber's first change is the one before its second.
+public final class AppliedState {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final List<Subscriber> subscribers = new ArrayList<>();
+    private volatile State state = State.EMPTY;
+
+    public State state() {
+        return state;
+    }
+
+    void advance(State after, List<Event> events) {
+        publish(after, new Change.Advanced(state, after, events));
+    }
+
+    void restore(State after) {
+        publish(after, new Change.Restored(after));
+    }
+
+    public Subscription follow(Subscriber subscriber) {
+        lock.lock();
+        try {
+            subscriber.changed(new Change.Restored(state));
+            subscribers.add(subscriber);
+        } finally {
+            lock.unlock();
+        }
+        return () -> {
+            lock.lock();
+            try {
+                subscribers.remove(subscriber);
+            } finally {
+                lock.unlock();
+            }
+        };
+    }
+
+    private void publish(State after, Change change) {
+        lock.lock();
+        try {
+            state = after;
+            // A copy, because a subscriber may end its own subscription.
+            for (var subscriber : List.copyOf(subscribers)) {
+                subscriber.changed(change);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

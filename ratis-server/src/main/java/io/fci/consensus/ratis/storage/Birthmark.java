@@ -1,0 +1,77 @@
+package io.fci.consensus.ratis.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.OptionalLong;
+
+/// Tells a data directory from a copy of it that was put back.
+///
+/// A log of last night looks like that of a node that was away, but its node has forgotten what it acknowledged since: with its vote,
+/// acknowledged entries could be outvoted. No copy takes along when its files were made, so one file says that of itself. It is made
+/// anew every minute, because a copy may also be put over the files that are there.
+///
+/// What copies whole disks, such as a snapshot of a virtual machine, takes along everything, and is not noticed.
+public final class Birthmark {
+    public static final long EVERY_MILLIS = 60_000;
+    public static final long ALIVE_MILLIS = 5_000;
+
+    private final Path file;
+
+    public Birthmark(Path data) {
+        this.file = data.resolve("born");
+    }
+
+    Path file() {
+        return file;
+    }
+
+    /// When this machine was last seen alive, by its own clock in milliseconds, with an error of some seconds; empty: it never was.
+    public OptionalLong aliveMillis() {
+        try {
+            return OptionalLong.of(Files.getLastModifiedTime(file).toMillis());
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /// The time of the last change says it, which no disk has to be waited for.
+    void alive(long wallMillis) throws IOException {
+        Files.setLastModifiedTime(file, FileTime.fromMillis(wallMillis));
+    }
+
+    /// False also where nothing is known, as with data of an earlier release.
+    boolean isOfACopy() throws IOException {
+        if (!Files.exists(file)) {
+            return false;
+        }
+        var says = Files.readString(file);
+        return !says.isEmpty() && !says.equals(born(file));
+    }
+
+    void make() throws IOException {
+        var next = file.resolveSibling("born.tmp");
+        Files.deleteIfExists(next);
+        try (var channel = FileChannel.open(next, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            var born = born(next);
+            channel.write(ByteBuffer.wrap(born.getBytes(StandardCharsets.US_ASCII)));
+            if (!born.equals(born(next))) {
+                // This file system keeps no such time, and tells that of the last change instead.
+                channel.truncate(0);
+            }
+            channel.force(true);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static String born(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).creationTime() + "\n";
+    }
+}

@@ -1,0 +1,190 @@
+package io.fci.consensus.ratis.storage;
+
+import io.fci.config.NodeConfig;
+import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.consensus.ratis.settings.RatisSettings;
+import io.fci.consensus.ratis.support.Causes;
+import io.fci.consensus.ratis.support.Durable;
+import io.fci.consensus.ratis.workaround.TermAndVote;
+import io.fci.core.state.NodeName;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The file that says whose data a directory holds, and that it once held a log.
+///
+/// Ratis formats a missing directory without a word and then votes as if it had never voted: after a wrong mount or a lost
+/// disk acknowledged entries could be outvoted. So a node that has once joined never starts without its log.
+public final class DataMarker {
+    /// @param create the log is to be created
+    /// @param voter this node may vote: what it has acknowledged is in its log
+    /// @param copy there is a log, and it may lack what this node has acknowledged since it was copied
+    public record StartMode(boolean create, boolean voter, boolean copy) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataMarker.class);
+    private static final String FORMAT = "fci-node 1";
+
+    private final Path file;
+    private final Birthmark birthmark;
+    private final Path log;
+    private final String cluster;
+    private final NodeName node;
+
+    /// @param joined false: the first start has begun; the log may not be there yet, or lack what others have acknowledged
+    private record Content(String cluster, String node, boolean joined) {}
+
+    public DataMarker(NodeConfig config) {
+        this.file = config.data().resolve("marker");
+        this.birthmark = new Birthmark(config.data());
+        this.log = RatisSettings.raftDirectory(config.data()).resolve(config.clusterId().toString());
+        this.cluster = config.clusterId().toString();
+        this.node = config.node();
+    }
+
+    /// Checks that this node may start here, before anything is opened.
+    public StartMode admit() throws CannotStart {
+        var found = read();
+        if (found.isEmpty()) {
+            if (Files.exists(log.getParent())) {
+                throw new CannotStart(log.getParent() + " holds a Raft log but " + file
+                        + " is missing: if this is node "
+                        + node + "'s own data, restore the marker from a backup; otherwise "
+                        + CannotStart.getAnew(file.getParent()));
+            }
+            write(false);
+            return new StartMode(true, false, false);
+        }
+        var content = found.get();
+        if (!content.cluster().equals(cluster)) {
+            throw new CannotStart(file.getParent() + " belongs to cluster " + content.cluster()
+                    + ", but the node file says cluster " + cluster + ": correct cluster.id or data in the node file");
+        }
+        if (!content.node().equals(node.value())) {
+            throw new CannotStart(file.getParent() + " belongs to node " + content.node()
+                    + ", but the node file says node " + node + ": correct node or data in the node file");
+        }
+        if (forgotItsVote()) {
+            return new StartMode(false, false, false);
+        }
+        // Ratis would make a new log where this is missing, and vote again.
+        boolean made = new TermAndVote(current()).exists();
+        if (content.joined() && !made) {
+            throw new CannotStart("the Raft log " + log + " is missing although node " + node + " has joined cluster "
+                    + cluster + ": mount or restore it, or " + CannotStart.getAnew(file.getParent())
+                    + "; starting without it could lose what the cluster has acknowledged");
+        }
+        boolean copy = content.joined() && isCopy();
+        return new StartMode(!made, content.joined() && !copy, copy);
+    }
+
+    private boolean forgotItsVote() throws CannotStart {
+        try {
+            if (!new TermAndVote(current()).isForgotten()) {
+                return false;
+            }
+        } catch (IOException e) {
+            throw new CannotStart("cannot read " + current() + ": " + Causes.sentence(e), e);
+        }
+        // Before that is mended: should this start end before the node has caught up, the next one must not vote either.
+        write(false);
+        LOG.warn("the disk was full when this node was to note its vote: it gives none until it has caught up");
+        return true;
+    }
+
+    private boolean isCopy() throws CannotStart {
+        try {
+            if (!birthmark.isOfACopy()) {
+                return false;
+            }
+        } catch (IOException e) {
+            throw new CannotStart("cannot read " + birthmark.file() + ": " + Causes.sentence(e), e);
+        }
+        LOG.warn(
+                "the data in {} is a copy: this node gives no vote until it has from the others what it may lack. If it was only"
+                        + " moved, while this node was stopped, and the others cannot go on without its vote: stop this node, remove {}, and"
+                        + " start it",
+                file.getParent(), birthmark.file());
+        return true;
+    }
+
+    /// Where the files of the log are.
+    public Path current() {
+        return log.resolve("current");
+    }
+
+    /// The log exists, and this node votes from now on.
+    public void joined() throws CannotStart {
+        if (read().filter(Content::joined).isEmpty()) {
+            write(true);
+        }
+        try {
+            birthmark.make();
+        } catch (IOException e) {
+            throw new CannotStart("cannot write " + birthmark.file() + ": " + Causes.sentence(e), e);
+        }
+    }
+
+    /// Called every minute while this node votes.
+    public void renew() {
+        try {
+            birthmark.make();
+        } catch (IOException e) {
+            // What the disk objects is found and told by its own watch.
+            LOG.debug("{} stays as it is: {}", birthmark.file(), Causes.sentence(e));
+        }
+    }
+
+    /// Called every few seconds while this node votes.
+    public void alive(long wallMillis) {
+        try {
+            birthmark.alive(wallMillis);
+        } catch (IOException e) {
+            LOG.debug("{} does not say that this node is alive: {}", birthmark.file(), Causes.sentence(e));
+        }
+    }
+
+    private void write(boolean joined) throws CannotStart {
+        try {
+            Durable.write(file, String.join("\n", FORMAT, "cluster " + cluster, "node " + node, "joined " + joined, "")
+                    .getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new CannotStart("cannot write " + file + ": " + Causes.sentence(e), e);
+        }
+    }
+
+    private Optional<Content> read() throws CannotStart {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            var lines = Files.readAllLines(file);
+            if (lines.size() == 4 && lines.get(0).equals(FORMAT)) {
+                return Optional.of(new Content(value(lines.get(1), "cluster "), value(lines.get(2), "node "),
+                        switch (value(lines.get(3), "joined ")) {
+                            case "true" -> true;
+                            case "false" -> false;
+                            default -> throw damaged();
+                        }));
+            }
+            throw damaged();
+        } catch (IOException e) {
+            throw new CannotStart("cannot read " + file + ": " + Causes.sentence(e), e);
+        }
+    }
+
+    private String value(String line, String key) throws CannotStart {
+        if (!line.startsWith(key)) {
+            throw damaged();
+        }
+        return line.substring(key.length());
+    }
+
+    private CannotStart damaged() {
+        return new CannotStart(file + " is damaged: restore it from a backup, or "
+                + CannotStart.getAnew(file.getParent()));
+    }
+}

@@ -1,0 +1,110 @@
+package io.fci.consensus.ratis.transport;
+
+import io.fci.core.state.Feature;
+import io.fci.proto.journal.ForwardGrpc;
+import io.fci.proto.journal.ForwardProto.HistoryRequest;
+import io.fci.proto.journal.ForwardProto.LevelRequest;
+import io.fci.proto.journal.ForwardProto.ReachRequest;
+import io.fci.proto.journal.ForwardProto.StartOverRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+
+/// What one other node says of its own log and its program, and what a node without a log asks of it. Keeps a connection; used by one thread.
+public final class PeerClient implements AutoCloseable {
+    private static final long ANSWER_MILLIS = 1_000;
+    private static final long HANDED_OVER_MILLIS = 3_000;
+    /// It asks back, for as long as [#ANSWER_MILLIS].
+    private static final long REACHED_MILLIS = 2_000;
+
+    private final ManagedChannel channel;
+    private final String clusterId;
+
+    /// What a node says of its log. Who cannot be reached or serves another cluster has said nothing.
+    public enum Log {
+        NOT_SAID,
+        NONE,
+        /// It has none, and has heard from each of the others that they have none.
+        BEGINS,
+        SOME
+    }
+
+    public PeerClient(InetSocketAddress address, Optional<SslContext> tls, String clusterId) {
+        var builder = NettyChannelBuilder.forAddress(address);
+        tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+        this.channel = builder.build();
+        this.clusterId = clusterId;
+    }
+
+    /// Blocks for at most a second.
+    public Log ask() {
+        try {
+            // A node that starts is there in a moment: the pauses between attempts to connect would outlast it.
+            channel.resetConnectBackoff();
+            var reply = ForwardGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                    .history(HistoryRequest.newBuilder().setClusterId(clusterId).build());
+            return switch (reply.getLog()) {
+                case LOG_NONE -> Log.NONE;
+                case LOG_BEGINS -> Log.BEGINS;
+                case LOG_SOME -> Log.SOME;
+                case LOG_UNSPECIFIED, UNRECOGNIZED -> Log.NOT_SAID;
+            };
+        } catch (StatusRuntimeException e) {
+            return Log.NOT_SAID;
+        }
+    }
+
+    /// The highest feature level that it knows; empty: it cannot be reached. Blocks for at most a second.
+    public OptionalInt level() {
+        return level(channel, clusterId, ANSWER_MILLIS);
+    }
+
+    static OptionalInt level(ManagedChannel channel, String clusterId, long millis) {
+        try {
+            return OptionalInt.of(ForwardGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                    .level(LevelRequest.newBuilder().setClusterId(clusterId).build())
+                    .getNewest());
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+                    ? OptionalInt.of(Feature.FIRST)
+                    : OptionalInt.empty();
+        }
+    }
+
+    /// Whether it says that it cannot connect to `self`; empty: it says nothing. Blocks for at most two seconds.
+    public Optional<Boolean> isCutOffFrom(String self) {
+        try {
+            return Optional.of(!ForwardGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(REACHED_MILLIS, TimeUnit.MILLISECONDS)
+                    .reach(ReachRequest.newBuilder().setClusterId(clusterId).setNode(self).build())
+                    .getReached());
+        } catch (StatusRuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// Asks it to have somebody else elected than itself and `self`, if it leads. Blocks for at most three seconds.
+    public boolean startOver(String self) {
+        try {
+            return ForwardGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(HANDED_OVER_MILLIS, TimeUnit.MILLISECONDS)
+                    .startOver(StartOverRequest.newBuilder().setClusterId(clusterId).setNode(self).build())
+                    .getHandedOver();
+        } catch (StatusRuntimeException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}

@@ -1,0 +1,60 @@
+package io.fci.consensus.ratis.workaround;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Notices that a machine which was away takes connections again. Each knock is a new connection: one that began in vain repeats itself
+/// ever more seldom.
+///
+/// Only the change says anything. Who takes connections from the beginning and does not answer is busy, or stands still.
+public final class Knocking {
+    private static final int LIMIT_MILLIS = 500;
+
+    private enum Seen {
+        NOTHING, AWAY, THERE
+    }
+
+    private final InetSocketAddress address;
+    private final AtomicBoolean underWay = new AtomicBoolean();
+    private volatile Seen seen = Seen.NOTHING;
+
+    public Knocking(InetSocketAddress address) {
+        this.address = address;
+    }
+
+    /// The next silence is another one.
+    public void forget() {
+        seen = Seen.NOTHING;
+    }
+
+    /// Called often while the peer is silent; returns at once.
+    ///
+    /// @param back called on a thread of its own, once in a silence
+    public void knock(Runnable back) {
+        if (seen == Seen.THERE || !underWay.compareAndSet(false, true)) {
+            return;
+        }
+        Thread.ofVirtual().name("knock-" + address).start(() -> {
+            try {
+                boolean returned = seen == Seen.AWAY;
+                seen = takesConnections() ? Seen.THERE : Seen.AWAY;
+                if (returned && seen == Seen.THERE) {
+                    back.run();
+                }
+            } finally {
+                underWay.set(false);
+            }
+        });
+    }
+
+    private boolean takesConnections() {
+        try (var door = new Socket()) {
+            door.connect(address, LIMIT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

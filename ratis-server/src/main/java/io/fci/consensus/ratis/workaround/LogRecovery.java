@@ -1,0 +1,156 @@
+package io.fci.consensus.ratis.workaround;
+
+import io.fci.consensus.ratis.support.Durable;
+import io.fci.consensus.ratis.workaround.SegmentFile.Frame;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the log loadable after a crash or a disk fault, and tracks which acknowledged entries it lacks.
+///
+/// Ratis refuses a log with a torn entry and accepts one whose last entries are missing. Here both are cut back to
+/// their intact entries ([SegmentRepair]). If the node may have acknowledged more ([LogWatermark]), its vote is
+/// restricted until it has caught up ([VoteFloor]).
+public final class LogRecovery implements AutoCloseable {
+    /// How far the watermark may lag behind after a power loss.
+    public static final long SYNC_MILLIS = 250;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    private final LogWatermark watermark;
+    private final VoteFloor floor;
+    private final long lastClosedIndex;
+
+    private LogRecovery(LogWatermark watermark, VoteFloor floor, long lastClosedIndex) {
+        this.watermark = watermark;
+        this.floor = floor;
+        this.lastClosedIndex = lastClosedIndex;
+    }
+
+    /// Call before Ratis opens the log.
+    ///
+    /// @param current the directory of the segments; it does not exist at the first start
+    /// @param peers the names of the other voters
+    public static LogRecovery run(Path current, Set<String> peers) throws IOException {
+        // An unknown boot counts as a reboot, which is the cautious case.
+        return run(current, peers,
+                Files.isReadable(BOOT_ID) ? UUID.fromString(Files.readString(BOOT_ID).strip()) : UUID.randomUUID());
+    }
+
+    static LogRecovery run(Path current, Set<String> peers, UUID boot) throws IOException {
+        var watermark = new LogWatermark(current.resolveSibling("acknowledged"), boot);
+        if (!new TermAndVote(current).exists()) {
+            var empty = TermIndex.INITIAL_VALUE;
+            return new LogRecovery(watermark, new VoteFloor(empty, empty, -1, peers), -1);
+        }
+        try {
+            return recover(current, peers, watermark);
+        } catch (IOException e) {
+            watermark.close();
+            throw e;
+        }
+    }
+
+    private static LogRecovery recover(Path current, Set<String> peers, LogWatermark watermark) throws IOException {
+        var segments = SegmentFile.scanAll(current);
+        var snapshot = SnapshotDirectory.requireCovering(current.getParent(),
+                segments.isEmpty() ? 0 : segments.getFirst().start());
+        var repair = new SegmentRepair(segments, snapshot);
+        var last = repair.last();
+        var mark = watermark.read();
+        var stranded = segments.stream().flatMap(segment -> segment.frames().stream())
+                .filter(frame -> frame.index() > last.getIndex()).toList();
+        var required = max(last, mark.entry());
+        if (!mark.exact() || !stranded.isEmpty()) {
+            required = max(required, lastWritten(segments, last, new TermAndVote(current)));
+        }
+        long commitIndex = stranded.stream().mapToLong(Frame::commitIndex).reduce(mark.commitIndex(), Math::max);
+        if (mark.entry().compareTo(last) > 0) {
+            LOG.error("The Raft log in {} is damaged: it ends at entry {} but had reached {}", current, last,
+                    mark.entry());
+        }
+        if (required.compareTo(last) > 0) {
+            // The repair removes the evidence, so the next start depends on this record.
+            watermark.advance(required.getTerm(), required.getIndex(), commitIndex);
+            watermark.sync();
+        }
+        repair.apply(current.resolveSibling("damaged"));
+        Durable.syncDirectory(current);
+        watermark.advance(last.getTerm(), last.getIndex(), commitIndex);
+        return new LogRecovery(watermark, new VoteFloor(last, required, commitIndex, peers), repair.lastClosedIndex());
+    }
+
+    /// The last entry of which the files show a trace: the entry itself, a fragment, or the name of a closed segment.
+    private static TermIndex lastWritten(List<SegmentFile> segments, TermIndex last, TermAndVote vote)
+            throws IOException {
+        var result = last;
+        for (var segment : segments) {
+            var frames = segment.frames();
+            long intact = frames.isEmpty() ? segment.start() - 1 : frames.getLast().index();
+            long index = segment.end().orElse(segment.hasTrailingData() ? intact + 1 : intact);
+            if (index > last.getIndex()) {
+                // All entries of a segment have the same term, which is at most the node's current term.
+                long term = frames.isEmpty() ? Math.max(vote.term(), result.getTerm()) : frames.getLast().term();
+                result = max(result, TermIndex.valueOf(term, index));
+            }
+        }
+        return result;
+    }
+
+    private static TermIndex max(TermIndex a, TermIndex b) {
+        return a.compareTo(b) >= 0 ? a : b;
+    }
+
+    /// Call when an entry is flushed, before any other node or client can rely on this node's copy.
+    public void acknowledge(long term, long index) {
+        advance(term, index, -1);
+    }
+
+    /// Call before an entry is applied. From then on, only the operator can accept its loss.
+    public void commit(long term, long index) {
+        advance(term, index, index);
+    }
+
+    private void advance(long term, long index, long commitIndex) {
+        try {
+            watermark.advance(term, index, commitIndex);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + watermark.file(), e);
+        }
+        floor.stored(term, index);
+    }
+
+    /// Call every [#SYNC_MILLIS].
+    public void sync() throws IOException {
+        watermark.sync();
+    }
+
+    /// Which entries are missing and what the operator can do, as text that follows the node name.
+    public Optional<String> missingEntries() {
+        return floor.describe().map(text -> text + ". To accept their loss, stop this node, remove " + watermark.file()
+                + " and start it again");
+    }
+
+    /// The last index in a closed segment at the start.
+    public long lastClosedIndex() {
+        return lastClosedIndex;
+    }
+
+    VoteFloor floor() {
+        return floor;
+    }
+
+    @Override
+    public void close() throws IOException {
+        watermark.close();
+    }
+}

@@ -1,0 +1,45 @@
+package io.fci.consensus.ratis.workaround;
+
+import java.util.Optional;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/// Ratis' gRPC transport inside a [SafeTransport], with a [PromptAppender] for each follower.
+/// On the wire it is the same, so nodes of all releases share a log.
+public final class PromptGrpc implements RpcType {
+    private static final String RECOVERY = LogRecovery.class.getName();
+
+    /// Connects the transport that Ratis creates from these parameters to the watermark and the vote floor.
+    public static void setRecovery(Parameters parameters, LogRecovery recovery) {
+        parameters.put(RECOVERY, recovery, LogRecovery.class);
+    }
+
+    /// Ratis makes an instance of the class of this name.
+    @Override
+    public String name() {
+        return PromptGrpc.class.getName();
+    }
+
+    @Override
+    public RpcFactory newFactory(Parameters parameters) {
+        var recovery = Optional.ofNullable(parameters.get(RECOVERY, LogRecovery.class));
+        return new GrpcFactory(parameters) {
+            @Override
+            public GrpcServices newRaftServerRpc(RaftServer server) {
+                return new SafeTransport(server, recovery, super::newRaftServerRpc);
+            }
+
+            @Override
+            public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+                return new PromptAppender(server, leader, follower, recovery);
+            }
+        };
+    }
+}

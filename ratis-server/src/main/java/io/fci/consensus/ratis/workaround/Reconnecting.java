@@ -1,0 +1,190 @@
+package io.fci.consensus.ratis.workaround;
+
+import io.fci.consensus.ratis.support.Causes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives a new connection to each peer that this node needs and that does not answer.
+///
+/// Ratis keeps one connection to a peer and never doubts it. When the machine at its other end is gone, TCP repeats what got
+/// lost ever more seldom, up to two minutes apart; so a node that comes back would get neither entries nor votes for as long.
+/// Therefore a silent peer is asked a trifle over that connection. Who answers it is only slow, and is left alone: what is
+/// under way to it, a snapshot perhaps, must arrive. Else the connection is replaced, again and again until the peer is there.
+/// So that nobody waits for the next time, a peer whose machine took no connections and now takes one gets its new one at once.
+///
+/// Called by one thread; never blocks.
+public final class Reconnecting implements Runnable {
+    public static final long EVERY_MILLIS = 250;
+
+    /// What a connection has to come about, on a busy machine and with TLS too. TCP tries two or three times meanwhile, at
+    /// most two seconds apart.
+    private static final Duration ENOUGH = Duration.ofSeconds(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Reconnecting.class);
+
+    private final RaftServer server;
+    private final RaftGroupId group;
+    private final Map<RaftPeerId, Knocking> others;
+    private final ClientId client;
+    private final AtomicLong calls;
+    private final Duration patience;
+    private final int questions;
+
+    /// Whose answer is awaited.
+    private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
+
+    /// Questions in a row without an answer.
+    private final Map<RaftPeerId, Integer> unanswered = new ConcurrentHashMap<>();
+
+    /// @param others and where they listen
+    /// @param calls the counter of this client's calls
+    public Reconnecting(RaftServer server, RaftGroupId group, Map<RaftPeerId, InetSocketAddress> others,
+            ClientId client,
+            AtomicLong calls, Duration silence, Duration requestTimeout) {
+        this.server = server;
+        this.group = group;
+        this.others = others.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> new Knocking(each.getValue())));
+        this.client = client;
+        this.calls = calls;
+        this.patience = silence;
+        this.questions = Math.toIntExact(Math.ceilDiv(ENOUGH.toMillis(), requestTimeout.toMillis()));
+    }
+
+    @Override
+    public void run() {
+        others.forEach((peer, door) -> {
+            if (!needed(peer)) {
+                unanswered.remove(peer);
+                door.forget();
+                return;
+            }
+            if (asked.add(peer)) {
+                answer(peer).handle((reply, error) -> error == null ? Status.OK : Status.fromThrowable(error))
+                        .thenAccept(status -> answered(peer, status));
+            }
+            door.knock(() -> isBack(peer));
+        });
+    }
+
+    /// A leader needs its followers; who has no leader needs everyone, for their votes; a follower is fed by its leader.
+    private boolean needed(RaftPeerId peer) {
+        final RoleInfoProto role;
+        try {
+            role = server.getDivision(group).getInfo().getRoleInfoProto();
+        } catch (IOException e) {
+            // The replica is dead, which its watch sees too.
+            return false;
+        }
+        return switch (role.getPeerInfoCase()) {
+            case LEADERINFO -> role.getLeaderInfo()
+                    .getFollowerInfoList()
+                    .stream()
+                    .filter(follower -> follower.getId().getId().equals(peer.toByteString()))
+                    .anyMatch(follower -> follower.getLastRpcElapsedTimeMs() > patience.toMillis());
+            case FOLLOWERINFO -> leaderOf(role).isEmpty();
+            case CANDIDATEINFO -> true;
+            case PEERINFO_NOT_SET -> false;
+        };
+    }
+
+    /// Ratis describes "no leader" as one without a name.
+    static Optional<ServerRpcProto> leaderOf(RoleInfoProto role) {
+        return Optional.of(role.getFollowerInfo().getLeaderInfo()).filter(info -> !info.getId().getId().isEmpty());
+    }
+
+    /// What a follower asks a leader before a read of Ratis' own kind; nobody else has to do anything for it. It ends with
+    /// Ratis' time limit of a request.
+    private CompletableFuture<?> answer(RaftPeerId peer) {
+        var question = RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(peer)
+                .setGroupId(group)
+                .setCallId(calls.incrementAndGet())
+                .setMessage(Message.EMPTY)
+                .setType(RaftClientRequest.readRequestType())
+                .build();
+        try {
+            return server.getServerRpc()
+                    .async()
+                    .readIndexAsync(ReadIndexRequestProto.newBuilder()
+                            .setServerRequest(RaftRpcRequestProto.newBuilder()
+                                    .setRequestorId(server.getId().toByteString())
+                                    .setReplyId(peer.toByteString())
+                                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group))
+                                    .setCallId(question.getCallId()))
+                            .setClientRequest(ClientProtoUtils.toRaftClientRequestProto(question, false))
+                            .build());
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void answered(RaftPeerId peer, Status status) {
+        boolean silent = switch (status.getCode()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> true;
+            // Whatever else it says, it has come over this connection.
+            default -> false;
+        };
+        if (!silent || !needed(peer)) {
+            unanswered.remove(peer);
+            asked.remove(peer);
+            return;
+        }
+        int now = unanswered.merge(peer, 1, Integer::sum);
+        if (now == questions) {
+            LOG.info("{} does not answer on its Raft port; connecting anew until it does: {}", peer,
+                    Causes.sentence(status.asException()));
+        }
+        if (now % questions == 0) {
+            replace(peer, status);
+        } else {
+            asked.remove(peer);
+        }
+    }
+
+    private void isBack(RaftPeerId peer) {
+        // Its log may have begun to arrive meanwhile.
+        if (needed(peer)) {
+            LOG.info("{} takes connections again", peer);
+            unanswered.remove(peer);
+            replace(peer,
+                    Status.UNAVAILABLE.withDescription("the connection is older than the machine at its other end"));
+        }
+    }
+
+    private void replace(RaftPeerId peer, Status why) {
+        Thread.ofVirtual().name("reconnect-" + peer).start(() -> {
+            // Ratis lets calls end for some seconds before it closes a connection, but not for a thread that may not wait.
+            Thread.currentThread().interrupt();
+            try {
+                server.getServerRpc().handleException(peer, new IOException(why.toString()), true);
+            } finally {
+                asked.remove(peer);
+            }
+        });
+    }
+}

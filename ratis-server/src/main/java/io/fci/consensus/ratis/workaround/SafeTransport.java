@@ -1,0 +1,135 @@
+package io.fci.consensus.ratis.workaround;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+
+/// Places [SafeAppends] and [SafeVotes] between the Ratis server and its gRPC transport, in both directions.
+final class SafeTransport implements GrpcServices {
+    private final SafeAppends appends;
+    private final SafeVotes votes;
+    private final GrpcServices grpc;
+
+    /// @param transport creates the gRPC transport that delivers incoming calls to the given server
+    SafeTransport(RaftServer server, Optional<LogRecovery> recovery, Function<RaftServer, GrpcServices> transport) {
+        this.appends = new SafeAppends(server, recovery);
+        this.votes = new SafeVotes(server, recovery.map(LogRecovery::floor));
+        this.grpc = transport.apply(intercept(server));
+    }
+
+    static SafeTransport of(RaftServer server) {
+        return (SafeTransport) server.getServerRpc();
+    }
+
+    /// A proxy, because only four of the interface's several dozen methods change.
+    private RaftServer intercept(RaftServer server) {
+        return (RaftServer) Proxy.newProxyInstance(RaftServer.class.getClassLoader(), new Class<?>[]{RaftServer.class},
+                (_, method, arguments) -> {
+                    try {
+                        return switch (method.getName()) {
+                            case "appendEntriesAsync" -> appends.append((AppendEntriesRequestProto) arguments[0]);
+                            case "requestVote" -> votes.answer((RequestVoteRequestProto) arguments[0]);
+                            case "installSnapshot" ->
+                                appends.installSnapshot((InstallSnapshotRequestProto) arguments[0]);
+                            case "startLeaderElection" -> startElection((StartLeaderElectionRequestProto) arguments[0]);
+                            default -> method.invoke(server, arguments);
+                        };
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    /// Makes this node a candidate at once.
+    StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
+        if (!votes.admits(request.getLeaderLastEntry())) {
+            throw new IOException("this node cannot lead until it has recovered its lost log entries");
+        }
+        return appends.startElection(request);
+    }
+
+    GrpcServicesImpl grpc() {
+        return (GrpcServicesImpl) grpc;
+    }
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        return votes.request(request, grpc);
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
+        return grpc.appendEntries(request);
+    }
+
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        return grpc.installSnapshot(request);
+    }
+
+    @Override
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+            throws IOException {
+        return grpc.startLeaderElection(request);
+    }
+
+    @Override
+    public RaftServerAsynchronousProtocol async() {
+        return grpc.async();
+    }
+
+    @Override
+    public void handleException(RaftPeerId peer, Exception error, boolean reconnect) {
+        grpc.handleException(peer, error, reconnect);
+    }
+
+    @Override
+    public void notifyNotLeader(RaftGroupId group) {
+        grpc.notifyNotLeader(group);
+    }
+
+    @Override
+    public void addRaftPeers(Collection<RaftPeer> peers) {
+        grpc.addRaftPeers(peers);
+    }
+
+    @Override
+    public RpcType getRpcType() {
+        return grpc.getRpcType();
+    }
+
+    @Override
+    public InetSocketAddress getInetSocketAddress() {
+        return grpc.getInetSocketAddress();
+    }
+
+    @Override
+    public void start() throws IOException {
+        grpc.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        grpc.close();
+    }
+}

@@ -1,0 +1,86 @@
+package io.fci.consensus.ratis.workaround;
+
+import io.fci.consensus.ratis.support.Durable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
+
+/// Lets a vote count only if it is durable and respects the [VoteFloor]. This applies to a candidate's vote for itself
+/// too. Ratis renames the file with the vote into place without syncing the directory.
+final class SafeVotes {
+    private final RaftServer server;
+    private final Optional<VoteFloor> floor;
+
+    SafeVotes(RaftServer server, Optional<VoteFloor> floor) {
+        this.server = server;
+        this.floor = floor;
+    }
+
+    static void syncTermAndVote(RaftServer.Division division) throws IOException {
+        Durable.syncDirectory(division.getRaftStorage().getStorageDir().getCurrentDir().toPath());
+    }
+
+    /// Answers another node's request.
+    RequestVoteReplyProto answer(RequestVoteRequestProto request) throws IOException {
+        var division = division(request);
+        var header = request.getServerRequest();
+        report(header.getRequestorId(), request.getCandidateLastEntry());
+        // Ratis refuses a candidate without a log, unless its own log is empty too.
+        boolean admitted = admits(request.getCandidateLastEntry());
+        var reply = server.requestVote(admitted ? request : request.toBuilder().clearCandidateLastEntry().build());
+        if (!admitted) {
+            return reply.toBuilder().setServerReply(reply.getServerReply().toBuilder().setSuccess(false)).build();
+        }
+        if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
+            syncTermAndVote(division);
+        }
+        return reply;
+    }
+
+    /// Sends this node's request. A node below its floor sends it too, because the reply has the peer's last entry.
+    RequestVoteReplyProto request(RequestVoteRequestProto request, GrpcServices transport) throws IOException {
+        var synced = request.getPreVote() ? CompletableFuture.completedFuture(null) : syncAsync(division(request));
+        var reply = transport.requestVote(request);
+        if (reply.hasLastEntry()) {
+            report(request.getServerRequest().getReplyId(), reply.getLastEntry());
+        }
+        if (!admits(request.getCandidateLastEntry())) {
+            // Not a refusal: after a quorum of refusals Ratis would cancel the requests to the remaining peers.
+            throw new IOException("this node cannot lead until it has recovered its lost log entries");
+        }
+        synced.join();
+        return reply;
+    }
+
+    boolean admits(TermIndexProto lastEntry) {
+        return floor.isEmpty() || floor.get().admits(TermIndex.valueOf(lastEntry));
+    }
+
+    private void report(ByteString peer, TermIndexProto lastEntry) {
+        floor.ifPresent(present -> present.peerReported(peer.toStringUtf8(), TermIndex.valueOf(lastEntry)));
+    }
+
+    /// Overlaps with the round trip, so the election takes no longer.
+    private static CompletableFuture<Void> syncAsync(RaftServer.Division division) {
+        return CompletableFuture.runAsync(() -> {
+            try {
+                syncTermAndVote(division);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }, task -> Thread.ofPlatform().name("raft-vote-sync").daemon().start(task));
+    }
+
+    private RaftServer.Division division(RequestVoteRequestProto request) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+    }
+}

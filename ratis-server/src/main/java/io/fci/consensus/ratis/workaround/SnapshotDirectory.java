@@ -1,0 +1,124 @@
+package io.fci.consensus.ratis.workaround;
+
+import io.fci.consensus.ratis.support.Causes;
+import io.fci.consensus.ratis.support.Durable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.FileUtils;
+import org.apache.ratis.util.MD5FileUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What has to be true of the snapshots on the disk around those moments in which Ratis changes them: it neither writes through what a
+/// leader sent, nor looks after a crash whether it was done.
+public final class SnapshotDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
+
+    private SnapshotDirectory() {}
+
+    /// Ratis moves the old snapshots aside before it puts received ones in their place. After a crash between the two there are none, and
+    /// the log is as it was, so that the old ones are right. Before anything is opened.
+    ///
+    /// @param group the directory of log and snapshots
+    public static void putBack(Path group) throws IOException {
+        var snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        if (Files.exists(snapshots) || !Files.isDirectory(group)) {
+            return;
+        }
+        var aside = named(group, RaftStorageDirectory.STATE_MACHINE_DIR_NAME + ".tmp");
+        if (!aside.isEmpty()) {
+            Files.move(aside.getLast(), snapshots, StandardCopyOption.ATOMIC_MOVE);
+            Durable.syncDirectory(group);
+            LOG.info("{} is back in its place: this node crashed while it took over a snapshot of the leader",
+                    snapshots);
+        }
+    }
+
+    /// Ratis keeps the chunks of every interrupted transfer, and each retry has a new id.
+    ///
+    /// @param current the id of the transfer in progress
+    static void removeAbandoned(Path received, String current) {
+        try {
+            for (var transfer : named(received, "snapshot-")) {
+                if (!transfer.endsWith("snapshot-" + current)) {
+                    FileUtils.deleteFully(transfer);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot remove incomplete snapshots from {}: {}", received, Causes.sentence(e));
+        }
+    }
+
+    /// Before received snapshots take their place: the log that they stand for is thrown away then.
+    ///
+    /// @param received a directory, or nothing
+    public static void writeThrough(Path received) throws IOException {
+        if (!Files.exists(received)) {
+            return;
+        }
+        try (var below = Files.walk(received)) {
+            for (var each : below.sorted().toList()) {
+                if (Files.isDirectory(each)) {
+                    Durable.syncDirectory(each);
+                } else {
+                    try (var channel = FileChannel.open(each, StandardOpenOption.WRITE)) {
+                        channel.force(true);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Nothing is to be restored: refuses what would make an empty state of it that is not the truth.
+    ///
+    /// @param snapshots the directory that Ratis found nothing in; it says the same of one that it cannot read
+    public static void requireNoneNeeded(Path snapshots) throws IOException {
+        if (Files.exists(snapshots)
+                && named(snapshots, "").stream().anyMatch(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX
+                        .matcher(file.getFileName().toString()).matches())) {
+            throw new IOException("the snapshots in " + snapshots + " cannot be read");
+        }
+    }
+
+    /// The position of the snapshot that Ratis will load: the newest one, preferring those with an MD5 file.
+    static TermIndex latest(Path group) throws IOException {
+        var snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        if (!Files.exists(snapshots)) {
+            return TermIndex.INITIAL_VALUE;
+        }
+        return named(snapshots, "").stream().map(Path::toFile)
+                .filter(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches())
+                .max(Comparator.comparing((File file) -> MD5FileUtil.getDigestFileForFile(file).exists())
+                        .thenComparing(SimpleStateMachineStorage::getTermIndexFromSnapshotFile))
+                .map(SimpleStateMachineStorage::getTermIndexFromSnapshotFile)
+                .orElse(TermIndex.INITIAL_VALUE);
+    }
+
+    /// Like [#latest], but fails on a gap between snapshot and log, with which Ratis would start and apply nothing.
+    static TermIndex requireCovering(Path group, long firstLogIndex) throws IOException {
+        var latest = latest(group);
+        if (firstLogIndex > latest.getIndex() + 1) {
+            throw new IOException("there is no snapshot in "
+                    + group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME)
+                    + (latest.getIndex() < 0 ? "" : " after entry " + latest.getIndex())
+                    + ", and the log begins with entry " + firstLogIndex);
+        }
+        return latest;
+    }
+
+    private static List<Path> named(Path directory, String beginning) throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().startsWith(beginning)).sorted().toList();
+        }
+    }
+}

@@ -1,0 +1,401 @@
+package io.fci.core.command;
+
+import io.fci.core.state.Feature;
+import io.fci.core.state.Fencing;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Lack;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.Teardown;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/// What may be asked of the state. Every command is either applied as a whole or refused with a reason.
+public sealed interface Command {
+    /// What every node has to know before this may be in the log; empty: the first release understands it.
+    default Optional<Feature> needs() {
+        return Optional.empty();
+    }
+
+    /// The first entry of a log: who the cluster is. Before it nothing else is accepted.
+    record ClusterInit(String clusterId, List<Member> members) implements Command {
+        public ClusterInit {
+            members = List.copyOf(members);
+        }
+
+        public record Member(NodeName name, Node.Addresses addresses, boolean voter) {}
+    }
+
+    /// Changes nothing. Whoever sees it applied has seen everything acknowledged before it was proposed.
+    record Barrier() implements Command {}
+
+    /// What was to happen by now happens: proposed by the leader when [io.fci.core.placement.Deadlines] says that something is
+    /// due. Nothing else makes the cluster act by time alone; too early, it does nothing.
+    ///
+    /// @param windows groups whose window for going back is open by the leader's clock and time zones: what the time of
+    ///        day is somewhere is no fact that replicas can compute alike
+    record TimePassed(SortedSet<GroupName> windows) implements Command {
+        public TimePassed {
+            windows = Sorted.copyOf(windows);
+        }
+    }
+
+    /// @param lacks what nodes said beforehand that they lack of it
+    record CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired,
+            SortedMap<NodeName, List<Lack>> lacks) implements Command {
+        public CreateGroup {
+            labels = Sorted.copyOf(labels);
+            lacks = Sorted.copyOf(lacks);
+        }
+
+        public CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired) {
+            this(group, spec, labels, desired, Sorted.empty());
+        }
+
+        public CreateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
+            return new CreateGroup(group, spec, labels, desired, found);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+        }
+    }
+
+    /// @param generation if present, must be the group's present one
+    /// @param allowDisruption permits a change that restarts what is online
+    /// @param defer what would restart something takes effect when it is started next
+    /// @param lacks what nodes said beforehand that they lack of it
+    record UpdateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, OptionalLong generation,
+            boolean allowDisruption, boolean defer, SortedMap<NodeName, List<Lack>> lacks) implements Command {
+        public UpdateGroup {
+            labels = Sorted.copyOf(labels);
+            lacks = Sorted.copyOf(lacks);
+        }
+
+        public UpdateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, OptionalLong generation,
+                boolean allowDisruption, boolean defer) {
+            this(group, spec, labels, generation, allowDisruption, defer, Sorted.empty());
+        }
+
+        public UpdateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
+            return new UpdateGroup(group, spec, labels, generation, allowDisruption, defer, found);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+        }
+    }
+
+    /// @param force take it offline first
+    record DeleteGroup(GroupName group, OptionalLong generation, boolean force) implements Command {}
+
+    /// @param node where; empty: the cluster decides
+    record BringOnline(GroupName group, Optional<NodeName> node, OptionalLong generation) implements Command {}
+
+    record TakeOffline(GroupName group, OptionalLong generation) implements Command {}
+
+    /// @param node where; empty: the best other node
+    /// @param expectedOwner refused when somebody else owns it by now
+    /// @param preempt replace a running operation instead of being refused
+    record MoveGroup(GroupName group, Optional<NodeName> node, Optional<NodeName> expectedOwner,
+            OptionalLong generation,
+            boolean preempt) implements Command {}
+
+    /// A guard asks for a new life. It has terminated everything left over before, so this is also evidence that the
+    /// previous incarnation is over; compare-and-set on that one, so that a delayed duplicate fails.
+    ///
+    /// @param tunnels whether IPv6 tunnels can be made on the node
+    /// @param teardown how it terminated the last one, where it knows
+    /// @param endedMillis for how long nothing of the last one had run, as far as that is known
+    record GuardUp(NodeName node, String guardUuid, long previousIncarnation, String profile, List<String> concerns,
+            List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis)
+            implements
+                Command {
+        public GuardUp {
+            concerns = List.copyOf(concerns);
+            networks = List.copyOf(networks);
+        }
+
+        /// Of a guard that had nothing to terminate and makes no tunnels.
+        public GuardUp(NodeName node, String guardUuid, long previousIncarnation, String profile,
+                List<String> concerns, List<String> networks) {
+            this(node, guardUuid, previousIncarnation, profile, concerns, networks, false, Optional.empty(), 0);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return endedMillis == 0 ? Optional.empty() : Optional.of(Feature.OUTAGES_BEFORE_A_RETURN);
+        }
+    }
+
+    /// A node's daemon says whether its guard speaks; or the leader, that the daemon itself does not follow the log.
+    ///
+    /// @param guardUuid the guard it means: a word about an earlier one is outdated
+    /// @param quiet what is not heard, in words; empty: all is
+    record ReportGuard(NodeName node, String guardUuid, Optional<String> quiet) implements Command {}
+
+    /// Something is done to one resource of a group that is wanted online; the group goes nowhere because of it.
+    record ActOnResource(GroupName group, ResourceName resource, Act act) implements Command {
+        public enum Act {
+            /// Stopped, with what needs it, and kept so until it or the group is brought online.
+            OFFLINE,
+            /// Started again, with what it needs and what an operator kept offline of that.
+            ONLINE,
+            /// Stopped and started, with what needs it.
+            RESTART,
+            /// Taken for failed, to try the failure policy.
+            FAIL
+        }
+    }
+
+    /// The group is called something else from now on; everything else of it stays. It has to be offline: what runs, runs under
+    /// its name.
+    record RenameGroup(GroupName group, GroupName to, OptionalLong generation) implements Command {}
+
+    /// The node is no member any more, and in no list. It has to be over and to have no vote.
+    record RemoveNode(NodeName node) implements Command {}
+
+    /// What failed before is mended: budgets are full again, and what was given up is tried again.
+    ///
+    /// @param resource only this one; empty: all, and the group's failovers
+    /// @param why how a node knows it, in words; empty: a person says so
+    record ClearFailures(GroupName group, Optional<ResourceName> resource, Optional<String> why) implements Command {
+        public ClearFailures(GroupName group, Optional<ResourceName> resource) {
+            this(group, resource, Optional.empty());
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return why.map(_ -> Feature.REASONS_TO_THE_END);
+        }
+    }
+
+    /// Health is not looked at while it lasts: what ends or answers wrongly stays as it is. Starts, stops and the loss of a node
+    /// go on as ever.
+    ///
+    /// @param terms empty: it is over
+    record Maintain(Subject subject, Optional<Terms> terms) implements Command {
+        public sealed interface Subject {
+            /// Everything that runs there.
+            record OfNode(NodeName node) implements Subject {}
+
+            record OfGroup(GroupName group) implements Subject {}
+
+            record OfResource(GroupName group, ResourceName resource) implements Subject {}
+        }
+    }
+
+    /// Nobody may start, stop, move, change or delete it or its group while that lasts, as during a backup.
+    ///
+    /// @param terms empty: it is over
+    record LockResource(GroupName group, ResourceName resource, Optional<Terms> terms) implements Command {}
+
+    /// @param millis after which it ends by itself; empty: never
+    record Terms(String reason, OptionalLong millis) {}
+
+    /// A node takes no groups from now on, and gives away what it has.
+    ///
+    /// @param reason why; shown wherever the node is
+    /// @param target where its groups go; empty: each where it goes best
+    /// @param keepGroups only take no more: what it owns stays
+    /// @param force stop what has nowhere to go
+    /// @param maxParallel how many groups move at once
+    record DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
+            int maxParallel) implements Command {}
+
+    /// It takes groups again.
+    record ResumeNode(NodeName node, Back back) implements Command {
+        /// What becomes of the groups that the drain sent away.
+        public enum Back {
+            /// They stay where they are.
+            STAY,
+            /// They come back at once, whatever their failback policy says.
+            RETURN
+        }
+    }
+
+    /// Every node knows the rules of this feature level: they apply from here on. There is no way back. A node of a release that
+    /// does not know the level stops here.
+    record RaiseLevel(int level) implements Command {}
+
+    /// What is worse with an incarnation of a node than it should be, instead of what was said before.
+    record ReportConcerns(NodeName node, long incarnation, List<String> concerns) implements Command {
+        public ReportConcerns {
+            concerns = List.copyOf(concerns);
+        }
+    }
+
+    /// A node is in networks that it was not in when its life began.
+    ///
+    /// @param networks in which it is now, of the form address/length
+    record ReportNetworks(NodeName node, long incarnation, List<String> networks) implements Command {
+        public ReportNetworks {
+            networks = List.copyOf(networks);
+        }
+    }
+
+    /// What a node lacks of what a group needs, instead of what it said before.
+    ///
+    /// @param generation of the group that was looked at
+    record ReportLacks(NodeName node, long incarnation, GroupName group, long generation, List<Lack> lacks)
+            implements
+                Command {
+        public ReportLacks {
+            lacks = List.copyOf(lacks);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.LACKS);
+        }
+    }
+
+    /// Replaces a node's probe findings for one group.
+    ///
+    /// @param result empty if the node only registers as one that probes
+    record ReportProbes(NodeName node, long incarnation, Optional<ProbeResult> result) implements Command {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.ACTIVITY_PROBES);
+        }
+    }
+
+    /// @param revision that the node had applied when it began to probe
+    record ProbeResult(GroupName group, long revision, List<ProbeFinding> findings) {
+        public ProbeResult {
+            findings = List.copyOf(findings);
+        }
+    }
+
+    /// That incarnation is over: nothing of it runs and none of it ever will.
+    record NodeLost(NodeName node, long incarnation, Evidence evidence) implements Command {
+        @Override
+        public Optional<Feature> needs() {
+            return evidence instanceof Evidence.Dead(var _, var ended) && ended != 0
+                    ? Optional.of(Feature.OUTAGES_BEFORE_A_RETURN)
+                    : Optional.empty();
+        }
+    }
+
+    /// The owner has stopped the group, verified it in the kernel and will never run this epoch again.
+    ///
+    /// @param stopped what it has not reported yet of the resources that it stopped, in that order
+    record Released(NodeName node, long incarnation, GroupName group, long epoch, List<StoppedResource> stopped)
+            implements
+                Command {
+        public Released {
+            stopped = List.copyOf(stopped);
+        }
+
+        public Released(NodeName node, long incarnation, GroupName group, long epoch) {
+            this(node, incarnation, group, epoch, List.of());
+        }
+    }
+
+    /// The same as a report of [Report.Stopped].
+    record StoppedResource(ResourceName resource, int attempt, long elapsedMillis) {}
+
+    /// Replaces the devices that can turn a node off.
+    ///
+    /// @param generation if present, must be the present one of the node's fencing
+    record ConfigureFencing(NodeName node, List<Fencing.Device> devices, OptionalLong generation) implements Command {
+        public ConfigureFencing {
+            devices = List.copyOf(devices);
+        }
+    }
+
+    /// Turn a node off through its devices, whatever it runs.
+    ///
+    /// @param incarnation if present, must be the node's present or last one
+    record FenceNode(NodeName node, OptionalLong incarnation, String comment) implements Command {}
+
+    /// An attempt to turn a node off did not end with a confirmation.
+    ///
+    /// @param order of that attempt
+    record FenceFailed(NodeName node, long incarnation, long order, NodeName by, String why) implements Command {}
+
+    /// A device was asked whether it would work.
+    ///
+    /// @param failure empty: it would
+    record FenceTested(NodeName node, long generation, String device, NodeName by, Optional<String> failure)
+            implements
+                Command {}
+
+    /// A person looked and says that the machine is off.
+    ///
+    /// @param incarnation the life that was looked at: a later one is not confirmed by it
+    /// @param comment how it was checked
+    record ConfirmDown(NodeName node, long incarnation, String comment) implements Command {}
+
+    /// @param elapsedMillis how long the reported step took on the node
+    record ReportResource(NodeName node, long incarnation, GroupName group, long epoch, ResourceName resource,
+            int attempt,
+            Report report, long elapsedMillis) implements Command {
+        @Override
+        public Optional<Feature> needs() {
+            return switch (report) {
+                case Report.Online(var checks) -> checks.map(_ -> Feature.HEALTH_CHECKS);
+                case Report.Checked _ -> Optional.of(Feature.HEALTH_CHECKS);
+                case Report.Stopped(var extended) -> extended ? Optional.of(Feature.EXTENDED_STOPS) : Optional.empty();
+                case Report.Failed _,Report.Stuck _,Report.Mended _,Report.Seen _ -> Optional.empty();
+            };
+        }
+    }
+
+    /// What an owner says about a resource.
+    sealed interface Report {
+        /// @param checks what its health checks answered; empty: it has none
+        record Online(Optional<String> checks) implements Report {
+            public Online() {
+                this(Optional.empty());
+            }
+        }
+
+        /// What its health checks say of a process that is not ready yet, or is online, where that is news. Nothing follows.
+        ///
+        /// @param well all are passed
+        record Checked(boolean well, String words) implements Report {}
+
+        /// @param extended it was given more than its stop timeout and was not killed
+        record Stopped(boolean extended) implements Report {
+            public Stopped() {
+                this(false);
+            }
+        }
+
+        /// @param cause for programs, like ADDRESS_IN_USE; empty: only the sentence says it
+        record Failed(String why, Optional<String> cause) implements Report {
+            public Failed(String why) {
+                this(why, Optional.empty());
+            }
+        }
+
+        /// It was to stop and did not, although it was ended by force; that is tried again.
+        record Stuck(String why) implements Report {}
+
+        /// It is online, and what somebody took from it was put back without a restart.
+        record Mended(String what) implements Report {}
+
+        /// It is an address that is online, and the other nodes were asked where they see it.
+        ///
+        /// @param hardware address of the interface that it is on
+        /// @param by nodes that see it there
+        /// @param otherwise what the others see instead, in words
+        record Seen(String hardware, List<NodeName> by, SortedMap<NodeName, String> otherwise) implements Report {
+            public Seen {
+                by = List.copyOf(by);
+                otherwise = Sorted.copyOf(otherwise);
+            }
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package io.fci.core.liveness;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.explain.Waits;
+import io.fci.core.placement.Shutdown;
+import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What acceptors and guards say of nodes that may be lost, and what follows from it for this node. Every node remembers it,
+/// the leader acts. When it is the leader's own node that a majority does not hear, one of those acceptors' daemons asks in
+/// its place and stands for election at once: whoever leads next then finds the evidence complete.
+///
+/// Acceptors and guards repeat what they say until it has had its effect, so a proposal that was not decided is made again
+/// with the next word. Times are nanoseconds of one clock that only goes forward.
+public final class Doubts {
+    /// What guards say comes in any order. So a daemon that has just begun to listen waits for them to repeat themselves.
+    private static final long LISTENING_NANOS = 2_000_000_000L;
+
+    private final NodeName self;
+    private final long begun;
+    private final TreeMap<Subject, Heard> subjects = new TreeMap<>();
+    private final TreeSet<Subject> proposing = new TreeSet<>();
+    /// What this node stood for election about last: once is enough, the timeout does the rest.
+    private Optional<Candidacy> candidacy = Optional.empty();
+    private Optional<Ended> ended = Optional.empty();
+
+    /// One life of a node.
+    public record Subject(NodeName node, long incarnation) implements Comparable<Subject> {
+        @Override
+        public int compareTo(Subject other) {
+            int byNode = node.compareTo(other.node);
+            return byNode != 0 ? byNode : Long.compare(incarnation, other.incarnation);
+        }
+    }
+
+    /// An acceptor's word.
+    ///
+    /// @param a acceptor incarnation under which it was said
+    /// @param silentMillis for how long it had not heard the node
+    public record Said(NodeName acceptor, long a, long silentMillis, long atNanos) {}
+
+    /// @param leader as far as this node knows
+    /// @param mine this node leads and may propose for the cluster
+    public record Leadership(Optional<NodeName> leader, boolean mine, long term) {}
+
+    /// What is to be done, without waiting for it.
+    public sealed interface Deed {
+        /// Every acceptor is asked whether it still does not hear the node.
+        record Ask(Subject about) implements Deed {}
+
+        record StandAgainst(NodeName leader) implements Deed {}
+
+        /// Nobody hears it, and it cannot be called lost yet: until it can, it takes no groups. [#answered] is called afterwards.
+        record Avoid(Subject about, String guardUuid, String why) implements Deed {
+            public Command.ReportGuard command() {
+                return new Command.ReportGuard(about.node(), guardUuid, Optional.of(why));
+            }
+        }
+
+        /// [#answered] is called when the log has decided or did not in time.
+        record Propose(Subject about, Evidence evidence) implements Deed {
+            public Command.NodeLost command() {
+                return new Command.NodeLost(about.node(), about.incarnation(), evidence);
+            }
+        }
+    }
+
+    private record Candidacy(Subject subject, long term) {}
+
+    private record Ended(Subject about, String why) {}
+
+    /// @param begun when this daemon did
+    public Doubts(NodeName self, long begun) {
+        this.self = self;
+        this.begun = begun;
+    }
+
+    /// A hint: all acceptors are asked as soon as a majority gives it.
+    public List<Deed> silent(State state, Leadership leadership, Subject about, Said said) {
+        note(state, about).filter(_ -> isVoter(state, said.acceptor()))
+                .ifPresent(heard -> heard.silent.put(said.acceptor(), said));
+        var deeds = new ArrayList<Deed>();
+        doubt(state, leadership, about, said.atNanos(), deeds);
+        return deeds;
+    }
+
+    /// This node leads now. What was heard before is as true as before.
+    public List<Deed> leading(State state, Leadership leadership, long now) {
+        var deeds = new ArrayList<Deed>();
+        subjects.keySet().forEach(subject -> doubt(state, leadership, subject, now, deeds));
+        return deeds;
+    }
+
+    private void doubt(State state, Leadership leadership, Subject subject, long now, List<Deed> deeds) {
+        var silent = new Silences(state, subjects, now).hints(subject);
+        if (silent.size() < state.majority()) {
+            return;
+        }
+        if (leadership.mine()) {
+            deeds.add(new Deed.Ask(subject));
+        } else if (silent.first().equals(self) && leadership.leader().map(subject.node()::equals).orElse(true)) {
+            // Asking is as safe for one as for another; by the time that somebody leads, it is answered.
+            deeds.add(new Deed.Ask(subject));
+            var next = Optional.of(new Candidacy(subject, leadership.term()));
+            if (leadership.leader().isPresent() && !candidacy.equals(next)) {
+                candidacy = next;
+                deeds.add(new Deed.StandAgainst(subject.node()));
+            }
+        }
+    }
+
+    /// It refuses the node's incarnation for ever.
+    public void attest(State state, Subject about, Said said) {
+        note(state, about).filter(_ -> isVoter(state, said.acceptor()))
+                .ifPresent(heard -> heard.attested.put(said.acceptor(), said));
+    }
+
+    /// The acceptor hears the node again.
+    public void heard(NodeName acceptor, Subject about) {
+        Optional.ofNullable(subjects.get(about)).ifPresent(heard -> heard.silent.remove(acceptor));
+    }
+
+    /// This node's guard tells why everything of an incarnation ended here; of other nodes only that it did is known.
+    public void tornDown(long incarnation, String why) {
+        ended = Optional.of(new Ended(new Subject(self, incarnation), why));
+    }
+
+    /// The node's own guard said that nothing of the incarnation is left.
+    public void dead(State state, Subject about) {
+        var why = state.node(about.node()).filter(Shutdown::isMarked).map(node -> Shutdown.words(node.name()))
+                .or(() -> ended.filter(own -> own.about().equals(about)).map(Ended::why))
+                .orElse("it was told to end, or lost its lease, its daemon or its guard");
+        note(state, about).ifPresent(heard -> heard.dead = Optional.of(why));
+    }
+
+    /// Whether there may be something [#due]: nearly always nothing is suspected.
+    public boolean any(State state) {
+        subjects.keySet().removeIf(subject -> !isCurrent(state, subject));
+        return !subjects.isEmpty();
+    }
+
+    /// What the leader is to say to the log: with every word, and with every entry that is applied. Groups become free by a loss, so those
+    /// who seem to be gone as well are told of first, and the loss follows when that is decided. What one guard alone says
+    /// of itself is passed on only with a majority: else it would be decided when there is one again, and other nodes may be gone by then.
+    ///
+    /// @param unanswered nodes whose daemons do not answer this leader
+    public List<Deed> due(State state, Set<NodeName> unanswered, long now) {
+        var silences = new Silences(state, subjects, now);
+        boolean decides = state.nodes().values().stream()
+                .filter(node -> node.voter() && !unanswered.contains(node.name())).count() >= state.majority();
+        boolean believes = decides && now - begun >= LISTENING_NANOS;
+        var losses = new TreeMap<Subject, Deed>();
+        subjects.forEach((subject, heard) -> {
+            if (isCurrent(state, subject) && !proposing.contains(subject)) {
+                evidence(silences, subject, heard, believes)
+                        .ifPresent(evidence -> losses.put(subject, new Deed.Propose(subject, evidence)));
+            }
+        });
+        if (losses.isEmpty()) {
+            return List.of();
+        }
+        var gone = new TreeMap<Subject, Deed>();
+        subjects.keySet().stream()
+                .filter(other -> unanswered.contains(other.node()) && !losses.containsKey(other))
+                .forEach(other -> avoid(silences, other).ifPresent(deed -> gone.put(other, deed)));
+        var due = gone.isEmpty() ? losses : gone;
+        due.keySet().removeAll(proposing);
+        proposing.addAll(due.keySet());
+        return List.copyOf(due.values());
+    }
+
+    private static Optional<Deed> avoid(Silences silences, Subject subject) {
+        var millis = silences.longMillis(subject);
+        return millis.isEmpty()
+                ? Optional.empty()
+                : silences.state().node(subject.node()).filter(node -> node.isUp() && node.quiet().isEmpty())
+                        .flatMap(Node::guard)
+                        .map(guard -> new Deed.Avoid(subject, guard.guardUuid(), "not heard for "
+                                + millis.getAsLong() / 1_000 + " s by "
+                                + Verdicts.join(List.copyOf(silences.others(subject).keySet()))));
+    }
+
+    /// For how long nothing can have run under that life of a node; 0: somebody heard it a moment ago, or nobody knows.
+    public long endedMillis(State state, Subject about, long now) {
+        return new Silences(state, subjects, now).endedMillis(about);
+    }
+
+    /// The proposal is not under way any more, whatever became of it.
+    public void answered(Subject about) {
+        proposing.remove(about);
+    }
+
+    /// By acceptor: of whom it says at present that it does not hear them.
+    public SortedMap<NodeName, SortedSet<NodeName>> unheard(State state, long now) {
+        var unheard = new TreeMap<NodeName, SortedSet<NodeName>>();
+        var silences = new Silences(state, subjects, now);
+        subjects.keySet().forEach(subject -> silences.hints(subject).forEach(
+                acceptor -> unheard.computeIfAbsent(acceptor, _ -> new TreeSet<>()).add(subject.node())));
+        return unheard;
+    }
+
+    /// Of how many lives of nodes something is remembered.
+    public int remembered() {
+        return subjects.size();
+    }
+
+    /// Only what is said about a node's last incarnation is kept, so the memory is bounded by the number of nodes.
+    private Optional<Heard> note(State state, Subject subject) {
+        return isCurrent(state, subject)
+                ? Optional.of(subjects.computeIfAbsent(subject, _ -> new Heard()))
+                : Optional.empty();
+    }
+
+    /// A node that is down already may still have something to prove: a group may wait for it.
+    private static boolean isCurrent(State state, Subject subject) {
+        return state.node(subject.node()).filter(node -> node.life().last() == subject.incarnation()
+                && (node.isUp() || Waits.isAwaited(state, node))).isPresent();
+    }
+
+    private static boolean isVoter(State state, NodeName acceptor) {
+        return state.node(acceptor).filter(Node::voter).isPresent();
+    }
+
+    /// @param believes a guard's own word is enough
+    private static Optional<Evidence> evidence(Silences silences, Subject subject, Heard heard, boolean believes) {
+        var state = silences.state();
+        if (heard.dead.isPresent() && believes) {
+            return heard.dead.map(why -> new Evidence.Dead(why, silences.endedMillis(subject)));
+        }
+        var acceptors = new TreeMap<NodeName, Long>();
+        long silent = Long.MAX_VALUE;
+        for (var said : heard.attested.values()) {
+            if (Silences.counts(state, subject, said)) {
+                acceptors.put(said.acceptor(), said.a());
+                silent = Math.min(silent, said.silentMillis());
+            }
+        }
+        return acceptors.size() >= state.majority() && state.node(subject.node()).filter(Node::isUp).isPresent()
+                ? Optional.of(new Evidence.Attests(acceptors, silent))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,21 @@
+package io.fci.core.liveness;
+
+import io.fci.core.liveness.Doubts.Said;
+import io.fci.core.state.NodeName;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// What was said of one life of a node. By acceptor; only voters, so it is bounded by their number.
+final class Heard {
+    final TreeMap<NodeName, Said> silent = new TreeMap<>();
+    final TreeMap<NodeName, Said> attested = new TreeMap<>();
+    Optional<String> dead = Optional.empty();
+
+    /// The last that each acceptor said of not hearing the node, as a hint or as evidence.
+    TreeMap<NodeName, Said> last() {
+        var last = new TreeMap<>(attested);
+        silent.forEach((acceptor, said) -> last.merge(acceptor, said,
+                (one, other) -> one.atNanos() - other.atNanos() > 0 ? one : other));
+        return last;
+    }
+}

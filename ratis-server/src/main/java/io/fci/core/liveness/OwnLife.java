@@ -1,0 +1,319 @@
+package io.fci.core.liveness;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.explain.Waits;
+import io.fci.core.state.Life;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.state.Teardown;
+import io.fci.core.status.MemberList;
+import java.util.List;
+import java.util.Optional;
+
+/// Keeps this node's life in the log: asks for an incarnation when the guard has none, nothing of an old one is left and a
+/// majority could acknowledge a new one; has the guard take it once the log has it, and tells the guard what the log says of all
+/// nodes. A node that could hold no lease says that its last life is over instead, so that its groups go elsewhere.
+///
+/// What is heard is noted first, then [#next] says the one thing to do; what came of that is told before the next question, and
+/// answered with how many milliseconds to wait for news before it. Times are milliseconds of a clock that only goes forward.
+public final class OwnLife {
+    /// What was not done, or not decided, is tried again after this.
+    public static final long AGAIN_MILLIS = 200;
+    /// For how long to wait for news where nothing is to be done.
+    public static final long IDLE_MILLIS = 2_000;
+    private static final long GONE_MILLIS = 1_000;
+    private static final Deed REST = new Deed.Rest(IDLE_MILLIS);
+
+    private final NodeName self;
+    private Optional<Guard> guard = Optional.empty();
+    /// The incarnation that the guard has taken; 0: none.
+    private long adopted;
+    /// One that the guard may have taken: it was asked to and did not answer, or went on holding it when its last daemon ended. Until it
+    /// has said yes or never, no life is asked for, since the log takes such a request as proof that nothing of the last one is left.
+    private long unsure;
+    /// The newest that a guard was asked to take over a connection that has ended.
+    private long offered;
+    /// No incarnation up to this one comes back.
+    private long over;
+    /// What the guard did at the end of the last incarnation; the log is not told yet.
+    private Optional<Teardown> teardown = Optional.empty();
+    /// The guard has said that nothing of an earlier incarnation is left.
+    private boolean clean;
+    /// Empty: the guard has not said yet.
+    private Optional<Reach> reach = Optional.empty();
+    /// Before, an old order could be taken for a new one.
+    private boolean ready;
+    /// A newer daemon has the guard.
+    private boolean superseded;
+    private boolean ended;
+    /// A request that was refused for good is made again after this: it is an entry itself, and each entry is news.
+    private long askNotBefore = Long.MIN_VALUE;
+    /// A report that the last life is over and that was not decided is not repeated before this.
+    private long undecidedUntil = Long.MIN_VALUE;
+    private long goneNotBefore = Long.MIN_VALUE;
+    private List<Standing> told = List.of();
+    private long toldMillis;
+
+    /// What a guard says of itself when it welcomes a daemon.
+    public record Guard(String uuid, String profile, boolean tunnels, List<String> concerns, List<String> voters) {
+        public Guard {
+            concerns = List.copyOf(concerns);
+            voters = List.copyOf(voters);
+        }
+    }
+
+    /// Whether a majority could acknowledge a lease, while there is none; who could not.
+    public record Reach(boolean majority, List<String> unanswered) {
+        public Reach {
+            unanswered = List.copyOf(unanswered);
+        }
+    }
+
+    /// What the log says of one node's lease: every incarnation below is over, and this one when `over`.
+    public record Standing(NodeName node, long incarnation, boolean over) {
+        static List<Standing> of(State state) {
+            return state.nodes().values().stream()
+                    .map(node -> new Standing(node.name(), node.life().last(), !node.isUp())).toList();
+        }
+    }
+
+    /// The one thing to do now.
+    public sealed interface Deed {
+        /// Nothing, until there are news or the time is over.
+        record Rest(long millis) implements Deed {}
+
+        /// The node lives.
+        ///
+        /// @param view what the guard has to be told; empty: it knows
+        record Live(long incarnation, Optional<List<Standing>> view) implements Deed {}
+
+        /// The guard is asked to take the incarnation; [#answered] hears what came of it.
+        ///
+        /// @param acceptor the guard's own incarnation as an acceptor; 0: it is none
+        record Adopt(Guard guard, long incarnation, long acceptor, List<Standing> view) implements Deed {}
+
+        /// The log is asked for a new life; [#asked] hears what came of it.
+        record Ask(NodeName node, Guard guard, Life last, Optional<Teardown> teardown) implements Deed {
+            /// @param networks that this machine's interfaces are in
+            /// @param endedMillis for how long nothing of the last life had run, as far as that is known
+            public Command.GuardUp command(List<String> networks, long endedMillis) {
+                return new Command.GuardUp(node, guard.uuid(), last.last(), guard.profile(), guard.concerns(), networks,
+                        guard.tunnels(), teardown, endedMillis);
+            }
+        }
+
+        /// The log has to know that the last life is over, without waiting for its answer.
+        record SayOver(NodeName node, long incarnation, Reach reach) implements Deed {
+            public Command.NodeLost command(String why, long endedMillis) {
+                return new Command.NodeLost(node, incarnation, new Evidence.Dead(why, endedMillis));
+            }
+        }
+
+        /// The node can hold no lease; the log knows that its last life is over, and should know why there is no other.
+        record StayOut(long incarnation, Reach reach) implements Deed {}
+
+        /// The guard counts other voters than the log does. Its quorums need not intersect those that declare it lost, so a
+        /// lease would not prevent split-brain.
+        record RefuseLease(long incarnation, String reason) implements Deed {}
+
+        /// What the guard holds now is another daemon's, and the log would take a request for a life as proof that nothing of it
+        /// is left. So this one asks for nothing any more, and ends.
+        record End() implements Deed {}
+    }
+
+    /// What the guard said when it was asked to take an incarnation.
+    public enum Answer {
+        YES,
+        /// Whatever it holds against it, it will never hold this one: it answers yes to what it holds already.
+        NEVER,
+        /// Nothing came, or nothing that tells.
+        UNKNOWN,
+        SUPERSEDED
+    }
+
+    public OwnLife(NodeName self) {
+        this.self = self;
+    }
+
+    /// Everything that was acknowledged before this daemon started is applied here.
+    public void ready() {
+        ready = true;
+    }
+
+    /// @param holds the incarnation that it went on holding without a daemon; 0: nothing of an earlier one is left
+    public void welcome(Guard by, long holds) {
+        forget();
+        guard = Optional.of(by);
+        if (holds == 0) {
+            // What was offered to it over an older connection it does not take any more.
+            over = Math.max(over, offered);
+        }
+        offered = 0;
+        unsure = holds;
+        clean = true;
+        reach = Optional.empty();
+    }
+
+    /// Whether or not its adoption was answered: its teardown is under way.
+    public void lost(long incarnation) {
+        ended(incarnation);
+        clean = false;
+        reach = Optional.empty();
+    }
+
+    /// @param done of incarnation 0: of whatever an earlier guard left behind
+    public void tornDown(Teardown done) {
+        ended(done.incarnation());
+        teardown = Optional.of(done);
+        clean = true;
+    }
+
+    public void reach(Reach newer) {
+        reach = Optional.of(newer);
+    }
+
+    /// The connection to the guard ended.
+    public void disconnected() {
+        forget();
+        guard = Optional.empty();
+        clean = false;
+    }
+
+    /// A newer daemon of this node has the guard.
+    public void superseded() {
+        superseded = true;
+    }
+
+    /// A view that was lost without a word is repaired by the next one, which comes when there were no news for a while.
+    public void quiet() {
+        told = List.of();
+    }
+
+    private void ended(long incarnation) {
+        over = Math.max(over, incarnation);
+        adopted = adopted <= over ? 0 : adopted;
+        unsure = unsure <= over ? 0 : unsure;
+    }
+
+    /// What became of what was adopted over the connection, the guard says with its next welcome.
+    private void forget() {
+        offered = Math.max(offered, Math.max(adopted, unsure));
+        adopted = 0;
+        unsure = 0;
+        told = List.of();
+    }
+
+    /// @param decides whether the log does at present: what it is told before is decided when much else may have changed, and whoever
+    ///        brings the majority back can acknowledge a lease a moment later
+    public Deed next(State state, boolean decides, long now) {
+        undecidedUntil = decides ? undecidedUntil : now + GONE_MILLIS;
+        if (superseded) {
+            boolean first = !ended;
+            ended = true;
+            return first ? new Deed.End() : REST;
+        }
+        var node = state.node(self);
+        if (guard.isEmpty() || node.isEmpty()) {
+            return REST;
+        }
+        if (adopted != 0) {
+            return new Deed.Live(adopted, news(state, now));
+        }
+        // Does not wait for readiness: a node that does not admit the leader never becomes ready.
+        var mismatch = MemberList.mismatch(state, guard.get().voters());
+        if (mismatch.isPresent()) {
+            return new Deed.RefuseLease(node.get().life().last(), "it takes no lease, because " + mismatch.get());
+        }
+        return ready && clean ? begin(state, node.get(), guard.get(), now) : REST;
+    }
+
+    private Optional<List<Standing>> news(State state, long now) {
+        var view = Standing.of(state);
+        if (view.equals(told) && now - toldMillis < IDLE_MILLIS) {
+            return Optional.empty();
+        }
+        told = view;
+        toldMillis = now;
+        return Optional.of(view);
+    }
+
+    private Deed begin(State state, Node node, Guard by, long now) {
+        if (unsure != 0) {
+            return adopt(state, node, by, unsure);
+        }
+        boolean ours = node.guard().filter(acceptor -> acceptor.guardUuid().equals(by.uuid())).isPresent();
+        if (node.life() instanceof Life.Up(var incarnation) && incarnation > over && ours) {
+            return adopt(state, node, by, incarnation);
+        }
+        if (reach.isEmpty()) {
+            return REST;
+        }
+        if (!reach.get().majority()) {
+            return takeNothing(state, node, reach.get(), now);
+        }
+        return now < askNotBefore
+                ? REST
+                : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last())));
+    }
+
+    private static Deed adopt(State state, Node node, Guard by, long incarnation) {
+        long acceptor = node.voter() ? node.guard().map(Node.Acceptor::incarnation).orElse(0L) : 0;
+        return new Deed.Adopt(by, incarnation, acceptor, Standing.of(state));
+    }
+
+    /// A lease could not be had, and groups that this node got would wait for it. What it has goes elsewhere at once, and so does
+    /// what waits for proof that nothing of it is left here.
+    private Deed takeNothing(State state, Node node, Reach to, long now) {
+        if (!node.isUp() && !Waits.isAwaited(state, node)) {
+            return new Deed.StayOut(node.life().last(), to);
+        }
+        if (now < undecidedUntil || now < goneNotBefore) {
+            return new Deed.Rest(AGAIN_MILLIS);
+        }
+        goneNotBefore = now + GONE_MILLIS;
+        return new Deed.SayOver(self, node.life().last(), to);
+    }
+
+    private static Teardown of(Teardown teardown, long last) {
+        return teardown.incarnation() == 0 ? new Teardown(last, teardown.why(), teardown.steps()) : teardown;
+    }
+
+    public long answered(Deed.Adopt adoption, Answer answer, long now) {
+        return switch (answer) {
+            case YES -> {
+                adopted = adoption.incarnation();
+                unsure = 0;
+                teardown = Optional.empty();
+                told = adoption.view();
+                toldMillis = now;
+                yield IDLE_MILLIS;
+            }
+            case UNKNOWN -> {
+                unsure = adoption.incarnation();
+                yield AGAIN_MILLIS;
+            }
+            case NEVER -> {
+                ended(adoption.incarnation());
+                yield AGAIN_MILLIS;
+            }
+            case SUPERSEDED -> {
+                superseded = true;
+                yield 0;
+            }
+        };
+    }
+
+    /// @param refused false: accepted, or not decided in time
+    /// @param state after the answer; it names the new incarnation, or says that another request came first
+    public long asked(Deed.Ask request, boolean refused, State state, long now) {
+        boolean outdated = !state.node(self).map(Node::life).equals(Optional.of(request.last()));
+        if (refused && !outdated) {
+            // It would be refused again.
+            askNotBefore = now + IDLE_MILLIS;
+            return IDLE_MILLIS;
+        }
+        return AGAIN_MILLIS;
+    }
+}

@@ -1,0 +1,63 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.State;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Two groups may name one disk or unit. A probe for activity cannot see that while the other group is starting, moving
+/// or waiting for fencing, so nodes compare what the names resolve to. A group with an owner takes precedence; of two
+/// groups without one, the older does.
+public final class Competitors {
+    /// A resource of another group that takes precedence if it is the same disk or unit.
+    public record Competitor(GroupName group, ResourceSpec resource) {}
+
+    private Competitors() {}
+
+    /// Whether the resource must be compared. One that runs as specified is never interrupted for this.
+    public static boolean mustCompare(Group group, ResourceSpec resource) {
+        boolean started = group.owner().isPresent() && !group.probes().holds(resource.name())
+                && group.inEffect().resource(resource.name()).filter(running -> running.kind().equals(resource.kind()))
+                        .isPresent();
+        return isComparable(resource) && !started;
+    }
+
+    /// Only groups with a possible owner in common count, because a name may mean something else on other nodes.
+    public static List<Competitor> of(State state, Group group) {
+        if (group.spec().resources().stream().noneMatch(resource -> mustCompare(group, resource))) {
+            return List.of();
+        }
+        return state.groups().withFileSystemOrUnit().filter(other -> !other.name().equals(group.name()))
+                .filter(other -> state.nodes().keySet().stream()
+                        .anyMatch(node -> group.spec().mayRunOn(node) && other.spec().mayRunOn(node)))
+                .filter(other -> !(other.ownership() instanceof Ownership.Unowned)
+                        || (other.desired() == Group.Desired.ONLINE && isOlder(other, group)))
+                .flatMap(other -> Stream.of(other.spec(), other.inEffect()).flatMap(spec -> spec.resources().stream())
+                        .filter(Competitors::isComparable)
+                        .filter(resource -> isOlder(other, group) || !isBlocked(state, other, resource.name()))
+                        .map(resource -> new Competitor(other.name(), resource)))
+                .distinct().toList();
+    }
+
+    /// A resource that was added to a running group and never started. It must not block the group that blocks it.
+    private static boolean isBlocked(State state, Group group, ResourceName resource) {
+        return group.probes().heldResources().contains(resource) && ProbeResults.blocking(state, group).stream()
+                .anyMatch(report -> report.finding().resource().equals(resource));
+    }
+
+    /// Groups that one entry created have the same revision.
+    private static boolean isOlder(Group one, Group other) {
+        int order = Long.compare(one.versions().createRevision(), other.versions().createRevision());
+        return order != 0 ? order < 0 : one.name().compareTo(other.name()) < 0;
+    }
+
+    private static boolean isComparable(ResourceSpec resource) {
+        var method = ProbeMethod.of(resource);
+        return method == ProbeMethod.MOUNT || method == ProbeMethod.UNIT;
+    }
+}

@@ -1,0 +1,75 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Failback;
+import io.fci.core.state.Group;
+import io.fci.core.state.Life;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.PauseState;
+import io.fci.core.state.State;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.Optional;
+
+/// Where a group would go back to by itself, and when. Only to a node that came back after the group had come to where it is: a group
+/// that a person moved, or that failed there, does not return to where it was. What happens to it meanwhile changes nothing.
+public final class Failbacks {
+    /// Losses of a node count for so long.
+    private static final long DAY = 24 * 3_600_000L;
+    private static final long LEAST = 60_000;
+
+    private Failbacks() {}
+
+    /// @param due cluster time in milliseconds; in a window, if it has one, that is open then or later
+    /// @param losses of the node within a day before it came back, if that is why it takes longer; else 0
+    public record Return(NodeName to, long due, int losses) {}
+
+    /// Empty: it stays, whatever happens to time.
+    public static Optional<Return> of(State state, Group group) {
+        var failback = group.spec().failback();
+        if (failback.mode() == Failback.Mode.NEVER || !settled(state, group)) {
+            return Optional.empty();
+        }
+        var owned = group.owner().orElseThrow();
+        var preferred = group.spec().preferredNodes();
+        int present = preferred.indexOf(owned.node());
+        return preferred.stream()
+                .limit(present < 0 ? preferred.size() : present)
+                .map(node -> Verdicts.of(state, state.nodes().get(node), group.name(), group.spec()))
+                .filter(verdict -> verdict.eligible() && !verdict.lastResort())
+                .map(Verdict::node)
+                .findFirst()
+                .map(state.nodes()::get)
+                .filter(node -> backSince(node) > group.history().settled().orElse(owned.epoch()))
+                .map(node -> back(node, failback.stableMillis()));
+    }
+
+    /// It runs well, and nothing else is being done with it: going back is never a reason to interrupt.
+    private static boolean settled(State state, Group group) {
+        return group.owner().filter(o -> o.intent() instanceof Intent.Run).isPresent()
+                && group.holds().locked().isEmpty()
+                && GroupStates.of(state, group) == GroupState.ONLINE
+                && (group.operation().isEmpty()
+                        || state.operation(group.operation().getAsLong()).filter(o -> o.isRunning()).isEmpty());
+    }
+
+    /// A node that is lost again and again would take its groups along each time. So each loss after the first doubles the time for which it
+    /// has to be back. Whoever resumes it says that it is mended.
+    private static Return back(Node node, long stable) {
+        long since = node.lease().since().clusterTime();
+        long opened = node.pauseState() instanceof PauseState.Open open ? open.since() : 0;
+        int losses = (int) node.lease().losses().stream().filter(lost -> since - lost < DAY && lost > opened).count();
+        long wait = losses < 2 ? stable : Math.max(stable, Math.min(DAY, Math.max(stable, LEAST) << losses - 1));
+        return new Return(node.name(), Math.max(since, opened) + wait, wait == stable ? 0 : losses);
+    }
+
+    /// The revision at which it came back, or was resumed; 0: it takes no groups. Revisions tell what came first: epochs are some, too.
+    public static long backSince(Node node) {
+        return node.life() instanceof Life.Up(var incarnation)
+                && node.pauseState() instanceof PauseState.Open(var opened, var _)
+                        ? Math.max(incarnation, opened)
+                        : 0;
+    }
+}

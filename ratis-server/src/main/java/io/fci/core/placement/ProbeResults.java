@@ -1,0 +1,148 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Group;
+import io.fci.core.state.MountOrder;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.State;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Evaluates the probe results of a group. Only possible owners that are up count.
+public final class ProbeResults {
+    private ProbeResults() {}
+
+    /// A finding and the node that reported it.
+    public record Report(NodeName node, ProbeFinding finding) {
+        public String message() {
+            return node + " " + finding.message();
+        }
+    }
+
+    /// The nodes whose results a start depends on.
+    public static List<NodeName> probers(State state, Group group) {
+        return state.nodes().values().stream()
+                .filter(node -> node.isUp() && node.machine().probing() && group.spec().mayRunOn(node.name()))
+                .map(Node::name).toList();
+    }
+
+    /// The nodes that owe a result. A node that is known not to report is treated like one that is down.
+    public static List<NodeName> pending(State state, Group group) {
+        var requests = group.probes().requests();
+        return requests.isEmpty()
+                ? List.of()
+                : probers(state, group).stream().filter(requests::containsKey)
+                        .filter(node -> state.nodes().get(node).quiet().isEmpty()).toList();
+    }
+
+    public static List<Report> all(State state, Group group) {
+        return group.probes().findings().isEmpty()
+                ? List.of()
+                : probers(state, group).stream().flatMap(node -> group.probes().findingsOf(node).stream()
+                        .map(finding -> new Report(node, finding))).toList();
+    }
+
+    public static List<Report> blocking(State state, Group group) {
+        return all(state, group).stream().filter(report -> report.finding().blocksStart()).toList();
+    }
+
+    /// Why no node is eligible. A finding that is left out here still holds the start after the assignment.
+    public static Optional<String> obstacle(State state, Group group) {
+        var confirmed = blocking(state, group).stream().filter(report -> isConfirmed(state, group, report)).toList();
+        return confirmed.isEmpty() ? Optional.empty() : Optional.of(describe(confirmed));
+    }
+
+    public static String describe(List<Report> reports) {
+        return reports.stream().limit(ProbeFinding.MAX_PER_NODE).map(Report::message).collect(Collectors.joining("; "));
+    }
+
+    /// Why the owner has not started something yet; empty if nothing is held.
+    public static Optional<String> hold(State state, Group group) {
+        if (!group.probes().holdsAny() || group.owner().isEmpty()) {
+            return Optional.empty();
+        }
+        var pending = pending(state, group);
+        return pending.isEmpty()
+                ? Optional.of(blocking(state, group)).filter(reports -> !reports.isEmpty())
+                        .map(reports -> "the start is blocked because " + describe(reports))
+                : Optional.of("the start waits for the probe results of " + Verdicts.join(pending));
+    }
+
+    /// A program that reads shared state sees the owner's instance from every standby. That must not prevent a move,
+    /// so its finding counts only when FCI runs nothing, or when another standby disagrees.
+    private static boolean isConfirmed(State state, Group group, Report report) {
+        var probes = group.probes();
+        var resource = report.finding().resource();
+        if (pending(state, group).contains(report.node())) {
+            return false;
+        }
+        if (group.ownership() instanceof Ownership.Unowned || probes.holds(resource)
+                || !runsProgram(group, resource)) {
+            return true;
+        }
+        return group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run)
+                .filter(owner -> report.finding().kind() == ProbeFinding.Kind.UNKNOWN || probers(state, group).stream()
+                        .filter(node -> !node.equals(owner.node()) && !probes.requests().containsKey(node))
+                        .anyMatch(node -> probes.findingsOf(node).isEmpty()))
+                .isPresent();
+    }
+
+    /// The resources that a lost owner still has from its time as owner, dependents first. Their stop action is still owed.
+    public static List<ResourceSpec> leftovers(State state, Group group, NodeName node) {
+        if (!group.probes().uncleanNodes().contains(node)) {
+            return List.of();
+        }
+        var active = group.probes().findingsOf(node).stream()
+                .filter(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE && runsProgram(group, finding.resource())
+                        && isConfirmed(state, group, new Report(node, finding)))
+                .map(ProbeFinding::resource)
+                // A standby that cannot run the agent finds nothing, which does not show that the activity is local.
+                .filter(name -> group.owner().isEmpty() || group.probes().holds(name)
+                        || probers(state, group).stream().allMatch(other -> group.lacksOf(other).isEmpty()))
+                .toList();
+        return MountOrder.dependencies(group.spec().resources()).startOrder().reversed().stream()
+                .filter(active::contains).map(name -> group.spec().resource(name).orElseThrow()).toList();
+    }
+
+    public static boolean runsProgram(Group group, ResourceName resource) {
+        return group.spec().resource(resource).map(ProbeMethod::of).filter(ProbeMethod::runsProgram).isPresent();
+    }
+
+    /// Whether FCI itself may have started the resource on that node, so that activity there is expected.
+    public static boolean isManagedOn(Group group, ResourceName resource, NodeName node) {
+        return group.owner().filter(owner -> owner.node().equals(node)).isPresent() && !group.probes().holds(resource);
+    }
+
+    /// The findings that the state stores when a node reports `found`. Those that keep a start held are dropped last.
+    public static List<ProbeFinding> toStore(Group group, NodeName node, List<ProbeFinding> found) {
+        var order = Comparator
+                .comparing(
+                        (ProbeFinding finding) -> !(finding.blocksStart() && group.probes().holds(finding.resource())))
+                .thenComparing(ProbeFinding::kind);
+        return found.stream().filter(finding -> group.resources().containsKey(finding.resource()))
+                .filter(finding -> isManagedOn(group, finding.resource(),
+                        node) == (finding.kind() == ProbeFinding.Kind.UNCONTAINED))
+                .map(finding -> classify(group, node, finding)).sorted(order)
+                .limit(ProbeFinding.MAX_PER_NODE).toList();
+    }
+
+    private static ProbeFinding classify(Group group, NodeName node, ProbeFinding finding) {
+        var previous = group.probes().findingsOf(node).stream()
+                .filter(each -> each.resource().equals(finding.resource())).findFirst();
+        boolean unproven = previous.map(ProbeFinding::blocksStart)
+                .orElse(group.meta().strict() && group.probes().requests().containsKey(node));
+        var kind = finding.kind() == ProbeFinding.Kind.UNKNOWN && !unproven
+                ? ProbeFinding.Kind.PROBE_FAILED
+                : finding.kind();
+        // Messages may contain timestamps or process ids, and only a change of kind deserves a log entry.
+        return previous.filter(each -> each.kind() == kind)
+                .orElseGet(() -> ProbeFinding.of(finding.resource(), kind, finding.message()));
+    }
+}

@@ -1,0 +1,116 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupTable;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.PauseState.Paused;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// How a node ends that was told to: it marks itself in the log as paused, gives its groups away, stops what is left, and stays as long as
+/// others need it. When it is back it takes its own mark off; a pause by a person stays as it was.
+public final class Shutdown {
+    /// Who tells one machine to end often tells all of them. What is about to end as well shall not be given anything, so each says it first
+    /// and then looks around; what it runs goes on meanwhile.
+    private static final long LOOK_AROUND_MILLIS = 1_000;
+    /// The log is not waited for longer than this.
+    private static final long UNDECIDED_MILLIS = 3_000;
+
+    private Shutdown() {}
+
+    /// What to do now.
+    public enum Next {
+        /// Nothing before something changes.
+        WAIT,
+        /// Say in the log that this node takes no groups any more.
+        MARK,
+        /// Have the log give its groups away, and stop them.
+        GIVE_AWAY,
+        /// Stop what runs here, whatever becomes of it in the log.
+        STOP,
+        /// Nothing runs here, and nobody needs this node.
+        END
+    }
+
+    /// @param told milliseconds since this node was told to end
+    /// @param stopped milliseconds since nothing runs here any more; empty: something does
+    public static Next next(State state, NodeName self, long told, OptionalLong stopped) {
+        var node = state.node(self);
+        if (node.isEmpty() || !node.get().isUp()) {
+            return Next.END;
+        }
+        var paused = node.get().pauseState().paused();
+        if (paused.isEmpty() && told < UNDECIDED_MILLIS) {
+            return Next.MARK;
+        }
+        if (isMarked(node.get())) {
+            if (told < LOOK_AROUND_MILLIS) {
+                return Next.WAIT;
+            }
+            if (paused.flatMap(Paused::drain).isEmpty() && told < UNDECIDED_MILLIS && canBeLeftTo(state, self)) {
+                return Next.GIVE_AWAY;
+            }
+        }
+        if (stopped.isEmpty()) {
+            return Next.STOP;
+        }
+        return isReleasing(state, self) && stopped.getAsLong() < UNDECIDED_MILLIS || isNeeded(state, self)
+                ? Next.WAIT
+                : Next.END;
+    }
+
+    /// Whether another node that is shutting down still has a resource to stop.
+    public static boolean isPeerStopping(State state, NodeName self) {
+        return others(state, self).stream().filter(Shutdown::isMarked)
+                .flatMap(node -> GroupTable.of(state.groups()).ownedBy(node.name()))
+                .flatMap(group -> group.resources().values().stream())
+                .anyMatch(resource -> resource.phase() == ResourceState.Phase.ONLINE);
+    }
+
+    /// Why the node is paused.
+    public static String words(NodeName node) {
+        return node + " is shutting down";
+    }
+
+    /// Whether the node said itself that it is about to end: whoever else pauses a node has a name.
+    public static boolean isMarked(Node node) {
+        return node.pauseState().paused().filter(p -> p.by().isEmpty() && p.reason().equals(words(node.name())))
+                .isPresent();
+    }
+
+    /// A group that is given to fewer nodes than a majority would start there only to be killed. Where nobody stays at all, it stops and
+    /// waits.
+    private static boolean canBeLeftTo(State state, NodeName self) {
+        long staying = others(state, self).stream().filter(node -> !isMarked(node)).count();
+        return staying == 0 || staying >= state.majority();
+    }
+
+    /// The log does not know yet that something is stopped.
+    private static boolean isReleasing(State state, NodeName self) {
+        return state.groups().values().stream().flatMap(group -> group.owner().stream())
+                .anyMatch(owned -> owned.node().equals(self) && owned.intent() instanceof Intent.Stop);
+    }
+
+    /// Another node is still stopping its groups, and would lose its lease without this one.
+    private static boolean isNeeded(State state, NodeName self) {
+        var others = others(state, self);
+        boolean stopping = others.stream().anyMatch(node -> isMarked(node) && ownsAny(state, node));
+        long left = others.stream().filter(node -> !isMarked(node) || ownsAny(state, node)).count();
+        return stopping && left < state.majority();
+    }
+
+    private static boolean ownsAny(State state, Node node) {
+        return state.groups().values().stream().map(Group::owner)
+                .anyMatch(owner -> owner.map(Owned::node).filter(node.name()::equals).isPresent());
+    }
+
+    private static List<Node> others(State state, NodeName self) {
+        return state.nodes().values().stream()
+                .filter(node -> node.voter() && node.isUp() && !node.name().equals(self)).toList();
+    }
+}

@@ -1,0 +1,134 @@
+package io.fci.core.placement;
+
+import io.fci.core.placement.Finding.Rule;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Foreign;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Lack;
+import io.fci.core.state.Life;
+import io.fci.core.state.Need;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Which nodes may run a group, and why not the others: what placement decides by and what is told to people.
+public final class Verdicts {
+    private Verdicts() {}
+
+    /// Every node with its verdict, by name.
+    public static List<Verdict> of(State state, GroupName group, GroupSpec spec) {
+        return state.nodes().values().stream().map(node -> of(state, node, group, spec)).toList();
+    }
+
+    /// @param group that is not in its own way
+    public static Verdict of(State state, Node node, GroupName group, GroupSpec spec) {
+        var findings = new ArrayList<Finding>();
+        if (!spec.mayRunOn(node.name())) {
+            findings.add(new Finding(Rule.NOT_POSSIBLE_OWNER,
+                    "is not a possible owner (possible: " + join(spec.possibleNodes()) + ")", ""));
+        }
+        node.pauseState().paused().ifPresent(paused -> findings.add(new Finding(Rule.PAUSED,
+                "takes no groups: it is paused" + paused.words(),
+                Shutdown.isMarked(node) ? "" : "fci resume " + node.name())));
+        life(node).ifPresent(findings::add);
+        node.quiet().filter(quiet -> node.isUp()).ifPresent(quiet -> findings.add(new Finding(Rule.DOES_NOT_REPORT,
+                "does not report (" + quiet + ")", "")));
+        Foreign.cause(state, node, spec).ifPresent(words -> findings.add(new Finding(Rule.NO_NETWORK, words, "")));
+        if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
+            findings.add(new Finding(Rule.NO_TUNNEL, "cannot make IPv6 tunnels (its guard finds no /dev/net/tun)", ""));
+        }
+        activity(state, group).ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
+                "must not start a second copy: " + cause, "")));
+        lacks(state, node, group, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
+        neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
+                spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other) ? "runs " : "gets ") + other.name()
+                        + ", and the two are kept apart",
+                "")));
+        int rank = spec.preferredNodes().indexOf(node.name());
+        if (rank >= 0) {
+            findings.add(new Finding(Rule.PREFERRED, "is number " + (rank + 1) + " of the preferred nodes", ""));
+        }
+        return new Verdict(node.name(), findings);
+    }
+
+    private static Optional<String> activity(State state, GroupName name) {
+        return state.group(name).flatMap(group -> ProbeResults.obstacle(state, group));
+    }
+
+    /// As the node said of the group as it is stored: of another specification only what that needs, too.
+    private static Optional<String> lacks(State state, Node node, GroupName name, GroupSpec spec) {
+        var lacks = state.group(name).map(group -> group.lacksOf(node.name())).orElse(List.of());
+        if (lacks.isEmpty()) {
+            return Optional.empty();
+        }
+        var needs = Need.of(spec);
+        var missed = lacks.stream().filter(lack -> needs.contains(lack.need())).toList();
+        return missed.isEmpty() ? Optional.empty() : Optional.of(Lack.words(missed));
+    }
+
+    /// A group of which this one is kept apart, that is on the node, or on its way there.
+    private static Optional<Group> neighbour(State state, Node node, GroupName self, GroupSpec spec) {
+        if (spec.apart().keys().isEmpty()) {
+            return Optional.empty();
+        }
+        return spec.apart().keys().stream().flatMap(key -> state.groups().keptApartBy(key)
+                .filter(other -> !other.name().equals(self))
+                .filter(other -> isOn(node, other) || Feature.COUNTED_ON_THEIR_WAY.isIn(state)
+                        && other.destination().filter(node.name()::equals).isPresent())
+                .findFirst().stream()).min(Comparator.comparing(Group::name));
+    }
+
+    private static boolean isOn(Node node, Group group) {
+        return group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
+    }
+
+    private static Optional<Finding> life(Node node) {
+        return switch (node.life()) {
+            case Life.Never() -> Optional.of(new Finding(Rule.NOT_JOINED, "has not joined yet", ""));
+            case Life.Down(var incarnation, var why) ->
+                Optional.of(new Finding(Rule.DOWN, "is down (" + why + ")", ""));
+            case Life.Up(var incarnation) -> Optional.empty();
+        };
+    }
+
+    /// Why nothing starts a group that should be online and that nobody owns.
+    public static String idle(State state, Group group) {
+        return !group.spec().startsByItself() && !Placement.next(state, group).isEmpty()
+                ? "its priority is 0, so it is started by persons only"
+                : "no node may run it: " + obstacles(state, group.name(), group.spec(), List.of());
+    }
+
+    /// Why none may run it: one clause for each possible node.
+    ///
+    /// @param except nodes that are out of the question anyway
+    public static String obstacles(State state, GroupName group, GroupSpec spec, List<NodeName> except) {
+        var activity = activity(state, group);
+        if (activity.isPresent()) {
+            return activity.get();
+        }
+        var clauses = new ArrayList<String>();
+        boolean others = false;
+        for (var verdict : of(state, group, spec)) {
+            if (!spec.mayRunOn(verdict.node())) {
+                others = true;
+            } else if (!except.contains(verdict.node())) {
+                clauses.add(verdict.node() + " " + verdict.obstacle().orElse("may run it"));
+            }
+        }
+        if (others) {
+            clauses.add((clauses.isEmpty() ? "the other nodes" : "the rest") + " are not possible owners");
+        }
+        return clauses.isEmpty() ? "there is no other node" : String.join("; ", clauses);
+    }
+
+    public static String join(List<NodeName> nodes) {
+        return nodes.stream().map(NodeName::value).collect(Collectors.joining(", "));
+    }
+}

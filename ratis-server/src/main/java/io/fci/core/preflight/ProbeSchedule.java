@@ -1,0 +1,203 @@
+package io.fci.core.preflight;
+
+import io.fci.core.command.Command;
+import io.fci.core.placement.Competitors;
+import io.fci.core.placement.Competitors.Competitor;
+import io.fci.core.placement.ProbeResults;
+import io.fci.core.state.Feature;
+import io.fci.core.state.FileSystem;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupTable;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Decides when this node probes each group that should be online, and which results it reports. Not thread-safe.
+public final class ProbeSchedule {
+    private static final long MIN_INTERVAL_MILLIS = 10_000;
+    /// A group that is down because of a finding should start soon after the operator has removed the cause.
+    private static final long RECHECK_MILLIS = 1_000;
+    /// Each resource lengthens the interval, so that the CPU cost of probing does not grow with the cluster.
+    private static final long MILLIS_PER_RESOURCE = 50;
+    private static final long MILLIS_PER_PROGRAM = 2_000;
+    private static final int MAX_PERIODIC_ROUNDS = 4;
+    private static final int MAX_ROUNDS = 32;
+
+    private final NodeName self;
+    private final SortedMap<GroupName, Slot> slots = new TreeMap<>();
+    private final SortedSet<Slot> queue = new TreeSet<>(Comparator.comparingLong(Slot::due).thenComparing(Slot::group));
+    private final SortedSet<GroupName> requested = new TreeSet<>();
+    private final SortedSet<GroupName> running = new TreeSet<>();
+    /// A stop action is tried once, so that one that does not help leaves the resource to the operator.
+    private final SortedMap<GroupName, SortedSet<ResourceName>> stopped = new TreeMap<>();
+    private GroupTable seen = State.EMPTY.groups();
+    private long totalCost;
+
+    private record Slot(GroupName group, long due, long cost) {}
+
+    /// One pass over a group's resources.
+    ///
+    /// @param activity resources that must not be active on this node
+    /// @param containment resources that this node runs, and whose processes the lease must cover
+    /// @param leftovers resources to stop before they are probed
+    public record Round(Group group, long incarnation, long revision, List<ResourceSpec> activity,
+            List<ResourceSpec> containment, List<ResourceSpec> leftovers, List<Competitor> competitors) {
+        public Round {
+            activity = List.copyOf(activity);
+            containment = List.copyOf(containment);
+            leftovers = List.copyOf(leftovers);
+            competitors = List.copyOf(competitors);
+        }
+    }
+
+    public ProbeSchedule(NodeName self) {
+        this.self = self;
+    }
+
+    /// The report that makes starts wait for this node; empty once it is on record.
+    public Optional<Command.ReportProbes> registration(State state) {
+        return node(state).filter(node -> !node.machine().probing())
+                .map(node -> new Command.ReportProbes(self, node.life().last(), Optional.empty()));
+    }
+
+    /// The rounds to begin now, requested ones first. The caller ends each with [#finished].
+    public List<Round> due(State state, long now) {
+        var rounds = new ArrayList<Round>();
+        node(state).ifPresent(node -> {
+            follow(state, now);
+            var names = Stream.concat(requested.stream(),
+                    queue.stream().takeWhile(slot -> slot.due() <= now).map(Slot::group)).iterator();
+            while (names.hasNext()) {
+                var name = names.next();
+                if (running.size() >= (requested.contains(name) ? MAX_ROUNDS : MAX_PERIODIC_ROUNDS)) {
+                    break;
+                }
+                if (running.add(name)) {
+                    rounds.add(round(state, state.group(name).orElseThrow(), node));
+                }
+            }
+        });
+        return rounds;
+    }
+
+    /// The command that records a round's findings; empty if the cluster neither awaits them nor knows otherwise.
+    public Optional<Command.ReportProbes> report(State state, Round round, List<ProbeFinding> findings) {
+        round.leftovers().forEach(
+                spec -> stopped.computeIfAbsent(round.group().name(), _ -> new TreeSet<>()).add(spec.name()));
+        return state.group(round.group().name())
+                .filter(group -> group.probes().requests().containsKey(self)
+                        || !ProbeResults.toStore(group, self, findings).equals(group.probes().findingsOf(self)))
+                .map(group -> new Command.ReportProbes(self, round.incarnation(),
+                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings))));
+    }
+
+    public void finished(State state, Round round, long now) {
+        var name = round.group().name();
+        running.remove(name);
+        var slot = slots.get(name);
+        if (slot != null) {
+            put(new Slot(name, now + state.group(name).map(this::interval).orElse(0L), slot.cost()));
+        }
+    }
+
+    /// Probes the groups with that unit at once, because systemd has reported a change.
+    public void unitChanged(String unit, long now) {
+        var kind = new ResourceKind.SystemdUnit(unit);
+        List.copyOf(slots.values()).stream()
+                .filter(slot -> seen.get(slot.group()).spec().resources().stream().anyMatch(r -> r.kind().equals(kind)))
+                .forEach(slot -> put(new Slot(slot.group(), now, slot.cost())));
+    }
+
+    private Optional<Node> node(State state) {
+        return Feature.ACTIVITY_PROBES.isIn(state) ? state.node(self).filter(Node::isUp) : Optional.empty();
+    }
+
+    private void follow(State state, long now) {
+        for (var name : state.groups().changedSince(seen)) {
+            long due = remove(name).map(Slot::due).orElse(Long.MAX_VALUE);
+            requested.remove(name);
+            if (state.group(name).filter(group -> group.probes().uncleanNodes().contains(self)).isEmpty()) {
+                stopped.remove(name);
+            }
+            state.group(name).filter(group -> group.desired() == Group.Desired.ONLINE && group.spec().mayRunOn(self))
+                    .ifPresent(group -> {
+                        put(new Slot(name, Math.min(due, now + interval(group)), cost(group)));
+                        if (group.probes().requests().containsKey(self)) {
+                            requested.add(name);
+                        }
+                    });
+        }
+        seen = state.groups();
+    }
+
+    private long interval(Group group) {
+        return group.probes().findingsOf(self).stream().anyMatch(ProbeFinding::blocksStart)
+                ? Math.max(RECHECK_MILLIS, cost(group))
+                : Math.max(MIN_INTERVAL_MILLIS, totalCost);
+    }
+
+    private static long cost(Group group) {
+        return group.spec().resources().stream()
+                .mapToLong(spec -> ProbeMethod.of(spec).runsProgram() ? MILLIS_PER_PROGRAM : MILLIS_PER_RESOURCE).sum();
+    }
+
+    private Round round(State state, Group group, Node node) {
+        var probes = group.probes();
+        // An owner probes a held resource only on request: it may still be stopping the previous definition.
+        boolean probesActivity = group.owner().filter(owner -> owner.node().equals(self)).isEmpty()
+                || probes.requests().containsKey(self)
+                || probes.findingsOf(self).stream().anyMatch(ProbeFinding::blocksStart);
+        Predicate<ResourceSpec> managed = spec -> ProbeResults.isManagedOn(group, spec.name(), self);
+        var resources = group.spec().resources();
+        return new Round(group, node.life().last(), state.revision(),
+                resources.stream().filter(managed.negate())
+                        .filter(spec -> probesActivity && ProbeMethod.of(spec) != ProbeMethod.NONE)
+                        .filter(spec -> resources.stream().filter(managed).noneMatch(own -> sharesStorage(spec, own)))
+                        .toList(),
+                resources.stream().filter(managed).filter(spec -> spec.kind() instanceof ResourceKind.Program)
+                        .toList(),
+                ProbeResults.leftovers(state, group, self).stream().filter(managed.negate())
+                        .filter(spec -> !stopped.getOrDefault(group.name(), Sorted.emptySet()).contains(spec.name()))
+                        .toList(),
+                Competitors.of(state, group));
+    }
+
+    /// The owner would find the group's own mount, such as another subvolume. Its start refuses a foreign one anyway.
+    private static boolean sharesStorage(ResourceSpec one, ResourceSpec other) {
+        return one.kind() instanceof FileSystem a && other.kind() instanceof FileSystem b
+                && (a.device().equals(b.device()) || (a.format().equals("btrfs") && b.format().equals("btrfs")));
+    }
+
+    private void put(Slot slot) {
+        remove(slot.group());
+        slots.put(slot.group(), slot);
+        queue.add(slot);
+        totalCost += slot.cost();
+    }
+
+    private Optional<Slot> remove(GroupName name) {
+        var slot = Optional.ofNullable(slots.remove(name));
+        slot.ifPresent(old -> {
+            queue.remove(old);
+            totalCost -= old.cost();
+        });
+        return slot;
+    }
+}

@@ -1,0 +1,95 @@
+package io.fci.core.reconcile;
+
+import io.fci.core.state.GroupName;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.PauseState;
+import io.fci.core.state.State;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Which groups are to be looked at: those of which there is news, from the log or from this machine, and those whose time has come. So a
+/// round costs what has happened, and not what runs here.
+final class Agenda {
+    private final NodeName self;
+    private final SortedSet<GroupName> news = new TreeSet<>();
+    private final SortedMap<GroupName, Look> planned = new TreeMap<>();
+    private final TreeSet<Look> byTime = new TreeSet<>();
+    private State seen = State.EMPTY;
+
+    private record Look(long at, GroupName group) implements Comparable<Look> {
+        @Override
+        public int compareTo(Look other) {
+            return at != other.at ? Long.compare(at, other.at) : group.compareTo(other.group);
+        }
+    }
+
+    Agenda(NodeName self) {
+        this.self = self;
+    }
+
+    void news(GroupName group) {
+        news.add(group);
+    }
+
+    /// Something has changed for every group that is here or ordered.
+    void newsOfAll() {
+        news.addAll(planned.keySet());
+        seen = State.EMPTY;
+    }
+
+    /// The groups to look at now. Each of which anything is here or ordered is to be planned again then.
+    List<GroupName> take(State state, long now) {
+        if (isAnotherMachine(state)) {
+            newsOfAll();
+        }
+        for (var name : state.groups().changedSince(seen.groups())) {
+            if (planned.containsKey(name) || state.group(name).flatMap(group -> group.owner())
+                    .filter(owner -> owner.node().equals(self)).isPresent()) {
+                news.add(name);
+            }
+        }
+        seen = state;
+        while (!byTime.isEmpty() && byTime.first().at() <= now) {
+            news.add(byTime.removeFirst().group());
+        }
+        var due = List.copyOf(news);
+        news.clear();
+        due.forEach(name -> Optional.ofNullable(planned.remove(name)).ifPresent(byTime::remove));
+        return due;
+    }
+
+    /// Orders follow from their group, and from these.
+    private boolean isAnotherMachine(State state) {
+        return state.featureLevel() != seen.featureLevel() || state.nodes() != seen.nodes()
+                && !state.node(self).map(Agenda::bearing).equals(seen.node(self).map(Agenda::bearing));
+    }
+
+    /// A drain changes its node with each group that leaves, and no order by that.
+    private static Node bearing(Node node) {
+        return node.withPauseState(new PauseState.Open(0, 0));
+    }
+
+    void plan(GroupName group, long at) {
+        var look = new Look(at, group);
+        planned.put(group, look);
+        byTime.add(look);
+    }
+
+    /// Never later than `latest`.
+    long nextLook(long latest) {
+        return byTime.isEmpty() ? latest : Math.min(latest, byTime.first().at());
+    }
+
+    /// Nothing is here any more, and all orders are news.
+    void clear() {
+        news.clear();
+        planned.clear();
+        byTime.clear();
+        seen = State.EMPTY;
+    }
+}

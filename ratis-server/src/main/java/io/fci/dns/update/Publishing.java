@@ -1,0 +1,204 @@
+package io.fci.dns.update;
+
+import io.fci.config.NodeConfig.DnsUpdate;
+import io.fci.consensus.Journal;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.dns.update.GivenUp.Former;
+import io.fci.time.Clock;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Publishes the names that are online on this node, looks now and then whether they still are there, and takes away those that
+/// no group has any more. What fails is tried again, with pauses that grow; meanwhile [#concerns] says so. One thread of its own.
+public final class Publishing implements AutoCloseable {
+    /// After this the server is asked whether a name still stands there: its zone may have been restored or edited.
+    static final long AGAIN_MILLIS = 300_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Publishing.class);
+    private static final long LOOK_MILLIS = 1_000;
+    private static final int GROUPS_A_MILLI = 50;
+    /// In one look, so that a thousand names are not looked at in one go and nothing new waits behind them.
+    private static final int MOST_AGAIN = 10;
+    /// A node that has heard nothing for so long may not know that a group is deleted, and would publish it again.
+    private static final long CUT_OFF_MILLIS = 5_000;
+
+    private final NodeName self;
+    private final String zone;
+    private final NameServer server;
+    private final Journal journal;
+    private final Clock clock;
+    private final Semaphore changed = new Semaphore(0);
+    private final Journal.Subscription subscription;
+    private final Thread loop;
+    private final Map<String, Done> done = new HashMap<>();
+    private final GivenUp givenUp = new GivenUp();
+    private final Attempts attempts;
+    private long testedMillis = Long.MIN_VALUE / 2;
+    private volatile List<String> concerns = List.of();
+    private volatile boolean ready;
+
+    private record Done(WantedRecords what, long seenMillis) {}
+
+    /// @param fatal ends the process: no name would be published any more, and nobody would say so
+    /// @throws IOException when the key cannot be read
+    public Publishing(NodeName self, DnsUpdate settings, Journal journal, Clock clock, Consumer<Throwable> fatal)
+            throws IOException {
+        this.self = self;
+        this.zone = settings.zone();
+        this.server = NameServer.of(settings);
+        this.journal = journal;
+        this.clock = clock;
+        this.attempts = new Attempts(clock);
+        this.subscription = journal.follow(change -> changed.release());
+        this.loop = Thread.ofPlatform().daemon().name("publish")
+                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
+                .start(this::run);
+    }
+
+    /// Everything that was acknowledged before this node started has been applied here: what it owned once it does not publish
+    /// again.
+    public void ready() {
+        ready = true;
+        changed.release();
+    }
+
+    /// Which names are not at the server as they should be, in sentences.
+    public List<String> concerns() {
+        return concerns;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                changed.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                changed.drainPermits();
+                if (ready) {
+                    look(journal.state());
+                }
+                // A look goes through all groups, so a large cluster gathers its changes for longer.
+                Thread.sleep(journal.state().groups().size() / GROUPS_A_MILLI);
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("no names are published any more");
+        }
+    }
+
+    /// What is new comes first: clients wait for it.
+    private void look(State state) throws InterruptedException {
+        var wanted = WantedRecords.of(state, self, zone);
+        givenUp.look(state, WantedRecords.names(state, zone));
+        done.keySet().retainAll(wanted.keySet());
+        var unpublished = new TreeSet<String>();
+        for (var each : wanted.entrySet()) {
+            var otherwise = each.getKey() + " is not published at the name server " + server.where();
+            if (!isDone(each) && !attempts.make(otherwise, () -> publish(each.getKey(), each.getValue()))) {
+                unpublished.add(otherwise);
+            }
+        }
+        var unremoved = new TreeSet<String>();
+        for (var name : givenUp.names()) {
+            var otherwise = name.name() + " is not removed from the name server " + server.where();
+            if (!attempts.make(otherwise, () -> remove(name, state.clusterId().orElseThrow()))) {
+                unremoved.add(otherwise);
+            }
+        }
+        var unseen = lookAgain();
+        var untested = test(state);
+        attempts.retain(Stream.of(unpublished, unremoved, unseen, untested).flatMap(Set::stream)
+                .collect(Collectors.toSet()));
+        // All nodes remove, and one complains.
+        var said = journal.leads()
+                ? Stream.of(untested, unpublished, unremoved)
+                : Stream.of(untested, unpublished);
+        concerns = said.flatMap(Set::stream).flatMap(otherwise -> attempts.complaint(otherwise).stream()).toList();
+    }
+
+    /// Before the first group comes here, and again now and then: a key that expired is to be found by day.
+    ///
+    /// @return what is the case if the server would take no names from this node
+    private Set<String> test(State state) throws InterruptedException {
+        if (now() - testedMillis < AGAIN_MILLIS) {
+            return Set.of();
+        }
+        var otherwise = "no name can be published at the name server " + server.where();
+        if (!attempts.make(otherwise, () -> server.test(WantedRecords.names(state, zone).keySet()))) {
+            return Set.of(otherwise);
+        }
+        testedMillis = now();
+        return Set.of();
+    }
+
+    private boolean isDone(Map.Entry<String, WantedRecords> wanted) {
+        var before = done.get(wanted.getKey());
+        return before != null && before.what().equals(wanted.getValue());
+    }
+
+    private void publish(String name, WantedRecords what) throws NotPublished, InterruptedException {
+        server.publish(name, what);
+        done.put(name, new Done(what, now()));
+        LOG.info("{} is at {} ({}), published at {}", name, String.join(", ", what.values()), what.marker().text(),
+                server.where());
+    }
+
+    private void remove(Former name, String cluster) throws NotPublished, InterruptedException {
+        if (server.remove(name, cluster)) {
+            LOG.info("{} is not published at {} any more", name.name(), server.where());
+        }
+        givenUp.removed(name);
+    }
+
+    /// What is gone there, or changed, is published again by the next look.
+    ///
+    /// @return what could not be looked at
+    private Set<String> lookAgain() throws InterruptedException {
+        long heard = journal.leadership().heardMillisAgo();
+        if (heard < 0 || heard > CUT_OFF_MILLIS) {
+            return Set.of();
+        }
+        var due = done.entrySet().stream().filter(each -> now() - each.getValue().seenMillis() >= AGAIN_MILLIS)
+                .sorted(Comparator.comparingLong(each -> each.getValue().seenMillis())).limit(MOST_AGAIN).toList();
+        var unseen = new TreeSet<String>();
+        for (var each : due) {
+            var otherwise = each.getKey() + " was not looked at again at the name server " + server.where();
+            if (!attempts.make(otherwise, () -> lookAgain(each.getKey(), each.getValue().what()))) {
+                unseen.add(otherwise);
+            }
+        }
+        return unseen;
+    }
+
+    private void lookAgain(String name, WantedRecords what) throws NotPublished, InterruptedException {
+        if (server.has(name, what)) {
+            done.put(name, new Done(what, now()));
+        } else {
+            LOG.warn("{} does not stand at {} any more as it was published; it is published again", name,
+                    server.where());
+            done.remove(name);
+            changed.release();
+        }
+    }
+
+    private long now() {
+        return clock.monotonicNanos() / 1_000_000;
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        subscription.close();
+        loop.interrupt();
+        loop.join(TimeUnit.SECONDS.toMillis(5));
+    }
+}

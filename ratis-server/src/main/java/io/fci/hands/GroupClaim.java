@@ -1,4 +1,0 @@
-package io.fci.hands;
-
-/// In whose name the hands act: this node's incarnation, and the epoch under which it owns the group.
-public record GroupClaim(long incarnation, String group, long epoch) {}

@@ -1,0 +1,58 @@
+package io.fci.network.arp;
+
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.State;
+import io.fci.proto.journal.SightProto.SeenAddress;
+import io.fci.transport.PeerChannels;
+import io.fci.transport.guard.Seen;
+import io.netty.handler.ssl.SslContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// The other nodes that are up. Safe for use by any thread.
+public final class Others implements Sights.Watchers {
+    private final NodeName self;
+    private final String clusterId;
+    private final PeerChannels channels;
+
+    /// @param tls asked for each connection to a node; empty: plain text
+    public Others(NodeName self, String clusterId, Supplier<Optional<SslContext>> tls) {
+        this.self = self;
+        this.clusterId = clusterId;
+        this.channels = new PeerChannels(tls);
+    }
+
+    @Override
+    public Map<NodeName, CompletableFuture<Map<ResourceKind.Address, Seen>>> ask(State state,
+            List<ResourceKind.Address> addresses) {
+        return each(state, eyes -> eyes.look(addresses));
+    }
+
+    /// All that each can say of one address.
+    Map<NodeName, CompletableFuture<Optional<SeenAddress>>> about(State state, ResourceKind.Address address) {
+        return each(state, eyes -> eyes.about(address));
+    }
+
+    private <T> Map<NodeName, T> each(State state, Function<Eyes, T> question) {
+        var answers = new HashMap<NodeName, T>();
+        state.nodes().values().stream().filter(node -> !node.name().equals(self) && node.isUp())
+                .forEach(node -> answers.put(node.name(), question.apply(eyes(node))));
+        return answers;
+    }
+
+    private Eyes eyes(Node node) {
+        return new Eyes(channels.to(node.addresses().api()), clusterId);
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}

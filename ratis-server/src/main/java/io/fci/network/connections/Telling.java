@@ -1,0 +1,200 @@
+package io.fci.network.connections;
+
+import io.fci.consensus.Journal;
+import io.fci.core.state.Networks;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceState.Phase;
+import io.fci.core.state.State;
+import io.fci.time.Clock;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tells the other nodes, when it changes, who is connected to the addresses that this node has. One thread of its own;
+/// never waits for a node.
+public final class Telling implements AutoCloseable {
+    /// Of all addresses of a node together.
+    static final int MOST_CONNECTIONS = 2_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Telling.class);
+    private static final long PAUSE_MILLIS = 500;
+    /// A move or a new incarnation is reported after this delay, which keeps the work out of the move itself.
+    private static final long DEBOUNCE_MILLIS = 50;
+    /// Reading the IPv6 neighbours starts a program, so it is done less often while no address moves.
+    private static final long IPV6_NANOS = 5_000_000_000L;
+    /// Said again although nothing changed: a node that was restarted has forgotten it.
+    private static final long AGAIN_NANOS = 10_000_000_000L;
+
+    private final NodeName self;
+    private final String clusterId;
+    private final Journal journal;
+    private final Supplier<Optional<SslContext>> tls;
+    private final Clock clock;
+    private final TcpTable table;
+    private final Neighbourhood neighbours;
+    private final ClientReport report = new ClientReport();
+    private final Semaphore changed = new Semaphore(0);
+    private final Journal.Subscription subscription;
+    private final Map<NodeName, Listener> listeners = new HashMap<>();
+    private final Thread loop;
+    private Set<ClientConnection> said = Set.of();
+    private List<HeldAddress> held = List.of();
+    private Map<NodeName, Long> incarnations = Map.of();
+    private List<InetAddress> ipv6Hosts = List.of();
+    private long ipv6ReadAt;
+    private long saidAt;
+    private boolean failed;
+
+    /// @param tls asked for each connection to a node; empty: plain text
+    /// @param fatal ends the process: the next owner would know nobody who was connected
+    public Telling(NodeName self, String clusterId, Journal journal, Supplier<Optional<SslContext>> tls, Clock clock,
+            Consumer<Throwable> fatal) {
+        this.self = self;
+        this.clusterId = clusterId;
+        this.journal = journal;
+        this.tls = tls;
+        this.clock = clock;
+        this.table = new TcpTable(Path.of("/proc/net"));
+        this.neighbours = new Neighbourhood(Path.of("/proc/net"));
+        this.saidAt = clock.monotonicNanos();
+        this.subscription = journal.follow(_ -> changed.release());
+        this.loop = Thread.ofVirtual().name("clients")
+                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
+                .start(this::run);
+    }
+
+    private void run() {
+        long debounce = DEBOUNCE_MILLIS;
+        long due = clock.monotonicNanos();
+        try {
+            while (true) {
+                if (changed.tryAcquire(due - clock.monotonicNanos(), TimeUnit.NANOSECONDS)) {
+                    Thread.sleep(debounce);
+                    changed.drainPermits();
+                }
+                long begin = clock.monotonicNanos();
+                var state = journal.state();
+                boolean moved = trackAddresses(state);
+                boolean joined = trackPeers(state);
+                if (moved || joined || begin - due >= 0) {
+                    look(state, moved);
+                    // Listing very many connections is slow: spend at most a tenth of a CPU on it.
+                    long rest = 10 * (clock.monotonicNanos() - begin) / 1_000_000;
+                    due = clock.monotonicNanos() + Math.max(PAUSE_MILLIS, rest) * 1_000_000;
+                    debounce = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
+                }
+            }
+        } catch (InterruptedException e) {
+            listeners.values().forEach(Listener::close);
+        }
+    }
+
+    /// @return whether an address has come, begun to stop or left
+    private boolean trackAddresses(State state) {
+        var before = held;
+        held = HeldAddress.on(self, state);
+        return !held.equals(before);
+    }
+
+    /// A new incarnation gets a new connection: after a power loss the old one would only time out.
+    ///
+    /// @return whether any peer has come or gone
+    private boolean trackPeers(State state) {
+        var before = incarnations;
+        incarnations = peers(state).collect(Collectors.toMap(Node::name, node -> node.life().last()));
+        before.forEach((node, incarnation) -> {
+            if (!incarnation.equals(incarnations.get(node))) {
+                Optional.ofNullable(listeners.remove(node)).ifPresent(Listener::close);
+            }
+        });
+        return !incarnations.equals(before);
+    }
+
+    private Stream<Node> peers(State state) {
+        return state.nodes().values().stream().filter(node -> !node.name().equals(self) && node.isUp());
+    }
+
+    /// @param moved forces a report, because a node that has started an address has consumed the previous one
+    private void look(State state, boolean moved) {
+        var present = present(state, moved);
+        boolean toAll = !present.equals(said)
+                || (!present.isEmpty() && (moved || clock.monotonicNanos() - saidAt > AGAIN_NANOS));
+        if (toAll) {
+            said = present;
+            saidAt = clock.monotonicNanos();
+        }
+        peers(state).map(this::listener)
+                .filter(peer -> toAll || peer.missed() || (!present.isEmpty() && peer.disconnected()))
+                .forEach(peer -> peer.tell(present));
+    }
+
+    private Listener listener(Node node) {
+        return listeners.computeIfAbsent(node.name(),
+                _ -> new Listener(node.addresses().api(), tls, clusterId, self));
+    }
+
+    private Set<ClientConnection> present(State state, boolean moved) {
+        long now = clock.monotonicNanos();
+        var addresses = report.track(held, address -> isOnline(state, address), now);
+        var routers = new ArrayList<Neighbourhood.Router>();
+        var hosts = new ArrayList<InetAddress>();
+        if (addresses.stream().anyMatch(HeldAddress::isIpv4)) {
+            routers.addAll(neighbours.routers(true));
+            hosts.addAll(neighbours.hosts(true));
+        }
+        if (addresses.stream().anyMatch(each -> !each.isIpv4() && each.network().isPresent())) {
+            if (moved || now - ipv6ReadAt > IPV6_NANOS) {
+                ipv6Hosts = neighbours.hosts(false);
+                ipv6ReadAt = now;
+            }
+            routers.addAll(neighbours.routers(false));
+            hosts.addAll(ipv6Hosts);
+        }
+        return report.next(connections(addresses), routers.stream().map(Neighbourhood.Router::address).toList(), hosts);
+    }
+
+    private List<ClientConnection> connections(List<HeldAddress> addresses) {
+        var wanted = addresses.stream().filter(HeldAddress::resets).map(HeldAddress::address).toList();
+        try {
+            var found = wanted.isEmpty() ? List.<ClientConnection>of() : table.to(wanted, MOST_CONNECTIONS);
+            failed = false;
+            return found;
+        } catch (IOException e) {
+            if (!failed) {
+                LOG.warn("who is connected to the addresses of this node cannot be told: {}", e.getMessage());
+            }
+            failed = true;
+            return said.stream().filter(each -> !each.isOnlyMachine()).toList();
+        }
+    }
+
+    private static boolean isOnline(State state, InetAddress address) {
+        var ip = Networks.text(address.getAddress());
+        return state.groups().withAddress(ip).anyMatch(group -> group.inEffect().resources().stream()
+                .anyMatch(resource -> group.inEffect().ip(resource).equals(Optional.of(ip))
+                        && group.resource(resource.name()).phase() == Phase.ONLINE));
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        subscription.close();
+        loop.interrupt();
+        loop.join(1_000);
+    }
+}

@@ -1,0 +1,488 @@
+package io.fci.node;
+
+import io.fci.consensus.Journal;
+import io.fci.consensus.codec.MemoCodec;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.reconcile.Deed;
+import io.fci.core.reconcile.Orders;
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.reconcile.Result;
+import io.fci.core.reconcile.Step;
+import io.fci.core.reconcile.Subject;
+import io.fci.core.reconcile.Upkeep;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.HealthCheck;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.resource.Agent;
+import io.fci.resource.AgentFailed;
+import io.fci.resource.Agents;
+import io.fci.resource.Surroundings;
+import io.fci.resource.logs.Printed;
+import io.fci.time.Clock;
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Remaining;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Makes this machine look like its orders, as [Upkeep] decides it. One thread brings the news there and does what is said; steps
+/// are [Work] and come back as news, so nothing here ever waits for a resource.
+public final class Monitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
+    private static final Duration END = Duration.ofSeconds(1);
+    /// How long that stands in the notes of this node: it is an event for ever.
+    private static final long NOTABLE_MILLIS = 60_000;
+    private static final long AGAIN_NANOS = 100_000_000;
+    /// Checks are due, and passed, one after the other, and each would wake the loop: they are gathered for a
+    /// millisecond for each so many resources.
+    private static final int GATHERED = 20;
+    private static final long MOST_GATHER_MILLIS = 100;
+
+    private final Journal journal;
+    private final Hands hands;
+    private final NodeName self;
+    private final Residents residents;
+    private final Printed printed;
+    private final Clock clock;
+    private final Upkeep upkeep;
+    private final Work work;
+    private final LinkedBlockingQueue<Input> inputs = new LinkedBlockingQueue<>();
+    private final AtomicBoolean looking = new AtomicBoolean();
+    private final Thread loop;
+    private final Journal.Subscription subscription;
+    private final List<Notable> notable = new CopyOnWriteArrayList<>();
+    /// Only by the loop: ends of processes that are not known to be here yet.
+    private final List<Input.Exited> early = new ArrayList<>();
+    /// Only by the loop: the steps under way that close a place, and whether one has ended. Nothing else makes a resident leave.
+    private final Set<Long> closing = new HashSet<>();
+    private boolean closed;
+    /// Only by the loop: the stops in progress that are not retries.
+    private final Set<Long> firstStops = new HashSet<>();
+    private volatile boolean stopping;
+    /// The incarnation under which the guard is asked what runs here; 0: none.
+    private volatile long taking;
+    private volatile List<String> overlooked = List.of();
+    private volatile boolean shuttingDown;
+    private volatile boolean bare;
+    private volatile boolean open = true;
+
+    /// What goes on record, and when it was.
+    private record Notable(String sentence, long millis) {}
+
+    /// What wakes the loop. The queue is bounded by what there is: one look; one end per step under way; one answer per
+    /// report; what the guard says of leases, processes and addresses of this node.
+    private sealed interface Input {
+        record Look() implements Input {}
+
+        record Held(long incarnation, Duration unattended) implements Input {}
+
+        record Found(Inherited what, Duration unattended) implements Input {}
+
+        record Lost() implements Input {}
+
+        record Ended(Work.Ended step) implements Input {}
+
+        record Exited(EpochKey key, ResourceName resource, Remaining.Main main, String words,
+                String advice) implements Input {}
+
+        record ProcessEnded(EpochKey key, ResourceName resource, int attempt, String how) implements Input {}
+
+        record HandedOver(EpochKey key, ResourceName resource) implements Input {}
+
+        record TimeoutExtended(EpochKey key, ResourceName resource, long millis) implements Input {}
+
+        record AddressLost(EpochKey key, ResourceName resource) implements Input {}
+
+        /// @param refusal why the log, which has decided, will have none of it
+        record Told(Subject subject, boolean decided, Optional<String> refusal) implements Input {}
+
+        record EndsAt(long millis) implements Input {}
+
+        record StopAll() implements Input {}
+    }
+
+    /// @param fatal ends the process: a node whose monitor has died would keep its lease and answer no order
+    public Monitor(NodeName self, Journal journal, Hands hands, Surroundings surroundings, Printed printed, Clock clock,
+            Consumer<Throwable> fatal) {
+        this.journal = journal;
+        this.hands = hands;
+        this.self = self;
+        this.printed = printed;
+        this.residents = new Residents(new Agents(hands, self, surroundings, clock,
+                name -> journal.state().group(name).filter(group -> group.meta().strict()).isPresent()),
+                (key, resource, attempt, how) -> inputs.add(new Input.ProcessEnded(key, resource, attempt, how)));
+        this.clock = clock;
+        this.upkeep = new Upkeep(self);
+        this.work = new Work(clock, ended -> inputs.add(new Input.Ended(ended)));
+        this.loop = Thread.ofPlatform()
+                .name("monitor")
+                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
+                .unstarted(this::run);
+        this.subscription = journal.follow(change -> look());
+        loop.start();
+    }
+
+    /// One look in the queue is enough: the state is read after it is taken.
+    private void look() {
+        if (looking.compareAndSet(false, true)) {
+            inputs.add(new Input.Look());
+        }
+    }
+
+    /// The guard holds the lease of this incarnation: orders for it may be carried out, once it has said what runs here already.
+    ///
+    /// @param unattended for how long it ran that without a daemon
+    public void leaseHeld(long incarnation, Duration unattended) {
+        inputs.add(new Input.Held(incarnation, unattended));
+    }
+
+    /// The guard tears everything down, or cannot be reached: what is here is not this daemon's to look after.
+    public void leaseLost() {
+        inputs.add(new Input.Lost());
+    }
+
+    /// This node is about to end. Whatever is stopped from now on is ended by force then, at the latest.
+    ///
+    /// @param millis of this clock
+    public void endsAt(long millis) {
+        shuttingDown = true;
+        inputs.add(new Input.EndsAt(millis));
+    }
+
+    /// Whatever runs here is stopped in order, and nothing is started any more.
+    public void stopAll() {
+        inputs.add(new Input.StopAll());
+    }
+
+    /// What did not stop in its time lately, or since [#endsAt], and whether a daemon was away, in sentences.
+    public List<String> notable() {
+        if (!shuttingDown) {
+            notable.removeIf(one -> now() - one.millis() > NOTABLE_MILLIS);
+        }
+        return notable.stream().map(Notable::sentence).distinct().toList();
+    }
+
+    /// What ended in maintenance and is not looked at until that is over, in sentences.
+    public List<String> overlooked() {
+        return overlooked;
+    }
+
+    /// Whether the first attempt to stop some resource is in progress.
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    /// Whether everything is stopped since [#stopAll].
+    public boolean isBare() {
+        return bare;
+    }
+
+    /// @param advice to follow the sentence if it ended soon after its start
+    public void exited(String group, long epoch, String resource, Remaining.Main main, String advice) {
+        printed.lastWords(group, resource, text -> withoutSecrets(key(group, epoch), resource, text))
+                .thenAccept(words -> inputs.add(new Input.Exited(key(group, epoch), new ResourceName(resource),
+                        main, words, advice)));
+    }
+
+    /// The reason of a failure is for everybody who may look at the cluster, and stays in the log.
+    private String withoutSecrets(EpochKey key, String resource, String text) {
+        var owner = journal.state().group(key.group()).flatMap(Group::owner).filter(o -> o.epoch() == key.epoch());
+        if (owner.isEmpty()) {
+            return "";
+        }
+        try {
+            return hands.withoutSecrets(new GroupClaim(owner.get().incarnation(), key.group().value(), key.epoch()),
+                    resource, text);
+        } catch (HandsRefused e) {
+            LOG.info("what {} of {} printed last is not told: {}", resource, key, e.getMessage());
+            return "";
+        }
+    }
+
+    public void timeoutExtended(String group, long epoch, String resource, Duration remaining) {
+        inputs.add(new Input.TimeoutExtended(key(group, epoch), new ResourceName(resource), remaining.toMillis()));
+    }
+
+    public void handedOver(String group, long epoch, String resource) {
+        inputs.add(new Input.HandedOver(key(group, epoch), new ResourceName(resource)));
+    }
+
+    public void addressLost(String group, long epoch, String resource, String address) {
+        LOG.warn("address {} of {} in {} was removed by something else, or its interface is down", address, resource,
+                group);
+        inputs.add(new Input.AddressLost(key(group, epoch), new ResourceName(resource)));
+    }
+
+    private static EpochKey key(String group, long epoch) {
+        return new EpochKey(new GroupName(group), epoch);
+    }
+
+    private void run() {
+        try {
+            while (open) {
+                long gather = Math.min(MOST_GATHER_MILLIS, residents.count() / GATHERED);
+                var input = inputs.poll(Math.max(gather, upkeep.nextLook(now()) - now()),
+                        TimeUnit.MILLISECONDS);
+                long until = now() + gather;
+                boolean calm = true;
+                while (input != null) {
+                    take(input);
+                    calm &= saysThatAllIsWell(input) && !upkeep.hasNews();
+                    input = calm ? inputs.poll(Math.max(0, until - now()), TimeUnit.MILLISECONDS) : inputs.poll();
+                }
+                upkeep.round(journal.state(), now()).forEach(this::perform);
+                if (closed) {
+                    closed = false;
+                    residents.retain(upkeep::has);
+                }
+                overlooked = residents.overlooked(key -> Orders.of(journal.state(), self, key.group()));
+                stopping = !firstStops.isEmpty();
+                bare = upkeep.isBare();
+            }
+        } catch (InterruptedException e) {
+            // Only close() interrupts.
+            LOG.debug("the monitor ends");
+        } finally {
+            work.clear();
+        }
+    }
+
+    private static boolean saysThatAllIsWell(Input input) {
+        return input instanceof Input.Ended(var step) && step.result() instanceof Result.Answered(var passed, _)
+                && passed;
+    }
+
+    private void take(Input input) {
+        switch (input) {
+            case Input.Look() -> looking.set(false);
+            case Input.Held(var incarnation, var unattended) -> {
+                if (!upkeep.holds(incarnation) && taking != incarnation) {
+                    taking = incarnation;
+                    Thread.ofVirtual().name("taking over").start(() -> ask(incarnation, unattended));
+                }
+            }
+            case Input.Found(var what, var unattended) -> {
+                if (taking == what.incarnation()) {
+                    taking = 0;
+                    inherit(what, unattended);
+                }
+            }
+            case Input.Lost() -> {
+                taking = 0;
+                early.clear();
+                upkeep.lease(OptionalLong.empty());
+                residents.retain(upkeep::has);
+            }
+            case Input.Ended(var ended) -> {
+                work.over(ended);
+                firstStops.remove(ended.number());
+                closed |= closing.remove(ended.number());
+                upkeep.ended(ended.number(), ended.result(), ended.elapsedMillis(), journal.state(), now());
+            }
+            case Input.Exited exited when taking != 0 -> early.add(exited);
+            case Input.Exited(var key, var resource, var main, var words, var advice) ->
+                residents.exited(key, resource, main, words, advice, now());
+            case Input.ProcessEnded(var key, var resource, var attempt, var how) -> {
+                residents.plannedExit(key, resource).ifPresent(why -> {
+                    notable.add(new Notable(resource + " of " + key.group() + " " + why, now()));
+                    upkeep.expectExit(key, resource, attempt);
+                });
+                upkeep.exited(key, resource, attempt, how, journal.state(), now());
+            }
+            case Input.HandedOver(var key, var resource) -> upkeep.handedOver(key, resource, now());
+            case Input.TimeoutExtended(var key, var resource, var millis) ->
+                upkeep.timeoutExtended(key, resource, millis, now());
+            case Input.AddressLost(var key, var resource) -> upkeep.suspect(key, resource, now());
+            case Input.Told(var subject, var decided, var refusal) -> {
+                refusal.ifPresent(why -> LOG.info("the log does not take what was reported of {}: {}", subject, why));
+                upkeep.answered(subject, decided, refusal.isPresent(), now());
+            }
+            case Input.EndsAt(var millis) -> upkeep.endsAt(millis);
+            case Input.StopAll() -> upkeep.stopAll();
+        }
+    }
+
+    /// The guard answers, or the lease is lost.
+    private void ask(long incarnation, Duration unattended) {
+        while (open && taking == incarnation) {
+            try {
+                inputs.add(new Input.Found(Inherited.ask(hands, incarnation), unattended));
+                return;
+            } catch (HandsRefused e) {
+                LOG.info("what runs here is not known yet: {}", e.getMessage());
+            }
+            LockSupport.parkNanos(AGAIN_NANOS);
+        }
+    }
+
+    private void inherit(Inherited what, Duration unattended) {
+        upkeep.lease(OptionalLong.of(what.incarnation()));
+        what.open().forEach(upkeep::inherited);
+        var orders = Orders.of(journal.state(), self);
+        for (var resource : what.resources()) {
+            upkeep.inherited(resource.key(), resource.memo(), now());
+            residents.inherit(resource, what, orders, now());
+        }
+        for (var left : what.unfinished()) {
+            var memo = upkeep.unfinished(Inherited.key(left.claim()), new ResourceName(left.name()), journal.state(),
+                    now());
+            residents.inherit(new Inherited.Resource(left.claim(), memo, Optional.empty()), what, orders, now());
+        }
+        if (!unattended.isZero()) {
+            long tenths = unattended.plusMillis(50).toMillis() / 100;
+            var sentence = "its daemon was away for " + tenths / 10.0 + " s"
+                    + (what.resources().isEmpty()
+                            ? ""
+                            : ", and what ran here went on");
+            LOG.warn("{}", sentence);
+            notable.add(new Notable(sentence, now()));
+        }
+        early.forEach(this::take);
+        early.clear();
+    }
+
+    private void perform(Deed deed) {
+        switch (deed) {
+            case Deed.Open(var number, var step) -> begin(number, step, () -> {
+                hands.open(Residents.claim(step));
+                return Result.done();
+            });
+            case Deed.Start start -> start(start);
+            case Deed.Stop stop -> {
+                var agent = residents.agent(stop.step());
+                agent.allow(Duration.ofMillis(stop.allowedMillis()));
+                if (residents.beginStop(stop.step())) {
+                    firstStops.add(stop.number());
+                }
+                begin(stop.number(), stop.step(), () -> stop(agent, stop));
+            }
+            case Deed.Check(var number, var step, var asks) -> {
+                var agent = residents.agent(step);
+                begin(number, step, () -> withOutput(step, asks, check(agent, asks)));
+            }
+            case Deed.Close(var number, var step) -> {
+                closing.add(number);
+                begin(number, step, () -> {
+                    hands.close(Residents.claim(step));
+                    return Result.done();
+                });
+            }
+            case Deed.GiveUp(var number) -> work.giveUp(number);
+            case Deed.Tell(var subject, var command) -> tell(subject, command);
+            case Deed.Remember(var subject, var incarnation, var memo) -> hands.keep(
+                    new GroupClaim(incarnation, subject.key().group().value(), subject.key().epoch()),
+                    subject.resource().orElseThrow().value(), memo.map(MemoCodec::encode));
+            case Deed.Note(var sentence, var warning) -> LOG.atLevel(warning ? Level.WARN : Level.INFO).log(sentence);
+        }
+    }
+
+    private void begin(long number, Step step, Work.Doing doing) {
+        work.begin(number, step.owned(), doing);
+    }
+
+    private void start(Deed.Start start) {
+        var step = start.step();
+        var agent = residents.begin(start, now());
+        begin(start.number(), step, () -> {
+            printed.starts(step.owned().group().value(), step.resource().name().value());
+            if (agent.validate(Duration.ofMillis(step.resource().policy().startTimeoutMillis()))) {
+                // What that printed is no reason why the start fails.
+                printed.starts(step.owned().group().value(), step.resource().name().value());
+            }
+            agent.start();
+            return new Result.Done(agent.leavesDoubt(), Optional.empty());
+        });
+    }
+
+    /// A start program that is still running has only its output to explain why, should it time out.
+    private Result withOutput(Step.Check step, Optional<HealthCheck> asked, Result result) {
+        if (result instanceof Result.Answered(var passed, var words) && !passed
+                && asked.orElseThrow().way() instanceof HealthCheck.Itself
+                && step.resource().kind() instanceof ResourceKind.Program program
+                && program.process().readiness() instanceof Readiness.Completed) {
+            var name = step.resource().name().value();
+            return new Result.Answered(false, words + printed.lastWords(step.owned().group().value(), name,
+                    text -> withoutSecrets(step.owned(), name, text)).join());
+        }
+        return result;
+    }
+
+    private static Result check(Agent agent, Optional<HealthCheck> asks)
+            throws AgentFailed, HandsRefused, InterruptedException {
+        agent.check();
+        if (asks.isEmpty()) {
+            return new Result.Done(false, agent.mended());
+        }
+        var answer = agent.ask(asks.get());
+        return new Result.Answered(answer.passed(), answer.words());
+    }
+
+    /// What not even force has stopped for so long needs the machine to end: its node fences itself, if it is configured to do
+    /// that by anything that ends more than force does. Otherwise the group goes on waiting.
+    private Result stop(Agent agent, Deed.Stop stop) throws AgentFailed, HandsRefused, InterruptedException {
+        var claim = Residents.claim(stop.step());
+        var name = stop.step().resource().name();
+        try {
+            agent.stop();
+            agent.forced().ifPresent(how -> {
+                var sentence = name + " of " + claim.group() + " " + how;
+                LOG.warn("{}", sentence);
+                notable.add(new Notable(sentence, now()));
+            });
+            return agent.forced().isPresent() ? new Result.Forced() : Result.done();
+        } catch (HandsRefused e) {
+            if (stop.last() && e.reason() == HandsRefused.Reason.NOT_STOPPED) {
+                LOG.error("{} of {} does not stop: this node is to fence itself", name, claim.group());
+                hands.fence(claim, name.value());
+            }
+            throw e;
+        }
+    }
+
+    private void tell(Subject subject, Command command) {
+        journal.propose(Proposal.of(command))
+                .whenComplete((outcome, failure) -> inputs.add(new Input.Told(subject, failure == null,
+                        outcome instanceof Outcome.Refused(var refusal)
+                                ? Optional.of(refusal.message())
+                                : Optional.empty())));
+    }
+
+    private long now() {
+        return clock.monotonicNanos() / 1_000_000;
+    }
+
+    @Override
+    public void close() {
+        open = false;
+        subscription.close();
+        loop.interrupt();
+        try {
+            if (!loop.join(END)) {
+                LOG.warn("the monitor did not end within {} ms", END.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,343 @@
+package io.fci.node;
+
+import io.fci.consensus.Journal;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.liveness.OwnLife;
+import io.fci.core.liveness.OwnLife.Answer;
+import io.fci.core.liveness.OwnLife.Deed;
+import io.fci.core.liveness.OwnLife.Guard;
+import io.fci.core.liveness.OwnLife.Reach;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.state.Teardown;
+import io.fci.guard.protocol.LeaseHealth;
+import io.fci.time.Clock;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.LeaseStanding;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Does what keeps this node's life in the log, as [OwnLife] decides it. One thread; it does nothing before [#ready], which follows
+/// a barrier entry proposed after the start of the daemon, so that no old order is taken for a new one.
+public final class NodeLife implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
+    private static final long DECISION_SECONDS = 10;
+    private static final Duration END = Duration.ofSeconds(1);
+
+    private final NodeName self;
+    private final Journal journal;
+    private final Hands hands;
+    private final Clock clock;
+    private final Consumer<Throwable> end;
+    /// Bounded by what the guard has to say, and one look.
+    private final LinkedBlockingQueue<News> news = new LinkedBlockingQueue<>();
+    private final AtomicBoolean looking = new AtomicBoolean();
+    private final Thread loop;
+    private final Journal.Subscription subscription;
+    private final OwnLife life;
+    private final Surroundings surroundings;
+    private final NodeFacts facts;
+    private volatile boolean open = true;
+    /// Only by the loop: under this daemon.
+    private boolean lived;
+    private String loggedRefusal = "";
+
+    /// What this node hears of the others.
+    ///
+    /// @param decides whether the log does at present
+    /// @param ended for how many milliseconds nothing had run under that life of this node; 0: that is not known
+    /// @param aliveMillis until when this node was alive before this daemon began, by its own clock
+    public record Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis) {}
+
+    /// Why a daemon ends itself that a newer one of its node has replaced.
+    public static final class Superseded extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Superseded() {
+            super("a newer daemon of this node is connected to the guard, so this one ends");
+        }
+    }
+
+    private sealed interface News {
+        record Look() implements News {}
+
+        record Ready() implements News {}
+
+        record Welcome(Guard guard, long holds) implements News {}
+
+        record Lost(long incarnation) implements News {}
+
+        record TornDown(Teardown teardown) implements News {}
+
+        record Reached(Reach reach) implements News {}
+
+        record Disconnected() implements News {}
+
+        record Network() implements News {}
+
+        record Superseded() implements News {}
+
+        record Health(LeaseHealth health) implements News {}
+    }
+
+    /// @param networks that this machine's interfaces are in; read now and then
+    /// @param others what other parts of the node have to say, in words; must not block
+    /// @param fatal ends the process: a node that nobody asks a life for would be down for ever, and look well
+    public NodeLife(NodeName self, Journal journal, Hands hands, Clock clock,
+            Supplier<List<String>> networks, Supplier<List<String>> others, Surroundings surroundings,
+            Consumer<Throwable> fatal) {
+        this.self = self;
+        this.journal = journal;
+        this.hands = hands;
+        this.clock = clock;
+        this.surroundings = surroundings;
+        this.end = fatal;
+        this.life = new OwnLife(self);
+        this.facts = new NodeFacts(self, networks, others, this::propose);
+        this.loop = Thread.ofPlatform()
+                .name("node-life")
+                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
+                .unstarted(this::run);
+        this.subscription = journal.follow(change -> {
+            if (looking.compareAndSet(false, true)) {
+                news.add(new News.Look());
+            }
+        });
+        loop.start();
+    }
+
+    /// Everything that was acknowledged before this daemon started is applied here.
+    public void ready() {
+        news.add(new News.Ready());
+    }
+
+    /// @param holds the incarnation that the guard went on holding without a daemon; 0: none
+    public void welcome(UUID uuid, long holds, String profile, boolean tunnels, List<String> concerns,
+            List<String> voters) {
+        news.add(new News.Welcome(new Guard(uuid.toString(), profile, tunnels, concerns, voters), holds));
+    }
+
+    public void leaseLost(long incarnation) {
+        news.add(new News.Lost(incarnation));
+    }
+
+    /// @param teardown of incarnation 0: of whatever an earlier guard left behind
+    public void tornDown(Teardown teardown) {
+        news.add(new News.TornDown(teardown));
+    }
+
+    /// Whether a majority could acknowledge a lease, while there is none; who could not.
+    public void reach(boolean majority, List<String> unanswered) {
+        news.add(new News.Reached(new Reach(majority, unanswered)));
+    }
+
+    /// A newer daemon of this node has the guard.
+    public void superseded() {
+        news.add(new News.Superseded());
+    }
+
+    public void disconnected() {
+        news.add(new News.Disconnected());
+    }
+
+    /// Something happened to an interface that groups have addresses on.
+    public void network() {
+        news.add(new News.Network());
+    }
+
+    /// About once a second.
+    public void health(LeaseHealth health) {
+        news.add(new News.Health(health));
+    }
+
+    private void run() {
+        try {
+            long wait = 0;
+            while (open) {
+                var next = news.poll(wait, TimeUnit.MILLISECONDS);
+                if (next == null) {
+                    life.quiet();
+                }
+                while (next != null) {
+                    take(next);
+                    next = news.poll();
+                }
+                wait = step();
+            }
+        } catch (InterruptedException e) {
+            // Only close() interrupts.
+            LOG.debug("the node's life is not kept any more");
+        }
+    }
+
+    private void take(News next) {
+        switch (next) {
+            case News.Look() -> looking.set(false);
+            case News.Ready() -> life.ready();
+            case News.Welcome(var guard, var holds) -> {
+                life.welcome(guard, holds);
+                facts.welcome(guard.concerns());
+            }
+            case News.Lost(var incarnation) -> life.lost(incarnation);
+            case News.TornDown(var done) -> life.tornDown(done);
+            case News.Reached(var newer) -> life.reach(newer);
+            case News.Superseded() -> life.superseded();
+            case News.Disconnected() -> life.disconnected();
+            case News.Health(var health) -> facts.hear(health, now());
+            case News.Network() -> facts.disturb();
+        }
+    }
+
+    /// For how many milliseconds to wait for news then.
+    private long step() throws InterruptedException {
+        var state = journal.state();
+        return switch (life.next(state, surroundings.decides().getAsBoolean(), now())) {
+            case Deed.Rest(var millis) -> millis;
+            case Deed.Live(var incarnation, var view) -> {
+                view.ifPresent(news -> hands.view(standings(news)));
+                var node = node(state);
+                facts.reportConcerns(state, incarnation, Optional.empty(), now());
+                yield facts.reportNetworks(node, incarnation, now()) ? OwnLife.IDLE_MILLIS : OwnLife.AGAIN_MILLIS;
+            }
+            case Deed.Adopt adoption -> life.answered(adoption, adopt(adoption), now());
+            case Deed.Ask request -> {
+                boolean refused = ask(request);
+                yield life.asked(request, refused, journal.state(), now());
+            }
+            case Deed.SayOver over -> {
+                var why = NodeFacts.takesNothing(node(state), over.reach().unanswered());
+                LOG.warn("incarnation {} is over, and no other is asked for: {}", over.incarnation(), why);
+                propose(over.command(why, surroundings.ended().applyAsLong(over.incarnation())),
+                        "that this node is over");
+                yield OwnLife.AGAIN_MILLIS;
+            }
+            case Deed.StayOut(var incarnation, var reach) -> {
+                var node = node(state);
+                facts.reportConcerns(state, incarnation,
+                        Optional.of(NodeFacts.takesNothing(node, reach.unanswered())), now());
+                yield OwnLife.IDLE_MILLIS;
+            }
+            case Deed.RefuseLease(var incarnation, var reason) -> {
+                if (!reason.equals(loggedRefusal)) {
+                    loggedRefusal = reason;
+                    LOG.error("Member list mismatch: {}", reason);
+                }
+                facts.reportConcerns(state, incarnation, Optional.of(reason), now());
+                yield OwnLife.IDLE_MILLIS;
+            }
+            case Deed.End() -> {
+                end.accept(new Superseded());
+                yield OwnLife.IDLE_MILLIS;
+            }
+        };
+    }
+
+    /// When nobody could say that its last life is over although all of it is new here, nobody was there to say it: all machines were
+    /// without power, and this one's own clock is all there is to tell for how long.
+    private long ended(Deed.Ask request) {
+        long said = surroundings.ended().applyAsLong(request.last().last());
+        var state = journal.state();
+        boolean all = said == 0 && !lived && node(state).isUp() && Feature.OUTAGES_BEFORE_A_RETURN.isIn(state)
+                && node(state).guard().filter(known -> known.guardUuid().equals(request.guard().uuid())).isEmpty();
+        return all && surroundings.aliveMillis().isPresent()
+                ? Math.max(0, clock.wallMillis() - surroundings.aliveMillis().getAsLong())
+                : said;
+    }
+
+    private Node node(State state) {
+        return state.node(self).orElseThrow();
+    }
+
+    private Answer adopt(Deed.Adopt adoption) {
+        long incarnation = adoption.incarnation();
+        try {
+            hands.adopt(UUID.fromString(adoption.guard().uuid()), incarnation, adoption.acceptor(),
+                    standings(adoption.view()));
+            LOG.info("this node is up as incarnation {}", incarnation);
+            lived = true;
+            return Answer.YES;
+        } catch (HandsRefused e) {
+            return switch (e.reason()) {
+                case TIMEOUT, UNREACHABLE, BUSY -> {
+                    LOG.warn("it is not known whether the guard has taken incarnation {}: {}", incarnation,
+                            e.getMessage());
+                    yield Answer.UNKNOWN;
+                }
+                case SUPERSEDED -> Answer.SUPERSEDED;
+                case NOT_CURRENT, NO_LEASE, RELEASED, NOT_RUNNING, ALREADY_RUNNING, ADDRESS_IN_USE, ADDRESS_ON_NODE,
+                        NO_INTERFACE,
+                        NOT_LOOPBACK, NOT_STOPPED, NOT_ADOPTED, INVALID, SYSTEM -> {
+                    LOG.warn("the guard does not take incarnation {}: {}", incarnation, e.getMessage());
+                    yield Answer.NEVER;
+                }
+            };
+        }
+    }
+
+    /// Whether it was refused.
+    private boolean ask(Deed.Ask request) throws InterruptedException {
+        try {
+            var outcome = journal.propose(Proposal.of(request.command(facts.networks(), ended(request))))
+                    .get(DECISION_SECONDS, TimeUnit.SECONDS);
+            if (outcome instanceof Outcome.Refused(var refusal)) {
+                LOG.info("asked for a life and was refused: {}", refusal.message());
+                return true;
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("asking for a life was not decided: {}", e.getMessage());
+        }
+        return false;
+    }
+
+    /// Not waited for: while there is no leader, nobody reads it either.
+    private void propose(Command command, String what) {
+        journal.propose(Proposal.of(command)).whenComplete((outcome, failure) -> {
+            if (failure != null) {
+                LOG.debug("not decided: {}: {}", what, failure.getMessage());
+            } else if (outcome instanceof Outcome.Refused(var refusal)) {
+                LOG.info("not accepted: {}: {}", what, refusal.message());
+            }
+        });
+    }
+
+    private long now() {
+        return clock.monotonicNanos() / 1_000_000;
+    }
+
+    private static List<LeaseStanding> standings(List<OwnLife.Standing> view) {
+        return view.stream().map(s -> new LeaseStanding(s.node().value(), s.incarnation(), s.over())).toList();
+    }
+
+    @Override
+    public void close() {
+        open = false;
+        subscription.close();
+        loop.interrupt();
+        try {
+            if (!loop.join(END)) {
+                LOG.warn("the node's life is still looked after {} ms after the end", END.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

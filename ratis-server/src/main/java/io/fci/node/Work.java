@@ -1,0 +1,77 @@
+package io.fci.node;
+
+import io.fci.core.reconcile.Result;
+import io.fci.resource.AgentFailed;
+import io.fci.time.Clock;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.HandsRefused.Reason;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The steps under way. Each has a virtual thread of its own for as long as it takes. Belongs to the monitor's thread; ends of
+/// steps are handed over on theirs.
+final class Work {
+    private static final Logger LOG = LoggerFactory.getLogger(Work.class);
+
+    private final Clock clock;
+    private final Consumer<Ended> ends;
+    private final Map<Long, Thread> threads = new HashMap<>();
+
+    /// What a step does; bounded in time, and soon over when it is interrupted.
+    interface Doing {
+        Result run() throws AgentFailed, HandsRefused, InterruptedException;
+    }
+
+    /// A step is over; to be handed back to [#over] on the monitor's thread.
+    record Ended(long number, Result result, long elapsedMillis) {}
+
+    /// @param ends called on the step's thread: hand over and return
+    Work(Clock clock, Consumer<Ended> ends) {
+        this.clock = clock;
+        this.ends = ends;
+    }
+
+    /// @param what it is about, for people
+    void begin(long number, Object what, Doing doing) {
+        long began = clock.monotonicNanos();
+        var thread = Thread.ofVirtual()
+                .name("step " + what)
+                .unstarted(() -> ends.accept(
+                        new Ended(number, result(what, doing), (clock.monotonicNanos() - began) / 1_000_000)));
+        threads.put(number, thread);
+        thread.start();
+    }
+
+    private static Result result(Object what, Doing doing) {
+        try {
+            return doing.run();
+        } catch (AgentFailed e) {
+            return new Result.Failed(e.getMessage(), e.reason().map(Reason::name));
+        } catch (HandsRefused e) {
+            return Refusals.of(e.reason(), e.getMessage());
+        } catch (InterruptedException e) {
+            return Refusals.of(Reason.TIMEOUT, "it was given up");
+        } catch (RuntimeException e) {
+            LOG.error("a step of {} failed by a mistake of this program", what, e);
+            return new Result.Failed("internal error: " + e, Optional.empty());
+        }
+    }
+
+    void giveUp(long number) {
+        Optional.ofNullable(threads.get(number)).ifPresent(Thread::interrupt);
+    }
+
+    void over(Ended ended) {
+        threads.remove(ended.number());
+    }
+
+    /// The monitor ends.
+    void clear() {
+        threads.values().forEach(Thread::interrupt);
+        threads.clear();
+    }
+}

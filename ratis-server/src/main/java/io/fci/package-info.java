@@ -1,5 +1,0 @@
-/// The node daemon `fcid`: wiring only.
-@NullMarked
-package io.fci;
-
-import org.jspecify.annotations.NullMarked;

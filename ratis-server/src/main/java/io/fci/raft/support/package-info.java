@@ -1,5 +1,0 @@
-/// File and exception utilities shared by the journal and the Ratis workarounds. Depends on the JDK only.
-@NullMarked
-package io.fci.raft.support;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,71 @@
+package io.fci.resource;
+
+import io.fci.core.state.HealthCheck;
+import io.fci.resource.health.HealthAnswer;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Remaining;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The life of one resource under one ownership. Calls block for a bounded time and are made one at a time, each on a
+/// thread of its own that may be interrupted: then the agent gives up soon, and `stop` follows.
+public interface Agent {
+    /// Throws when the resource itself says that it could not be started. Asked before each start, so what it depends on is online.
+    ///
+    /// @return whether a program was run for that
+    default boolean validate(Duration limit) throws AgentFailed, HandsRefused, InterruptedException {
+        return false;
+    }
+
+    /// Brings the resource online. When it returns, the resource serves.
+    void start() throws AgentFailed, HandsRefused, InterruptedException;
+
+    /// It runs since an earlier daemon started it, and is this one's to look after from now on. Does not block.
+    ///
+    /// @param main its main process, if it has one
+    default void resume(OptionalLong main) {}
+
+    /// Something else looks after it now, or nothing of it is left. Stops nothing of it.
+    default void leave() {}
+
+    /// Whether a start leaves something open that the first check is to settle at once.
+    default boolean leavesDoubt() {
+        return false;
+    }
+
+    /// How long what is asked to stop may take before it is forced. Said before each stop: a person may have given it more time since the
+    /// start.
+    default void allow(Duration toStop) {}
+
+    /// Stops the resource; idempotent, also after a start that failed half way.
+    void stop() throws AgentFailed, HandsRefused, InterruptedException;
+
+    /// What the last check put back that somebody had taken, in words; told once.
+    default Optional<String> mended() {
+        return Optional.empty();
+    }
+
+    /// Throws when the resource does not serve any more.
+    void check() throws AgentFailed, HandsRefused, InterruptedException;
+
+    /// Asks the resource whether it serves: only what is a process has health checks.
+    default HealthAnswer ask(HealthCheck check) throws AgentFailed, HandsRefused, InterruptedException {
+        throw new AgentFailed("it has no health checks");
+    }
+
+    /// How its main process has ended, in a sentence.
+    default String ended(Remaining.Main main) {
+        return main.sentence();
+    }
+
+    /// Why the exit of its main process was planned, to follow the resource's name; empty: the exit is a failure.
+    default Optional<String> plannedExit() {
+        return Optional.empty();
+    }
+
+    /// How the last stop had to end it, to follow its name; empty: it stopped when it was asked.
+    default Optional<String> forced() {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,66 @@
+package io.fci.resource;
+
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Peer;
+import java.net.InetAddress;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The TCP connections of clients to one address, which cannot go on when it moves: they are ended towards the clients on both
+/// ends of the move. An address is neither kept nor given up because its clients cannot be told.
+final class Connections {
+    private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+
+    private final Hands hands;
+    private final GroupClaim claim;
+    private final String resource;
+    private final InetAddress address;
+    private final boolean resets;
+    private final Surroundings surroundings;
+
+    /// @param resets whether they are ended at all
+    Connections(Hands hands, GroupClaim claim, String resource, InetAddress address, boolean resets,
+            Surroundings surroundings) {
+        this.hands = hands;
+        this.claim = claim;
+        this.resource = resource;
+        this.address = address;
+        this.resets = resets;
+        this.surroundings = surroundings;
+    }
+
+    /// Those that the last owner had; they have waited long enough. Who was not connected is told where the address is, in any case.
+    void endLast() {
+        var known = surroundings.lastClients(address);
+        notifyClients(known);
+        surroundings.followClients(address, known, this::notifyClients);
+    }
+
+    /// @return false if the guard refused, as it does once the lease has expired
+    private boolean notifyClients(List<Peer> reported) {
+        var peers = reported.stream().filter(peer -> resets || peer.port() == 0).toList();
+        if (!peers.isEmpty()) {
+            try {
+                hands.tickle(claim, resource, address, peers);
+                long clients = peers.stream().filter(peer -> peer.port() > 0).count();
+                if (clients > 0) {
+                    LOG.info("{} clients of {} are told that their connections are over", clients,
+                            address.getHostAddress());
+                }
+            } catch (HandsRefused e) {
+                LOG.warn("the clients of {} wait for their own timers: {}", address.getHostAddress(), e.getMessage());
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Those of this node, together with the address: a client that comes back at once must not find it here once more.
+    void endWithAddress() throws HandsRefused {
+        surroundings.unfollowClients(address);
+        hands.removeAddress(claim, resource, address, resets);
+    }
+}

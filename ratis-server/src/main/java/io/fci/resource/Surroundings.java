@@ -1,0 +1,35 @@
+package io.fci.resource;
+
+import io.fci.core.state.ResourceKind;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Peer;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// What other nodes have said that matters to an address, as far as this node has heard.
+@FunctionalInterface
+public interface Surroundings {
+    /// Who was connected to an address while another node had it, and who else may have spoken to it. Answers and forgets: at most
+    /// [io.fci.transport.guard.Hands#MOST_PEERS].
+    List<Peer> lastClients(InetAddress address);
+
+    /// Passes on the clients that [#lastClients] did not return, as they become known. Does not block.
+    ///
+    /// @param receiver returns whether it wants more
+    default void followClients(InetAddress address, List<Peer> known, Predicate<List<Peer>> receiver) {}
+
+    default void unfollowClients(InetAddress address) {}
+
+    /// Why clients cannot reach the address on this node although its link is up; empty if nothing suggests that.
+    default Optional<String> isolation(ResourceKind.Address address) {
+        return Optional.empty();
+    }
+
+    /// The sentence about an address that somebody else has: it names the member of the cluster that it is, and how to remove it there. May
+    /// ask them, for a bounded time.
+    default String whoHas(ResourceKind.Address address, HandsRefused inUse) {
+        return inUse.getMessage();
+    }
+}

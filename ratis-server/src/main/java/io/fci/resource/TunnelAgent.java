@@ -1,0 +1,63 @@
+package io.fci.resource;
+
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Tunnel;
+import java.util.OptionalLong;
+
+/// An IPv6 address at the end of a tunnel, and the process that carries the tunnel's packets: neither is of use alone.
+final class TunnelAgent implements Agent {
+    private final Hands hands;
+    private final GroupClaim claim;
+    private final String resource;
+    private final Tunnel tunnel;
+    private final Connections connections;
+    private final Ending ending;
+
+    TunnelAgent(Hands hands, GroupClaim claim, String resource, Tunnel tunnel, Connections connections,
+            Ending ending) {
+        this.hands = hands;
+        this.claim = claim;
+        this.resource = resource;
+        this.tunnel = tunnel;
+        this.connections = connections;
+        this.ending = ending;
+    }
+
+    @Override
+    public void start() throws AgentFailed, HandsRefused {
+        ending.expect(hands.openTunnel(claim, resource, tunnel));
+        check();
+        connections.endLast();
+    }
+
+    @Override
+    public void resume(OptionalLong main) {
+        main.ifPresent(ending::expect);
+    }
+
+    /// The process last: the clients are told through it.
+    @Override
+    public void stop() throws HandsRefused {
+        connections.endWithAddress();
+        hands.kill(claim, resource);
+    }
+
+    @Override
+    public void check() throws AgentFailed, HandsRefused {
+        var how = ending.how();
+        if (how.isPresent()) {
+            throw new AgentFailed("nothing carries the packets of " + tunnel.address().getHostAddress() + " any more: "
+                    + how.get());
+        }
+        try {
+            if (!hands.hasAddress(claim, resource, tunnel.address())) {
+                throw new AgentFailed("address " + tunnel.address().getHostAddress()
+                        + " was not on this node any more: something else removed it");
+            }
+        } catch (HandsRefused e) {
+            throw AgentFailed.when(HandsRefused.Reason.NO_INTERFACE, e);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.fci.resource.logs;
+
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.proto.journal.OutputGrpc;
+import io.fci.proto.journal.OutputProto;
+import io.fci.proto.journal.OutputProto.ReadReply;
+import io.fci.proto.journal.OutputProto.ReadRequest;
+import io.fci.transport.PeerChannels;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// What processes printed, on whatever node. Safe for use by any thread.
+public final class Outputs implements AutoCloseable {
+    private static final long ANSWER_MILLIS = 2_000;
+    /// Each byte that is no text becomes three.
+    private static final int MOST_BYTES = 16 << 20;
+
+    private final NodeName self;
+    private final String clusterId;
+    private final Printed printed;
+    private final PeerChannels channels;
+
+    /// What a node answers.
+    public sealed interface Answer {
+        record Output(List<OutputExcerpt> told) implements Answer {}
+
+        /// @param why to follow the node's name: "does not answer"
+        record None(String why) implements Answer {}
+    }
+
+    /// @param tls asked for each connection to a node; empty: plain text
+    public Outputs(NodeName self, String clusterId, Printed printed, Supplier<Optional<SslContext>> tls) {
+        this.self = self;
+        this.clusterId = clusterId;
+        this.printed = printed;
+        this.channels = new PeerChannels(tls);
+    }
+
+    /// Asks a node. There is an answer within two seconds.
+    public CompletableFuture<Answer> read(Node node, String group, List<OutputQuery> wanted) {
+        return (node.name().equals(self) ? here(group, wanted) : there(node, group, wanted))
+                .completeOnTimeout(new Answer.None("does not answer"), ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<Answer> here(String group, List<OutputQuery> wanted) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                return new Answer.Output(printed.read(group, wanted));
+            } catch (IOException e) {
+                return new Answer.None("cannot read it: " + e);
+            } catch (IllegalArgumentException e) {
+                return new Answer.None("does not know it: " + e.getMessage());
+            }
+        }, task -> Thread.ofVirtual().name("output").start(task));
+    }
+
+    private CompletableFuture<Answer> there(Node node, String group, List<OutputQuery> wanted) {
+        var request = ReadRequest.newBuilder().setClusterId(clusterId).setGroup(group);
+        wanted.forEach(each -> request.addWanted(write(each)));
+        var answer = new CompletableFuture<Answer>();
+        OutputGrpc.newStub(channels.to(node.addresses().api()))
+                .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS).withMaxInboundMessageSize(MOST_BYTES)
+                .read(request.build(), new StreamObserver<>() {
+                    @Override
+                    public void onNext(ReadReply reply) {
+                        answer.complete(new Answer.Output(reply.getToldList().stream().map(each -> new OutputExcerpt(
+                                each.getResource(), each.getLinesList(), each.getPlace(), each.getWrittenMillis(),
+                                each.getMore())).toList()));
+                    }
+
+                    @Override
+                    public void onError(Throwable error) {
+                        answer.complete(new Answer.None(why(Status.fromThrowable(error))));
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        answer.complete(new Answer.None("does not answer"));
+                    }
+                });
+        return answer;
+    }
+
+    private static String why(Status status) {
+        return switch (status.getCode()) {
+            case UNIMPLEMENTED -> "runs a release that does not tell it";
+            case INVALID_ARGUMENT -> "does not know it: " + status.getDescription();
+            default -> "does not answer";
+        };
+    }
+
+    private static OutputProto.Wanted write(OutputQuery wanted) {
+        var out = OutputProto.Wanted.newBuilder().setResource(wanted.resource());
+        switch (wanted.from()) {
+            case OutputQuery.From.Place(var text) -> out.setPlace(text);
+            case OutputQuery.From.Last(var lines) -> out.setLast(lines);
+            case OutputQuery.From.Start() -> out.setStart(true);
+        }
+        return out.build();
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}

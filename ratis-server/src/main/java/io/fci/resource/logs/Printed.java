@@ -1,0 +1,147 @@
+package io.fci.resource.logs;
+
+import io.fci.core.state.Names;
+import io.fci.core.state.OcfAgent;
+import io.fci.time.Clock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the processes of this node printed. Safe for use by any thread.
+public final class Printed {
+    /// Resources that are asked for at once: as many as a group has.
+    static final int MOST_WANTED = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Printed.class);
+
+    /// Whoever waits for a reason wants to act on it: without the words, if the disk does not give them.
+    private static final long PATIENCE_MILLIS = 100;
+    private static final int MOST_WORDS = 3;
+    private static final int MOST_CHARACTERS = 300;
+    private static final int READ_BYTES = 16 << 10;
+    /// As a variable may have.
+    private static final int LONGEST_SECRET = 4 << 10;
+
+    /// Of all resources of an answer together, and the least of each.
+    private static final int MOST_BYTES = 1 << 20;
+    private static final int LEAST_BYTES = 8 << 10;
+
+    /// A line that has no end after this time is one all the same: a question, for instance.
+    private static final long SETTLED_MILLIS = 200;
+
+    private final Path directory;
+    private final Clock clock;
+    private final Map<Resource, Place> starts = new ConcurrentHashMap<>();
+
+    private record Resource(String group, String name) {}
+
+    /// @param data directory of the node
+    public Printed(Path data, Clock clock) {
+        this.directory = data.resolve("output");
+        this.clock = clock;
+    }
+
+    /// Where nothing runs, and so no file ever is.
+    public static Printed nowhere(Clock clock) {
+        return new Printed(Path.of("/nonexistent"), clock);
+    }
+
+    /// A process of the resource is about to start: what was printed before is not its own.
+    public void starts(String group, String resource) {
+        var key = new Resource(group, resource);
+        try {
+            starts.put(key, file(group, resource).end());
+        } catch (IOException e) {
+            LOG.info("what {} of {} prints will not be told: {}", resource, group, e.toString());
+            starts.remove(key);
+        }
+    }
+
+    private OutputFile file(String group, String resource) {
+        return new OutputFile(directory, group, resource);
+    }
+
+    /// What the resource's process printed last, to follow the sentence that says how it ended; empty when it printed nothing. Never
+    /// waits for a disk for long.
+    ///
+    /// @param discreet takes out what not everybody may read; empty: it cannot tell
+    public CompletableFuture<String> lastWords(String group, String resource, UnaryOperator<String> discreet) {
+        return CompletableFuture
+                .supplyAsync(() -> words(group, resource, discreet),
+                        task -> Thread.ofVirtual().name("last words").start(task))
+                .completeOnTimeout("", PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private String words(String group, String resource, UnaryOperator<String> discreet) {
+        var start = starts.get(new Resource(group, resource));
+        if (start == null) {
+            return "";
+        }
+        try {
+            var lines = whole(file(group, resource).last(start, READ_BYTES)).stream().map(String::strip)
+                    .filter(line -> !line.isEmpty()).toList();
+            // Before it is cut, which could leave a part.
+            var shown = lines.isEmpty() ? "" : discreet.apply(String.join("\n", lines));
+            var reason = OcfAgent.reason(shown.lines());
+            return shown.isEmpty()
+                    ? ""
+                    : reason.isPresent()
+                            ? ": " + shortened(List.of(reason.get()))
+                            : "; it printed last: " + shortened(shown.lines().toList());
+        } catch (IOException e) {
+            LOG.info("what {} of {} printed last is not known: {}", resource, group, e.toString());
+            return "";
+        }
+    }
+
+    /// What is read may begin within a secret, of which nobody could know the rest.
+    private static List<String> whole(byte[] read) {
+        var lines = new ArrayList<>(Text.lines(read));
+        if (read.length == READ_BYTES) {
+            var first = lines.getFirst();
+            lines.set(0, first.length() <= LONGEST_SECRET ? "" : Names.end(first, first.length() - LONGEST_SECRET));
+        }
+        return lines;
+    }
+
+    private static String shortened(List<String> lines) {
+        var text = String.join(" / ", lines.subList(Math.max(0, lines.size() - MOST_WORDS), lines.size()));
+        return text.length() <= MOST_CHARACTERS ? text : "..." + Names.end(text, MOST_CHARACTERS - 3);
+    }
+
+    /// In the order in which they are wanted. Waits for the disk.
+    ///
+    /// @throws IllegalArgumentException a place is none
+    public List<OutputExcerpt> read(String group, List<OutputQuery> wanted) throws IOException {
+        int most = Math.max(LEAST_BYTES, MOST_BYTES / Math.max(1, wanted.size()));
+        var told = new ArrayList<OutputExcerpt>();
+        for (var each : wanted) {
+            told.add(read(group, each, most));
+        }
+        return told;
+    }
+
+    private OutputExcerpt read(String group, OutputQuery wanted, int most) throws IOException {
+        var file = file(group, wanted.resource());
+        long written = file.written();
+        boolean settled = clock.wallMillis() - written >= SETTLED_MILLIS;
+        var part = switch (wanted.from()) {
+            case OutputQuery.From.Last(var lines) -> file.last(lines, most, settled);
+            case OutputQuery.From.Place(var text) -> file.next(Place.parse(text).orElseThrow(
+                    () -> new IllegalArgumentException("'" + text + "' is no place in an output")), most, settled);
+            case OutputQuery.From.Start() -> {
+                var start = starts.get(new Resource(group, wanted.resource()));
+                yield file.next(start == null ? file.end() : start, most, settled);
+            }
+        };
+        return new OutputExcerpt(wanted.resource(), part.lines(), part.next().text(), written, part.more());
+    }
+}

@@ -1,0 +1,84 @@
+package io.fci.resource.ocf;
+
+import io.fci.core.state.Node;
+import io.fci.proto.journal.OcfAgentsGrpc;
+import io.fci.proto.journal.OcfAgentsGrpc.OcfAgentsBlockingStub;
+import io.fci.proto.journal.OcfAgentsProto.DescribeAgentRequest;
+import io.fci.proto.journal.OcfAgentsProto.ListAgentsRequest;
+import io.fci.resource.exec.Metadata;
+import io.fci.resource.exec.ProgramFailed;
+import io.fci.transport.PeerChannels;
+import io.grpc.StatusRuntimeException;
+import io.netty.handler.ssl.SslContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Asks nodes for their OCF agents, this one like the others. Safe for use by any thread.
+public final class AgentsOfNodes implements AutoCloseable {
+    private static final long LIST_MILLIS = 3_000;
+    /// Longer than an agent may take.
+    private static final long DESCRIBE_MILLIS = 15_000;
+
+    private final String clusterId;
+    private final PeerChannels channels;
+
+    public sealed interface Answer<T> {
+        record Said<T>(T said) implements Answer<T> {}
+
+        /// @param why "n3 does not answer"
+        record None<T>(String why) implements Answer<T> {}
+    }
+
+    /// @param callingPacemaker those of the agents that call commands of Pacemaker
+    public record Listing(List<String> agents, List<String> callingPacemaker) {}
+
+    private interface Question<T> {
+        T ask(OcfAgentsBlockingStub node) throws ProgramFailed;
+    }
+
+    /// @param tls asked for each connection to a node; empty: plain text
+    public AgentsOfNodes(String clusterId, Supplier<Optional<SslContext>> tls) {
+        this.clusterId = clusterId;
+        this.channels = new PeerChannels(tls);
+    }
+
+    /// Which ones it has, by provider and type. There is an answer within three seconds.
+    public CompletableFuture<Answer<Listing>> list(Node node) {
+        var request = ListAgentsRequest.newBuilder().setClusterId(clusterId).build();
+        return ask(node, LIST_MILLIS, it -> {
+            var reply = it.listAgents(request);
+            return new Listing(reply.getAgentsList(), reply.getCallingPacemakerList());
+        });
+    }
+
+    /// What one of them says of itself.
+    public CompletableFuture<Answer<Metadata>> describe(Node node, String agent) {
+        var request = DescribeAgentRequest.newBuilder().setClusterId(clusterId).setAgent(agent).build();
+        return ask(node, DESCRIBE_MILLIS, it -> Metadata.parse(it.describeAgent(request).getDescription()));
+    }
+
+    private <T> CompletableFuture<Answer<T>> ask(Node node, long millis, Question<T> question) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                var stub = OcfAgentsGrpc.newBlockingStub(channels.to(node.addresses().api()));
+                return new Answer.Said<>(question.ask(stub.withDeadlineAfter(millis, TimeUnit.MILLISECONDS)));
+            } catch (ProgramFailed e) {
+                return new Answer.None<>("on " + node.name() + " " + e.getMessage());
+            } catch (StatusRuntimeException e) {
+                return new Answer.None<>(switch (e.getStatus().getCode()) {
+                    case UNIMPLEMENTED -> node.name() + " runs a release that does not tell its OCF agents";
+                    case FAILED_PRECONDITION -> "on " + node.name() + " " + e.getStatus().getDescription();
+                    default -> node.name() + " does not answer";
+                });
+            }
+        }, task -> Thread.ofVirtual().name("ocf agents").start(task));
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}

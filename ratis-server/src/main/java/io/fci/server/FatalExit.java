@@ -1,0 +1,91 @@
+package io.fci.server;
+
+import io.fci.consensus.ratis.RaftJournal;
+import io.fci.consensus.ratis.support.Fatal;
+import io.fci.node.NodeLife;
+import io.fci.transport.guard.GuardLink;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// How a daemon that cannot go on ends itself. A replica or a loop that stands still must not look alive.
+///
+/// What it ends for may be a disk that stands still, and its log may be written there. So each step is bounded, the first one
+/// is the one that counts for the groups, and the process falls silent before it ends: the kernel may not let it.
+final class FatalExit {
+    private static final Logger LOG = LoggerFactory.getLogger(FatalExit.class);
+    private static final int SOFTWARE = 70;
+    private static final int AGAIN = 75;
+    private static final long LINE_MILLIS = 200;
+    private static final long LEAVING_MILLIS = 2_500;
+
+    private final AtomicBoolean begun = new AtomicBoolean();
+    private volatile Optional<GuardLink> guard = Optional.empty();
+    private volatile Optional<RaftJournal> journal = Optional.empty();
+
+    /// @param link its guard starts a new daemon when it is closed
+    /// @param replica has the others told why this node ends
+    void of(GuardLink link, RaftJournal replica) {
+        guard = Optional.of(link);
+        journal = Optional.of(replica);
+    }
+
+    /// Does not return.
+    void because(Throwable why) {
+        if (!begun.compareAndSet(false, true)) {
+            park();
+        }
+        guard.ifPresent(link -> leave(link, why));
+        within(LINE_MILLIS, () -> say(why));
+        if (why instanceof Fatal.Ended) {
+            journal.ifPresent(replica -> within(LEAVING_MILLIS, () -> replica.leave(why.getMessage())));
+        }
+        try {
+            OpenSockets.end();
+        } catch (IOException e) {
+            within(LINE_MILLIS, () -> LOG.warn("this daemon ends with its sockets open: {}", e.getMessage()));
+        }
+        Runtime.getRuntime().halt(why instanceof NodeLife.Superseded ? AGAIN : SOFTWARE);
+    }
+
+    /// The next daemon takes over what runs here, unless it would have the same log on the same disk, and fail as this one does.
+    private static void leave(GuardLink link, Throwable why) {
+        if (why instanceof Fatal.Ended) {
+            link.giveUp(why.getMessage());
+        } else {
+            link.close();
+        }
+    }
+
+    private static void say(Throwable why) {
+        if (why instanceof NodeLife.Superseded) {
+            LOG.error("{}", why.getMessage());
+        } else if (why instanceof Fatal.Ended) {
+            LOG.error("this daemon stops: {}", why.getMessage());
+        } else {
+            LOG.error("this daemon stops: {}", why.getMessage(), why);
+        }
+    }
+
+    private static void within(long millis, Runnable step) {
+        try {
+            Thread.ofPlatform().daemon().name("ending").start(step).join(millis);
+        } catch (InterruptedException e) {
+            // It ends all the same, and the other steps are as short.
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Somebody else ends the process already.
+    private static void park() {
+        while (true) {
+            try {
+                Thread.sleep(LEAVING_MILLIS);
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,322 @@
+package io.fci.server;
+
+import io.fci.api.ApiServer;
+import io.fci.api.StartFailed;
+import io.fci.cluster.fencing.AgentDirectory;
+import io.fci.cluster.fencing.FenceAgents;
+import io.fci.cluster.fencing.Fencer;
+import io.fci.cluster.leader.Followers;
+import io.fci.cluster.leader.LeadershipTransfer;
+import io.fci.cluster.leader.Timekeeper;
+import io.fci.cluster.liveness.Losses;
+import io.fci.config.NodeConfig;
+import io.fci.consensus.Journal;
+import io.fci.consensus.Soundness;
+import io.fci.consensus.ratis.RaftJournal;
+import io.fci.consensus.ratis.leader.LeaderDuties;
+import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.core.Cluster;
+import io.fci.core.state.Node;
+import io.fci.dns.server.DnsAnswers;
+import io.fci.dns.server.DnsServer;
+import io.fci.dns.server.Zone;
+import io.fci.dns.update.Publishing;
+import io.fci.network.Interfaces;
+import io.fci.network.Near;
+import io.fci.network.Settling;
+import io.fci.network.arp.Hardware;
+import io.fci.network.arp.MemberMachines;
+import io.fci.network.arp.Others;
+import io.fci.network.arp.Rivals;
+import io.fci.network.arp.SightService;
+import io.fci.network.arp.Sights;
+import io.fci.network.connections.ClientNetworks;
+import io.fci.network.connections.ClientsService;
+import io.fci.network.connections.Remembered;
+import io.fci.network.connections.Telling;
+import io.fci.node.Departure;
+import io.fci.node.GuardVoice;
+import io.fci.node.Monitor;
+import io.fci.node.NodeLife;
+import io.fci.node.preflight.Inspection;
+import io.fci.node.preflight.NeedsService;
+import io.fci.node.preflight.Stock;
+import io.fci.node.preflight.Survey;
+import io.fci.node.probe.ProbeLoop;
+import io.fci.resource.logs.OutputService;
+import io.fci.resource.logs.Outputs;
+import io.fci.resource.logs.Printed;
+import io.fci.resource.ocf.AgentsOfNodes;
+import io.fci.resource.ocf.InstalledAgents;
+import io.fci.resource.ocf.OcfAgentsService;
+import io.fci.resource.systemd.UnitStates;
+import io.fci.server.warmup.Rehearsal;
+import io.fci.time.Clock;
+import io.fci.time.SystemClock;
+import io.fci.transport.guard.GuardLink;
+import io.fci.transport.guard.GuardProbes;
+import io.fci.transport.tls.Credentials;
+import io.fci.transport.tls.Unusable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One node's daemon: builds its parts, connects them and starts them in order. The only wiring; nothing is decided here.
+public final class FciServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FciServer.class);
+    private static final int AGAIN = 75;
+    /// A machine that is busy for longer has better things to do.
+    private static final Duration REHEARSAL = Duration.ofSeconds(5);
+    /// A node that is not up by then has somebody to wait for.
+    private static final long UP_SECONDS = 10;
+    /// A silent node holds up the creation of a group for so long. Clients give up an attempt after two seconds.
+    private static final Duration SURVEY = Duration.ofSeconds(1);
+
+    private final NodeConfig config;
+    private final boolean rehearses;
+    private final Clock clock = new SystemClock();
+    private final FatalExit ending = new FatalExit();
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
+    /// Why the daemon cannot serve: one sentence that names the thing and the way out.
+    public static final class CannotServe extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        CannotServe(Exception cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    /// @param rehearses does first what a leader does in its worst moment, so that a build can record what that needs
+    public FciServer(NodeConfig config, boolean rehearses) {
+        this.config = config;
+        this.rehearses = rehearses;
+    }
+
+    /// What nearly every part needs.
+    private record Shared(Optional<Credentials> credentials, RaftJournal journal, GuardLink guard, FenceAgents agents,
+            Printed printed, Stock stock, ClientNetworks networks, UnitStates units) {}
+
+    /// Returns when the node serves its API and takes part in the log; the first start waits for all nodes. It takes part in
+    /// running groups as soon as the cluster has a leader.
+    public void start() throws CannotServe {
+        try {
+            RaftJournal.awaitRoom(config, clock);
+            var leading = new Leading();
+            var news = new GuardNews(clock);
+            var shared = connect(leading, news);
+            var others = new Others(config.node(), config.clusterId().toString(),
+                    Credentials.forPeers(shared.credentials()));
+            var neighbours = new Neighbours(shared.guard(),
+                    new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
+                    new Remembered(), shared.networks());
+            serveApi(shared, news, neighbours);
+            var dns = answerNames(shared);
+            var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
+                    shared.printed(), clock, ending::because));
+            var publishing = publishNames(shared);
+            var followers = new Followers(config.node(), shared.journal(), shared.journal(),
+                    shared.journal().patience());
+            var rivals = keep(new Rivals(config.node(), shared.journal(), shared.guard(), clock, neighbours::whoHas,
+                    ending::because));
+            var losses = keep(new Losses(config.node(), shared.journal(), shared.journal(), shared.guard(), clock,
+                    shared.journal().answer()));
+            var life = keepLife(shared, losses, () -> Stream.of(dns.concerns(),
+                    publishing.map(Publishing::concerns).orElse(List.of()),
+                    shared.credentials().map(Credentials::concerns).orElse(List.of()), monitor.notable(),
+                    monitor.overlooked(), shared.networks().concerns(),
+                    followers.concerns(), rivals.concerns()).flatMap(List::stream).toList());
+            shared.networks().start(life::network, ending::because);
+            var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
+            leading.tell(losses::leading);
+            talkToOtherNodes(shared, others);
+            keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
+            keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()), shared.units(),
+                    clock, ending::because));
+            keep(new Soundness(shared.journal()::state));
+            var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));
+            news.tell(monitor, life, losses, transfer(shared, losses), followers,
+                    new Timekeeper(shared.journal(), clock),
+                    new GuardVoice(config.node(), shared.journal()), departure);
+            open(shared);
+            takePart(shared, () -> {
+                dns.ready();
+                publishing.ifPresent(Publishing::ready);
+                life.ready();
+                fencer.start();
+            });
+        } catch (IOException | CannotStart | StartFailed | Unusable e) {
+            throw new CannotServe(e);
+        }
+    }
+
+    /// The log, which is not opened yet, and the guard, which is not called yet.
+    private Shared connect(Leading leading, GuardNews news) throws IOException, Unusable {
+        var credentials = Credentials.of(config, clock);
+        credentials.ifPresent(this::keep);
+        var journal = keep(new RaftJournal(config, Cluster::apply, clock, leading, ending::because, credentials));
+        var guard = keep(new GuardLink(config.run().resolve("guard.sock"), news, journal::applies,
+                clock::monotonicNanos, ending::because));
+        ending.of(guard, journal);
+        var units = keep(UnitStates.ofThisMachine());
+        var networks = keep(new ClientNetworks(config.node(), config.address(), config.clusterId().toString(),
+                journal::state, guard, Credentials.forPeers(credentials)));
+        return new Shared(credentials, journal, guard,
+                new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
+                new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units);
+    }
+
+    private void serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
+        var journal = shared.journal();
+        var clusterId = config.clusterId().toString();
+        var peers = Credentials.forPeers(shared.credentials());
+        keep(ApiServer.start(config, shared.credentials(), journal, neighbours,
+                new LeaseOfGuard(shared.guard(), news), shared.agents()::objection,
+                keep(new Outputs(config.node(), clusterId, shared.printed(), peers)),
+                keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,
+                List.of(journal.forwardService(),
+                        new ClientsService(clusterId, neighbours.clients(),
+                                node -> journal.state().node(node).isPresent()),
+                        shared.networks().service(),
+                        new SightService(clusterId, shared.guard()),
+                        new NeedsService(clusterId, shared.stock()),
+                        new OutputService(clusterId, shared.printed()),
+                        new OcfAgentsService(clusterId, InstalledAgents.ofThisMachine()))));
+    }
+
+    private DnsServer answerNames(Shared shared) throws IOException {
+        return keep(new DnsServer(new InetSocketAddress(config.address(), config.ports().dns()), config.dns().listen(),
+                shared.journal()::state, new DnsAnswers(Zone.of(config)), clock,
+                new Near(clock, config.demoLoopback())::test));
+    }
+
+    private Optional<Publishing> publishNames(Shared shared) throws IOException {
+        return config.dns().update().isEmpty()
+                ? Optional.empty()
+                : Optional.of(keep(new Publishing(config.node(), config.dns().update().get(), shared.journal(), clock,
+                        ending::because)));
+    }
+
+    private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns) {
+        var settling = new Settling();
+        var interfaces = new Interfaces(config.demoLoopback());
+        return keep(new NodeLife(config.node(), shared.journal(), shared.guard(), clock,
+                () -> Interfaces.forGroups(
+                        shared.networks().reachable(settling.with(interfaces.working(), clock.monotonicNanos())),
+                        config.network().internal(), config.address()),
+                concerns, new NodeLife.Surroundings(losses::decides,
+                        incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis()),
+                ending::because));
+    }
+
+    /// What nodes tell and ask each other outside of the log.
+    private void talkToOtherNodes(Shared shared, Others others) {
+        var clusterId = config.clusterId().toString();
+        var tls = Credentials.forPeers(shared.credentials());
+        keep(new Telling(config.node(), clusterId, shared.journal(), tls, clock, ending::because));
+        keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others, Hardware::ofThisMachine,
+                ending::because));
+    }
+
+    private LeadershipTransfer transfer(Shared shared, Losses losses) {
+        return new LeadershipTransfer(config.node(), shared.journal(), shared.journal(), losses::unheard, clock,
+                shared.journal().patience());
+    }
+
+    private void open(Shared shared) throws CannotStart {
+        shared.guard().start();
+        if (rehearses) {
+            shared.journal().rehearse();
+        }
+        shared.journal().start();
+        LOG.info("node {} of cluster {} serves {}", config.node(), config.clusterName(),
+                config.addressesOf(config.node()).api());
+    }
+
+    /// @param begin names are answered and groups are run from then on
+    private void takePart(Shared shared, Runnable begin) {
+        keep(new FirstBarrier(shared.journal(), () -> catchUp(shared.journal()), () -> {
+            begin.run();
+            awaitUp(shared.journal());
+            rehearse();
+        }, ending::because)).start();
+    }
+
+    /// Until the cluster has this node, which it may need at once: the next failure of another one may stop everything. The rehearsal
+    /// would take the processor from that.
+    private void awaitUp(Journal journal) {
+        var up = new CountDownLatch(1);
+        try (var _ = journal.follow(change -> {
+            if (change.after().node(config.node()).filter(Node::isUp).isPresent()) {
+                up.countDown();
+            }
+        })) {
+            up.await(UP_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void rehearse() {
+        try {
+            Rehearsal.play(clock, REHEARSAL);
+        } catch (RuntimeException e) {
+            LOG.warn("the rehearsal failed; the first move of a group takes longer", e);
+        }
+    }
+
+    /// A replica that lost its log votes only in another process than the one that got it back.
+    private static void catchUp(RaftJournal journal) throws CannotStart, InterruptedException {
+        if (journal.catchesUp()) {
+            journal.catchUp();
+            LOG.info("this node has caught up; its next process votes");
+            Runtime.getRuntime().halt(AGAIN);
+        }
+    }
+
+    private <T extends AutoCloseable> T keep(T part) {
+        parts.push(part);
+        return part;
+    }
+
+    private static final class Leading implements LeaderDuties {
+        /// Leadership may come before everything is built; who is told later looks for himself then.
+        private volatile Runnable duty = () -> {};
+
+        void tell(Runnable listener) {
+            duty = listener;
+        }
+
+        @Override
+        public void leading(long term) {
+            LOG.info("this node leads, term {}", term);
+            duty.run();
+        }
+
+        @Override
+        public void notLeading() {
+            LOG.info("this node does not lead");
+        }
+    }
+
+    @Override
+    public void close() {
+        for (var part : parts) {
+            try {
+                part.close();
+            } catch (Exception e) {
+                LOG.warn("{} did not close", part, e);
+            }
+        }
+    }
+}

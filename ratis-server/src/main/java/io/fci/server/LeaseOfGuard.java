@@ -1,0 +1,31 @@
+package io.fci.server;
+
+import io.fci.api.service.OwnLease;
+import io.fci.guard.protocol.LeaseHealth;
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.HandsRefused;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks the guard, and knows what it said last.
+record LeaseOfGuard(Hands hands, GuardNews news) implements OwnLease {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseOfGuard.class);
+
+    @Override
+    public Optional<LeaseHealth> health() {
+        return news.health();
+    }
+
+    @Override
+    public Optional<Duration> left(long incarnation, String group, long epoch) {
+        try {
+            return Optional.of(hands.left(new GroupClaim(incarnation, group, epoch)));
+        } catch (HandsRefused e) {
+            LOG.debug("epoch {} of {} may not act: {}", epoch, group, e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

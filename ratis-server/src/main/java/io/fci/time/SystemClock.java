@@ -1,0 +1,14 @@
+package io.fci.time;
+
+/// The clocks of this machine.
+public final class SystemClock implements Clock {
+    @Override
+    public long monotonicNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+}

@@ -1,0 +1,5 @@
+/// What the daemon takes from the machine that is no effect: time. Deliberately absent: everything else.
+@NullMarked
+package io.fci.time;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,567 @@
+package io.fci.transport.guard;
+
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.DaemonCodec;
+import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.GuardCodec;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.ProbeRequest;
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Standing;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
+import io.fci.guard.protocol.Tunnelled;
+import io.fci.guard.protocol.WireException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The guard over its Unix socket. One thread connects, reads, and connects again; one sends the signs of life and one
+/// looks for those of the guard. Calls come from any thread and wait for their answer, at most as long as the guard itself may take.
+public final class GuardLink implements Hands, AutoCloseable {
+    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+    private static final Duration RECONNECT = Duration.ofMillis(100);
+    /// The guard gives up on a kill or a close after 5 s, and 8 of 256 waiting requests are done at a time.
+    private static final Duration ANSWER = Duration.ofSeconds(20);
+    private static final int WAITING = 1_024;
+    private static final int WHY_LENGTH = 500;
+    private static final long LAST_WORD_MILLIS = 200;
+    /// They may take long, and must leave room for everything else.
+    private static final int EXAMINATIONS = 256;
+
+    private final Path socket;
+    private final GuardEvents events;
+    private final BooleanSupplier alive;
+    private final LongSupplier nanos;
+    private final Consumer<Throwable> fatal;
+    private final Pulse pulse = new Pulse();
+    private final ExtendedTimeouts extensions = new ExtendedTimeouts();
+    private final AtomicLong ids = new AtomicLong();
+    private final Semaphore examinations = new Semaphore(EXAMINATIONS);
+    private final Map<Long, CompletableFuture<HandsAnswer>> pending = new ConcurrentHashMap<>();
+    private volatile Optional<Outgoing> connected = Optional.empty();
+    private volatile Profile profile = Profile.RELAXED;
+    /// That is connected.
+    private volatile Optional<UUID> guard = Optional.empty();
+    /// Those that know what [#lack] asks for, and do not.
+    private volatile Optional<UUID> telling = Optional.empty();
+    private volatile Optional<UUID> silent = Optional.empty();
+    private volatile boolean closed;
+
+    /// `nanos`: a steady clock. `alive` is asked before each sign of life: a daemon whose replica does not apply says false, counts as silent after
+    /// 10 s, and the guard replaces it.
+    /// `fatal` ends the process: without one of these threads it would only look alive.
+    public GuardLink(Path socket, GuardEvents events, BooleanSupplier alive, LongSupplier nanos,
+            Consumer<Throwable> fatal) {
+        this.socket = socket;
+        this.events = events;
+        this.alive = alive;
+        this.nanos = nanos;
+        this.fatal = fatal;
+    }
+
+    public void start() {
+        loop("guard link", this::run);
+        loop("guard heartbeat", this::beat);
+        loop("guard pulse", this::feel);
+    }
+
+    private void loop(String name, Runnable loop) {
+        Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler((_, why) -> fatal.accept(why)).start(loop);
+    }
+
+    /// What runs goes on for a while, for the next daemon.
+    @Override
+    public void close() {
+        closed = true;
+        connected.ifPresent(Outgoing::end);
+    }
+
+    /// No daemon can go on here soon: what runs here ends at once, and goes elsewhere. Takes a moment at most.
+    public void giveUp(String why) {
+        closed = true;
+        var last = GuardCodec.encode(new ToGuard.GiveUp(why.substring(0, Math.min(why.length(), WHY_LENGTH))));
+        connected.ifPresent(to -> {
+            try {
+                to.endWith(last, LAST_WORD_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                to.end();
+            }
+        });
+    }
+
+    @Override
+    public void adopt(UUID guard, long incarnation, long acceptorIncarnation, List<LeaseStanding> view)
+            throws HandsRefused {
+        call(() -> new HandsRequest.Adopt(guard, incarnation, acceptorIncarnation, wire(view)));
+    }
+
+    @Override
+    public void view(List<LeaseStanding> view) {
+        tell(new ToGuard.View(wire(view)));
+    }
+
+    @Override
+    public void emptied() {
+        tell(new ToGuard.Emptied());
+    }
+
+    @Override
+    public void ask(String node, long incarnation) {
+        tell(new ToGuard.Ask(node, incarnation));
+    }
+
+    @Override
+    public void revoke(String node, long incarnation) {
+        tell(new ToGuard.Revoke(node, incarnation));
+    }
+
+    @Override
+    public void probe(InetAddress address, int prefix, Optional<String> interfaceName) throws HandsRefused {
+        call(() -> new HandsRequest.Probe(address, prefix, interfaceName));
+    }
+
+    @Override
+    public Seen look(InetAddress address, int prefix, Optional<String> interfaceName) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.Look(address, prefix, interfaceName))) {
+            case HandsAnswer.Seen seen -> new Seen(seen.answers(), seen.remembered());
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    /// A guard of an earlier release, under which this daemon was started, hangs up at this question. So it is asked once.
+    @Override
+    public Optional<String> lack(String kind, String name) throws HandsRefused {
+        var asked = guard;
+        if (asked.isEmpty() || asked.equals(silent)) {
+            throw new HandsRefused(HandsRefused.Reason.UNREACHABLE, "no guard is there that tells what its machine has",
+                    Map.of());
+        }
+        try {
+            call(() -> new HandsRequest.Need(kind, name));
+            telling = asked;
+            return Optional.empty();
+        } catch (HandsRefused e) {
+            var lack = Optional.ofNullable(e.facts().get("lacks"));
+            if (lack.isPresent()) {
+                telling = asked;
+                return lack;
+            }
+            if (e.reason() == HandsRefused.Reason.UNREACHABLE && !asked.equals(telling)) {
+                silent = asked;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void announce(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
+        call(() -> new HandsRequest.Announce(wire(claim), resource, address));
+    }
+
+    @Override
+    public Duration left(GroupClaim claim) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.Left(wire(claim)))) {
+            case HandsAnswer.Left left -> Duration.ofNanos(left.nanos());
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public void keep(GroupClaim claim, String resource, Optional<String> memo) {
+        try {
+            tell(new ToGuard.Keep(wire(claim), resource, memo));
+        } catch (IllegalArgumentException e) {
+            // Longer than fits a message: the next daemon starts the resource anew.
+            tell(new ToGuard.Keep(wire(claim), resource, Optional.empty()));
+        }
+    }
+
+    @Override
+    public Remaining takeOver(long incarnation) throws HandsRefused {
+        var open = new ArrayList<GroupClaim>();
+        var resources = new ArrayList<Remaining.Resource>();
+        while (true) {
+            int known = resources.size();
+            switch (call(() -> new HandsRequest.TakeOver(incarnation, known))) {
+                case HandsAnswer.TakenOver(var places, var kept, var more) -> {
+                    places.forEach(place -> open.add(claim(place)));
+                    kept.forEach(each -> resources.add(new Remaining.Resource(claim(each.claim()), each.resource(),
+                            each.memo(), each.main().map(main -> new Remaining.Main(main.pid(), main.ended(),
+                                    main.status(), main.signal())))));
+                    if (!more) {
+                        return new Remaining(open, resources);
+                    }
+                }
+                case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.Refused _ ->
+                    throw mismatch();
+            }
+        }
+    }
+
+    @Override
+    public void open(GroupClaim claim) throws HandsRefused {
+        call(() -> new HandsRequest.Open(wire(claim)));
+    }
+
+    @Override
+    public long spawn(GroupClaim claim, String resource, MainProcess process) throws HandsRefused {
+        return switch (call(() -> wire(claim, resource, process))) {
+            case HandsAnswer.Spawned spawned -> spawned.pid();
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public Examined examine(GroupClaim claim, String resource, MainProcess program, Duration limit)
+            throws HandsRefused {
+        if (!examinations.tryAcquire()) {
+            throw new HandsRefused(HandsRefused.Reason.BUSY, EXAMINATIONS + " health checks are running", Map.of());
+        }
+        try {
+            return switch (call(() -> new HandsRequest.Examine(wire(claim, resource, program),
+                    Math.toIntExact(limit.toMillis())), ANSWER.plus(limit))) {
+                case HandsAnswer.Examined(var status, var signal, var late, var said) ->
+                    new Examined(status, signal, late, said);
+                case HandsAnswer.Done _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                    throw mismatch();
+            };
+        } finally {
+            examinations.release();
+        }
+    }
+
+    /// Sends a probe, whose own duration is bounded by `limit`.
+    HandsAnswer inspect(Supplier<ProbeRequest> probe, Duration limit) throws HandsRefused {
+        return call(() -> new HandsRequest.Inspect(probe.get()), ANSWER.plus(limit));
+    }
+
+    @Override
+    public Optional<Examined> undo(GroupClaim claim, String resource, Duration limit) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.Undo(wire(claim), resource, Math.toIntExact(limit.toMillis())),
+                ANSWER.plus(limit), () -> extension(claim, resource).isPositive())) {
+            case HandsAnswer.Done() -> Optional.empty();
+            case HandsAnswer.Examined(var status, var signal, var late, var said) ->
+                Optional.of(new Examined(status, signal, late, said));
+            case HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public Duration extension(GroupClaim claim, String resource) {
+        return extensions.remaining(claim, resource, nanos.getAsLong());
+    }
+
+    @Override
+    public Said listen(GroupClaim claim, String resource, Duration limit) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.Listen(wire(claim), resource, Math.toIntExact(limit.toMillis())),
+                ANSWER.plus(limit))) {
+            case HandsAnswer.Said(var well, var words) -> new Said(well, words);
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public String withoutSecrets(GroupClaim claim, String resource, String text) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.Hide(wire(claim), resource, text))) {
+            case HandsAnswer.Said(_, var words) -> words;
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public void signal(GroupClaim claim, String resource, int signo) throws HandsRefused {
+        call(() -> new HandsRequest.Signal(wire(claim), resource, signo));
+    }
+
+    @Override
+    public void kill(GroupClaim claim, String resource) throws HandsRefused {
+        call(() -> new HandsRequest.Kill(wire(claim), resource));
+    }
+
+    @Override
+    public void addAddress(GroupClaim claim, String resource, Address address) throws HandsRefused {
+        call(() -> new HandsRequest.AddAddress(wire(claim), resource, address.address(), address.prefix(),
+                address.interfaceName(), address.probe(), address.announcements(),
+                Math.toIntExact(address.announcePause().toMillis())));
+    }
+
+    @Override
+    public void removeAddress(GroupClaim claim, String resource, InetAddress address, boolean reset)
+            throws HandsRefused {
+        call(() -> new HandsRequest.RemoveAddress(wire(claim), resource, address, reset));
+    }
+
+    @Override
+    public boolean hasAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.CheckAddress(wire(claim), resource, address))) {
+            case HandsAnswer.Checked checked -> checked.present();
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public void fence(GroupClaim claim, String resource) throws HandsRefused {
+        call(() -> new HandsRequest.Fence(wire(claim), resource));
+    }
+
+    @Override
+    public void confirmAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
+        call(() -> new HandsRequest.ConfirmAddress(wire(claim), resource, address));
+    }
+
+    @Override
+    public void tickle(GroupClaim claim, String resource, InetAddress address, List<Peer> peers)
+            throws HandsRefused {
+        call(() -> new HandsRequest.Tickle(wire(claim), resource, address, peers.stream()
+                .map(peer -> new HandsRequest.Tickle.Peer(peer.port(), peer.remote(), peer.remotePort())).toList()));
+    }
+
+    @Override
+    public long openTunnel(GroupClaim claim, String resource, Tunnel tunnel) throws HandsRefused {
+        return switch (call(() -> new HandsRequest.OpenTunnel(wire(claim), resource, switch (tunnel.how()) {
+            case ISATAP -> Tunnelled.ISATAP;
+            case SIX_TO_FOUR -> Tunnelled.SIX_TO_FOUR;
+        }, tunnel.local(), tunnel.address(), tunnel.router()))) {
+            case HandsAnswer.Spawned spawned -> spawned.pid();
+            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
+                throw mismatch();
+        };
+    }
+
+    @Override
+    public void close(GroupClaim claim) throws HandsRefused {
+        call(() -> new HandsRequest.Close(wire(claim)));
+    }
+
+    private interface Request {
+        HandsRequest make();
+    }
+
+    private HandsAnswer call(Request request) throws HandsRefused {
+        return call(request, ANSWER);
+    }
+
+    private HandsAnswer call(Request request, Duration patience) throws HandsRefused {
+        return call(request, patience, () -> false);
+    }
+
+    /// @param extended whether the guard has granted more time to the program that the answer waits for
+    private HandsAnswer call(Request request, Duration patience, BooleanSupplier extended) throws HandsRefused {
+        final byte[] bytes;
+        long id = ids.incrementAndGet();
+        try {
+            // A record that refuses its own values, or does not fit a message, is the caller's fault and no bug of ours.
+            bytes = GuardCodec.encode(new ToGuard.Request(id, request.make()));
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new HandsRefused(HandsRefused.Reason.INVALID, e.getMessage(), Map.of());
+        }
+        if (pending.size() >= WAITING) {
+            throw new HandsRefused(HandsRefused.Reason.BUSY, WAITING + " requests are waiting for the guard", Map.of());
+        }
+        var answer = new CompletableFuture<HandsAnswer>();
+        pending.put(id, answer);
+        try {
+            if (!connected.map(to -> to.offer(bytes)).orElse(false)) {
+                throw new ClosedChannelException();
+            }
+            return checked(await(answer, patience, extended));
+        } catch (TimeoutException e) {
+            throw new HandsRefused(HandsRefused.Reason.TIMEOUT,
+                    "the guard did not answer within " + patience.toSeconds() + " s; it may have done it", Map.of());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HandsRefused(HandsRefused.Reason.TIMEOUT, "interrupted while waiting for the guard", Map.of());
+        } catch (IOException | ExecutionException e) {
+            throw new HandsRefused(HandsRefused.Reason.UNREACHABLE, "the connection to the guard at " + socket
+                    + " is not there or has just ended; whatever was asked may have been done", Map.of());
+        } finally {
+            pending.remove(id);
+        }
+    }
+
+    private static HandsAnswer await(CompletableFuture<HandsAnswer> answer, Duration patience, BooleanSupplier extended)
+            throws TimeoutException, InterruptedException, ExecutionException {
+        for (var wait = patience;; wait = ANSWER) {
+            try {
+                return answer.get(wait.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (!extended.getAsBoolean()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static HandsAnswer checked(HandsAnswer answer) throws HandsRefused {
+        if (answer instanceof HandsAnswer.Refused refused) {
+            throw new HandsRefused(HandsRefused.Reason.valueOf(refused.reason().name()), refused.sentence(),
+                    refused.facts());
+        }
+        return answer;
+    }
+
+    private static HandsRefused mismatch() {
+        return new HandsRefused(HandsRefused.Reason.SYSTEM, "the guard answered something else than what was asked",
+                Map.of());
+    }
+
+    /// What needs no answer is lost with a broken connection; the caller says it again to the next one.
+    private void tell(ToGuard message) {
+        connected.ifPresent(to -> to.offer(GuardCodec.encode(message)));
+    }
+
+    private void beat() {
+        while (!closed) {
+            if (connected.isPresent() && alive.getAsBoolean()) {
+                tell(new ToGuard.Heartbeat());
+            }
+            LockSupport.parkNanos(HEARTBEAT.toNanos());
+        }
+    }
+
+    /// As often as the guard says that it lives.
+    private void feel() {
+        while (!closed) {
+            LockSupport.parkNanos(profile.renewNanos());
+            events.quiet(pulse.look(nanos.getAsLong()));
+        }
+    }
+
+    private void run() {
+        boolean said = false;
+        while (!closed) {
+            try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+                var outgoing = new Outgoing(channel);
+                outgoing.offer(GuardCodec.encode(new ToGuard.Hello(Frames.VERSION, ProcessHandle.current().pid())));
+                connected = Optional.of(outgoing);
+                said = false;
+                while (true) {
+                    var message = DaemonCodec.decode(Frames.read(channel));
+                    pulse.heard(nanos.getAsLong());
+                    // A daemon that ends asks for no other life because the guard says that this one is over.
+                    if (!closed || message instanceof ToDaemon.Reply) {
+                        report(message);
+                    }
+                }
+            } catch (IOException | WireException e) {
+                ended(String.valueOf(e.getMessage()), said);
+                said = true;
+            }
+            LockSupport.parkNanos(RECONNECT.toNanos());
+        }
+    }
+
+    /// Said once per connection, not once per attempt to connect again.
+    private void ended(String why, boolean said) {
+        connected.ifPresent(Outgoing::end);
+        guard = Optional.empty();
+        connected = Optional.empty();
+        pending.values().forEach(answer -> answer.completeExceptionally(new ClosedChannelException()));
+        if (!said) {
+            events.disconnected(why);
+        }
+    }
+
+    private void report(ToDaemon message) {
+        switch (message) {
+            case ToDaemon.Welcome m -> {
+                profile = m.profile();
+                guard = Optional.of(m.guard());
+                events.welcome(m.guard(), m.holds(), m.profile(), m.realTime(), m.demoLoopback(), m.tunnels(),
+                        m.concerns(), m.voters());
+            }
+            case ToDaemon.LeaseHeld m -> events.leaseHeld(m.incarnation(), Duration.ofMillis(m.unattendedMillis()));
+            case ToDaemon.LeaseLost m -> events.leaseLost(m.incarnation(), m.why());
+            case ToDaemon.TornDown m -> events.tornDown(m.incarnation(), m.why(), m.steps().stream()
+                    .map(step -> new GuardEvents.Step(step.what(), Duration.ofNanos(step.micros() * 1_000))).toList());
+            case ToDaemon.Silent m ->
+                events.silent(m.acceptor(), m.acceptorIncarnation(), m.node(), m.incarnation(),
+                        Duration.ofMillis(m.ageMillis()));
+            case ToDaemon.Attest m ->
+                events.attest(m.acceptor(), m.acceptorIncarnation(), m.node(), m.incarnation(),
+                        Duration.ofMillis(m.ageMillis()));
+            case ToDaemon.Heard m -> events.heard(m.acceptor(), m.node(), m.incarnation());
+            case ToDaemon.Dead m -> events.dead(m.node(), m.incarnation());
+            case ToDaemon.Exited m ->
+                events.exited(m.group(), m.epoch(), m.resource(), m.pid(), m.status(), m.signal());
+            case ToDaemon.HandedOver m -> events.handedOver(m.group(), m.epoch(), m.resource());
+            case ToDaemon.TimeoutExtended m ->
+                events.timeoutExtended(m.group(), m.epoch(), m.resource(), extensions.update(m, nanos.getAsLong()));
+            case ToDaemon.AddressLost m -> events.addressLost(m.group(), m.epoch(), m.resource(), m.address());
+            case ToDaemon.Superseded _ -> {
+                // Connected again, this one would supersede the newer in its turn.
+                closed = true;
+                events.superseded();
+            }
+            case ToDaemon.Reach m -> events.reach(m.majority(), m.unanswered());
+            case ToDaemon.ShutDown m -> events.shutDown(Duration.ofMillis(m.millis()));
+            case ToDaemon.Health m -> events.health(m.health());
+            case ToDaemon.Reply m -> Optional.ofNullable(pending.remove(m.id()))
+                    .ifPresent(answer -> answer.complete(m.answer()));
+            case ToDaemon.Alive _ -> {
+                // Being heard is all it says.
+            }
+        }
+    }
+
+    private static GroupClaim claim(Claim claim) {
+        return new GroupClaim(claim.incarnation(), claim.group(), claim.epoch());
+    }
+
+    private static Claim wire(GroupClaim claim) {
+        return new Claim(claim.incarnation(), claim.group(), claim.epoch());
+    }
+
+    static HandsRequest.Spawn wire(GroupClaim claim, String resource, MainProcess process) {
+        return new HandsRequest.Spawn(wire(claim), resource, process.argv(), process.environment(), process.user(),
+                process.directory(), switch (process.beginning()) {
+                    case Beginning.Started() -> new HandsRequest.Started();
+                    case Beginning.Forked(var pidFile) -> new HandsRequest.Forked(pidFile);
+                    case Beginning.Completed(var undo, var limit) ->
+                        new HandsRequest.Completed(undo, Math.toIntExact(limit.toMillis()));
+                    case Beginning.Attending(var undo, var limit) ->
+                        new HandsRequest.Attending(undo, Math.toIntExact(limit.toMillis()));
+                    case Beginning.Notified(var watchdog) -> new HandsRequest.Notified(watchdog.toMillis());
+                }, wire(process.terms()));
+    }
+
+    private static HandsRequest.Terms wire(Terms terms) {
+        return new HandsRequest.Terms(terms.environmentFiles(), terms.limits(), terms.nice(),
+                terms.memoryMax().orElse(0), terms.pidsMax().orElse(0));
+    }
+
+    private static List<Standing> wire(List<LeaseStanding> view) {
+        return view.stream().map(of -> new Standing(of.node(), of.incarnation(), of.over())).toList();
+    }
+}

@@ -1,0 +1,63 @@
+package io.fci.transport.guard;
+
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.ProbeRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Read-only questions to the guard about resources. A search returns its finding as text that follows the node's name.
+public final class GuardProbes {
+    private final GuardLink link;
+
+    public GuardProbes(GuardLink link) {
+        this.link = link;
+    }
+
+    public Optional<String> findAddress(String literal) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindAddress(literal));
+    }
+
+    public Optional<String> findMount(String device, String directory, String type, String options)
+            throws HandsRefused {
+        return find(() -> new ProbeRequest.FindMount(device, directory, type, options));
+    }
+
+    /// Two resources use the same storage if they have an identity in common.
+    public Set<String> identifyStorage(String device, String directory, String type, String options)
+            throws HandsRefused {
+        return identities(
+                () -> new ProbeRequest.IdentifyStorage(new ProbeRequest.FindMount(device, directory, type, options)));
+    }
+
+    public Set<String> identifyUnit(String unit) throws HandsRefused {
+        return identities(() -> new ProbeRequest.IdentifyUnit(unit));
+    }
+
+    private Set<String> identities(Supplier<ProbeRequest> request) throws HandsRefused {
+        return find(request).orElse("").lines().collect(Collectors.toUnmodifiableSet());
+    }
+
+    public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindProcess(GuardLink.wire(claim, resource, program)));
+    }
+
+    public Optional<String> findUncontained(String group, String resource) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindUncontained(group, resource));
+    }
+
+    /// Runs a probe program, which the guard kills after `limit`. The claim only names the group.
+    public Examined run(GroupClaim claim, String resource, MainProcess program, Duration limit) throws HandsRefused {
+        var exit = (HandsAnswer.Examined) link.inspect(() -> new ProbeRequest.Run(new HandsRequest.Examine(
+                GuardLink.wire(claim, resource, program), Math.toIntExact(limit.toMillis()))), limit);
+        return new Examined(exit.status(), exit.signal(), exit.late(), exit.said());
+    }
+
+    private Optional<String> find(Supplier<ProbeRequest> request) throws HandsRefused {
+        var answer = (HandsAnswer.Said) link.inspect(request, Duration.ZERO);
+        return answer.well() ? Optional.empty() : Optional.of(answer.words());
+    }
+}

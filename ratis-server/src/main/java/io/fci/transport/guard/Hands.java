@@ -1,0 +1,129 @@
+package io.fci.transport.guard;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/// The machine as an agent may touch it. Calls block, for a bounded time: make them from virtual threads, as many at a
+/// time as there is work. Each is checked by the guard at the moment of doing: incarnation current, lease valid, epoch
+/// not released. Two implementations: [GuardLink] and, in tests, a fake.
+public interface Hands {
+    int MOST_PEERS = 1_000;
+
+    /// The daemon has applied the GuardUp that names the guard `guard`: this node's is `incarnation`, the guard's as an
+    /// acceptor `acceptorIncarnation` (0: none), and the log says `view` of every node. The lease is not held yet when this
+    /// returns: [GuardEvents#leaseHeld] says when. Repeating it for the incarnation that the guard holds changes nothing.
+    void adopt(UUID guard, long incarnation, long acceptorIncarnation, List<LeaseStanding> view) throws HandsRefused;
+
+    /// After every change of an incarnation. Does not block and is repeated by the caller after a reconnect.
+    void view(List<LeaseStanding> view);
+
+    /// Nothing runs here any more, and the guard, which was told to end, may do so. Does not block.
+    void emptied();
+
+    /// Leader only: every acceptor's guard is asked to attest that (node, incarnation) is silent. Does not block; answers
+    /// come as events, and a lost question is asked again by the caller while SILENT goes on.
+    void ask(String node, long incarnation);
+
+    /// An operator ordered that (node, incarnation) be refused: acceptors refuse it from now on. Does not block.
+    void revoke(String node, long incarnation);
+
+    /// Returns when nobody on the wire answered for the address; refused with ADDRESS_IN_USE and the hardware address of
+    /// whoever did. Changes nothing.
+    void probe(InetAddress address, int prefix, Optional<String> interfaceName) throws HandsRefused;
+
+    /// Where this node sees an address; waits some milliseconds for the wire. Changes nothing.
+    Seen look(InetAddress address, int prefix, Optional<String> interfaceName) throws HandsRefused;
+
+    /// What this machine lacks, in words that follow its name, as a start would be refused for it; empty: it has that. Changes nothing.
+    ///
+    /// @param kind what it is: USER, PROGRAM, DIRECTORY, ENVIRONMENT_FILE, LIMIT or INTERFACE
+    Optional<String> lack(String kind, String name) throws HandsRefused;
+
+    /// How long what runs for this claim may still act, counted from when this was called. Refused when it may not.
+    Duration left(GroupClaim claim) throws HandsRefused;
+
+    /// What the guard goes on running when this daemon ends, the next one finds with this memo ([#takeOver]). What has none is ended then, and
+    /// nothing has one any more as soon as it is stopped. Does not block.
+    ///
+    /// @param memo for the next daemon; the guard does not read it. Empty: the resource is not online any more
+    void keep(GroupClaim claim, String resource, Optional<String> memo);
+
+    /// What runs here under this incarnation, which the guard held before this daemon offered it. From now on it is this daemon's to look
+    /// after.
+    Remaining takeOver(long incarnation) throws HandsRefused;
+
+    /// Creates the place where the processes of this claim live. Repeating it changes nothing.
+    void open(GroupClaim claim) throws HandsRefused;
+
+    /// Starts the main process and answers its process id; [GuardEvents#exited] reports its end. Output is appended to
+    /// the bounded file `<data>/output/<group>/<resource>.log`.
+    long spawn(GroupClaim claim, String resource, MainProcess process) throws HandsRefused;
+
+    /// Runs a program that looks whether the resource is well, beside its main process, and returns when it has ended. It is ended after
+    /// `limit`. One at a time of each resource.
+    Examined examine(GroupClaim claim, String resource, MainProcess program, Duration limit) throws HandsRefused;
+
+    /// Takes back what the program of a resource did that was started as [Beginning.Completed], and returns how that went. It is ended after
+    /// `limit`.
+    ///
+    /// @return empty: there was nothing to take back
+    Optional<Examined> undo(GroupClaim claim, String resource, Duration limit) throws HandsRefused;
+
+    /// What is known of a process that was started as one that is not ready at once ([Beginning]). Returns when it is ready, or after
+    /// `limit`.
+    Said listen(GroupClaim claim, String resource, Duration limit) throws HandsRefused;
+
+    /// What the main process printed, without the secrets that it knows.
+    String withoutSecrets(GroupClaim claim, String resource, String text) throws HandsRefused;
+
+    /// Sends a signal to the main process.
+    void signal(GroupClaim claim, String resource, int signo) throws HandsRefused;
+
+    /// Kills every process of the resource and returns when none is left. A resource without processes is a success.
+    void kill(GroupClaim claim, String resource) throws HandsRefused;
+
+    /// Adds and announces an address. An address that this resource already has here is a success.
+    void addAddress(GroupClaim claim, String resource, Address address) throws HandsRefused;
+
+    /// Removes an address. One that is not there is a success.
+    ///
+    /// @param reset ends the TCP connections to it right before, whoever serves them, so that both sides see a reset
+    void removeAddress(GroupClaim claim, String resource, InetAddress address, boolean reset) throws HandsRefused;
+
+    /// Whether the address is on this node now, read from the kernel. Refused with NO_INTERFACE when it is on an interface over
+    /// which nobody reaches it, such as one without a carrier.
+    boolean hasAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused;
+
+    /// The whole node is to fence itself, because something of the resource is there although it was killed. The guard looks
+    /// itself, and never answers when it does. Refused with NOT_RUNNING when nothing is left, and with NOT_STOPPED when
+    /// the node is not configured to do more than kill.
+    void fence(GroupClaim claim, String resource) throws HandsRefused;
+
+    /// Returns when nobody else on the wire answered for an address that this resource has here; refused with
+    /// ADDRESS_IN_USE and the hardware address of whoever did.
+    void confirmAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused;
+
+    /// Tells everyone on the link once more that an address of this resource is here. One that is not there is a success.
+    void announce(GroupClaim claim, String resource, InetAddress address) throws HandsRefused;
+
+    /// Makes the peers of connections to the address that an earlier owner had notice that they are over.
+    ///
+    /// @param peers at most [#MOST_PEERS]
+    void tickle(GroupClaim claim, String resource, InetAddress address, List<Peer> peers) throws HandsRefused;
+
+    /// Makes an IPv6 tunnel with its address and starts the process that carries its packets, as the main process of the
+    /// resource; answers its process id. [#removeAddress] and [#kill] undo it.
+    long openTunnel(GroupClaim claim, String resource, Tunnel tunnel) throws HandsRefused;
+
+    /// Verifies that no process and no address of this claim is left and ends it: from then on every request for it
+    /// is refused. Only after this may Released be proposed. Refused with NOT_STOPPED when something is left.
+    void close(GroupClaim claim) throws HandsRefused;
+
+    /// How much longer the resource's program has asked to be waited for; zero if it has not. Does not block.
+    default Duration extension(GroupClaim claim, String resource) {
+        return Duration.ZERO;
+    }
+}

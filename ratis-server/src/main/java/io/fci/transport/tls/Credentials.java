@@ -1,0 +1,206 @@
+package io.fci.transport.tls;
+
+import io.fci.config.NodeConfig;
+import io.fci.config.NodeConfig.Tls;
+import io.fci.core.state.NodeName;
+import io.fci.time.Clock;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The certificate, the key and the authorities that this node uses on all its ports and for all its connections. Looks at their files
+/// every few seconds; what is new there counts for each connection that begins after that, in both directions. Safe for use by any
+/// thread.
+public final class Credentials implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
+    private static final int EVERY_SECONDS = 3;
+
+    static {
+        // A connection that resumes an earlier one shows no certificate: one that has ended, or whose authority is not believed any more,
+        // would be good for another day. The first is also obeyed by Ratis' own TLS; both are read once, before the first connection.
+        System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
+        System.setProperty("jdk.tls.server.newSessionTicketCount", "0");
+    }
+
+    private final Tls files;
+    private final NodeName self;
+    private final NodeCertificates members;
+    private final Clock clock;
+    private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+    private final AdvancedTlsX509TrustManager trust;
+    private final Doorman doorman;
+    private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("certificates").daemon().factory());
+    private volatile Material used;
+    /// What is wrong with what is used since the start: later nothing wrong is taken.
+    private volatile Optional<String> fault;
+    /// Why the files as they are now are not used.
+    private volatile Optional<String> rejected = Optional.empty();
+    /// The same at the look before. Files are replaced one after the other: what is wrong once is said when it stays.
+    private Optional<String> odd = Optional.empty();
+    /// What the log of this node says already: where others refuse it, it can tell nobody else.
+    private List<String> told = List.of();
+
+    private Credentials(NodeConfig config, Tls files, Clock clock) throws Unusable {
+        this.files = files;
+        this.self = config.node();
+        this.members = new NodeCertificates(config.nodes());
+        this.clock = clock;
+        try {
+            this.trust = AdvancedTlsX509TrustManager.newBuilder().build();
+        } catch (CertificateException e) {
+            throw new IllegalStateException("this JVM has no trust manager", e);
+        }
+        this.doorman = new Doorman(trust, clock);
+        this.used = Material.read(files);
+        this.fault = wrong(used);
+        use(used);
+    }
+
+    /// Reads the files, and again from now on. Whatever TLS can work with is used at first, also when others will turn it away: a node
+    /// that runs can say what is wrong.
+    ///
+    /// @return empty: the node file names none, so all is in plain text
+    public static Optional<Credentials> of(NodeConfig config, Clock clock) throws Unusable {
+        var read = read(config, clock);
+        read.ifPresent(each -> each.reader.scheduleWithFixedDelay(each::look, 0, EVERY_SECONDS, TimeUnit.SECONDS));
+        return read;
+    }
+
+    /// Of files that are looked at again only when [#look] is called.
+    public static Optional<Credentials> read(NodeConfig config, Clock clock) throws Unusable {
+        return config.security().tls().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Credentials(config, config.security().tls().get(), clock));
+    }
+
+    /// What this node shows to others.
+    public X509ExtendedKeyManager keys() {
+        return keys;
+    }
+
+    /// Whom it believes.
+    public X509ExtendedTrustManager trust() {
+        return doorman;
+    }
+
+    /// For a port that admits whoever has a certificate of the authorities.
+    public SslContext server() {
+        return built(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE));
+    }
+
+    /// For connections to other nodes.
+    public static Supplier<Optional<SslContext>> forPeers(Optional<Credentials> credentials) {
+        return () -> credentials.map(Credentials::client);
+    }
+
+    private SslContext client() {
+        return built(SslContextBuilder.forClient().keyManager(keys));
+    }
+
+    private SslContext built(SslContextBuilder builder) {
+        try {
+            return GrpcSslContexts.configure(builder).trustManager(doorman).protocols("TLSv1.3").build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("this JVM has no TLS 1.3", e);
+        }
+    }
+
+    /// What an operator should know: what ends soon or has ended, and what is not used although it is there. Stays the same until
+    /// something happens.
+    public List<String> concerns() {
+        var concerns = new ArrayList<>(own());
+        rejected.map(why -> why + "; what was read before stays in use").ifPresent(concerns::add);
+        concerns.addAll(doorman.refused(members));
+        return concerns;
+    }
+
+    /// Of what is used.
+    private List<String> own() {
+        var concerns = new ArrayList<String>();
+        long now = clock.wallMillis();
+        var present = used;
+        var term = Term.of(present.own());
+        term.concern("the certificate of " + self, files.certificate(), now).ifPresent(concerns::add);
+        present.authority()
+                .flatMap(authority -> Term.of(authority).concern("the certificate of the authority", files.ca(), now))
+                .ifPresent(concerns::add);
+        fault.filter(_ -> term.ended(now).isEmpty()).ifPresent(concerns::add);
+        return concerns;
+    }
+
+    /// Takes what is new in the files, if nothing is wrong with it.
+    public synchronized void look() {
+        Optional<String> wrong;
+        try {
+            var present = Material.read(files);
+            if (present.equals(used)) {
+                wrong = Optional.empty();
+            } else {
+                wrong = wrong(present);
+                if (wrong.isEmpty()) {
+                    use(present);
+                    used = present;
+                    fault = Optional.empty();
+                    LOG.info("new certificates are in use; that of this node {}", Term.of(present.own()));
+                }
+            }
+        } catch (Unusable e) {
+            wrong = Optional.of(e.getMessage());
+        }
+        if (wrong.equals(odd) && !wrong.equals(rejected)) {
+            wrong.ifPresent(why -> LOG.warn("new certificates are not used: {}", why));
+            rejected = wrong;
+        }
+        odd = wrong;
+        tell();
+    }
+
+    private void tell() {
+        var present = own();
+        present.stream().filter(concern -> !told.contains(concern)).forEach(concern -> LOG.warn("{}", concern));
+        told = present;
+    }
+
+    private void use(Material material) throws Unusable {
+        try {
+            trust.updateTrustCredentials(material.authorities().toArray(X509Certificate[]::new));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new Unusable("the authorities in " + files.ca() + " cannot be used", e);
+        }
+        keys.updateIdentityCredentials(material.chain().toArray(X509Certificate[]::new), material.key());
+    }
+
+    /// Why others would turn this node away.
+    private Optional<String> wrong(Material material) {
+        return members.wrong(material.own(), self)
+                .or(() -> Term.of(material.own()).ended(clock.wallMillis()))
+                .or(() -> material.doubt()
+                        .map(why -> "is not believed with the authorities in " + files.ca() + ": " + why))
+                .map(why -> "the certificate in " + files.certificate() + " " + why);
+    }
+
+    @Override
+    public void close() {
+        reader.shutdownNow();
+    }
+}

@@ -1,0 +1,117 @@
+package io.fci.transport.tls;
+
+import io.fci.time.Clock;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Believes whom another trust manager believes, and remembers whom it did not: those who wait for a connection are told little more than
+/// that there is none. Safe for use by any thread.
+final class Doorman extends X509ExtendedTrustManager {
+    private static final Logger LOG = LoggerFactory.getLogger(Doorman.class);
+    /// Nodes try again within seconds. Who is not seen for so long has given up, or speaks to others.
+    private static final Duration REMEMBERED = Duration.ofMinutes(2);
+    /// Whoever reaches a port can show certificates for any name.
+    private static final int MOST = 100;
+
+    private final X509ExtendedTrustManager believing;
+    private final Clock clock;
+    // Guarded by this.
+    private final TreeMap<String, Refused> refused = new TreeMap<>();
+
+    private record Refused(String why, long atNanos) {}
+
+    Doorman(X509ExtendedTrustManager believing, Clock clock) {
+        this.believing = believing;
+        this.clock = clock;
+    }
+
+    /// For whom certificates were refused lately and why, in words that stay the same.
+    synchronized List<String> refused(NodeCertificates members) {
+        long now = clock.monotonicNanos();
+        refused.values().removeIf(each -> now - each.atNanos() > REMEMBERED.toNanos());
+        var words = new ArrayList<String>();
+        refused.forEach((name, each) -> {
+            if (members.has(name)) {
+                words.add("a certificate for " + name + " is refused: it " + each.why());
+            }
+        });
+        return words;
+    }
+
+    private interface Check {
+        void run() throws CertificateException;
+    }
+
+    private void judge(X509Certificate[] chain, Check check) throws CertificateException {
+        try {
+            check.run();
+        } catch (CertificateException e) {
+            if (chain.length > 0) {
+                refuse(NodeCertificates.nameOf(chain[0]),
+                        Term.of(chain[0]).ended(clock.wallMillis())
+                                .orElse("is not believed: " + Material.innermost(e)));
+            }
+            throw e;
+        }
+        forgive(NodeCertificates.nameOf(chain[0]));
+    }
+
+    private synchronized void refuse(String name, String why) {
+        var before = refused.get(name);
+        if (before == null && refused.size() >= MOST) {
+            return;
+        }
+        refused.put(name, new Refused(why, clock.monotonicNanos()));
+        if (before == null || !before.why().equals(why)) {
+            LOG.warn("a certificate for '{}' is refused: it {}", name, why);
+        }
+    }
+
+    private synchronized void forgive(String name) {
+        refused.remove(name);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        judge(chain, () -> believing.checkClientTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        judge(chain, () -> believing.checkServerTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        judge(chain, () -> believing.checkClientTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        judge(chain, () -> believing.checkServerTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        judge(chain, () -> believing.checkClientTrusted(chain, type));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        judge(chain, () -> believing.checkServerTrusted(chain, type));
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return believing.getAcceptedIssuers();
+    }
+}

@@ -1,0 +1,160 @@
+package io.fci.transport.tls;
+
+import io.fci.config.NodeConfig.Tls;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/// What the three files of a node hold, read together.
+///
+/// @param chain its own certificate first, then what leads to an authority
+/// @param authorities whose certificates are believed
+record Material(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
+    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
+
+    Material {
+        chain = List.copyOf(chain);
+        authorities = List.copyOf(authorities);
+    }
+
+    static Material read(Tls files) throws Unusable {
+        var chain = certificates(files.certificate());
+        return new Material(chain, key(files.key(), chain.getFirst().getPublicKey(), files.certificate()),
+                certificates(files.ca()));
+    }
+
+    X509Certificate own() {
+        return chain.getFirst();
+    }
+
+    /// Which of the authorities signed the chain. Where it was renewed under its name and key, the certificate that lasts longest.
+    Optional<X509Certificate> authority() {
+        return authorities.stream()
+                .filter(each -> chain.stream().anyMatch(certificate -> signed(each, certificate)))
+                .max(Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
+    /// Why peers that have the same authorities would not believe the chain now, in whichever direction; a clause.
+    Optional<String> doubt() {
+        var shown = chain.toArray(X509Certificate[]::new);
+        try {
+            var trust = trust();
+            // What TLS 1.3 says in place of the kind of key exchange.
+            trust.checkServerTrusted(shown, "UNKNOWN");
+            trust.checkClientTrusted(shown, "UNKNOWN");
+            return Optional.empty();
+        } catch (GeneralSecurityException | IOException e) {
+            return Optional.of(innermost(e));
+        }
+    }
+
+    /// What is the matter: what is around it only says that something is.
+    static String innermost(Exception error) {
+        Throwable cause = error;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return String.valueOf(cause.getMessage());
+    }
+
+    private X509TrustManager trust() throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (var authority : authorities) {
+            store.setCertificateEntry(Integer.toString(store.size()), authority);
+        }
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return (X509TrustManager) factory.getTrustManagers()[0];
+    }
+
+    private static boolean signed(X509Certificate by, X509Certificate certificate) {
+        if (!by.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(by.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private static List<X509Certificate> certificates(Path file) throws Unusable {
+        try {
+            var certificates = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(bytes(file)));
+            if (certificates.isEmpty()) {
+                throw new Unusable("there is no certificate in " + file);
+            }
+            return certificates.stream().map(X509Certificate.class::cast).toList();
+        } catch (CertificateException e) {
+            throw new Unusable(file + " is no PEM file of certificates, or not a whole one", e);
+        }
+    }
+
+    private static PrivateKey key(Path file, PublicKey pair, Path certificate) throws Unusable {
+        var pem = KEY.matcher(new String(bytes(file), StandardCharsets.US_ASCII));
+        if (!pem.find()) {
+            throw new Unusable("there is no private key in " + file + "; it must be PEM, PKCS#8 without a password");
+        }
+        try {
+            var key = KeyFactory.getInstance(pair.getAlgorithm())
+                    .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
+            if (fit(key, pair)) {
+                return key;
+            }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new Unusable("the key in " + file + " does not belong to the certificate in " + certificate, e);
+        }
+        throw new Unusable("the key in " + file + " does not belong to the certificate in " + certificate);
+    }
+
+    /// Whether one confirms what the other signs. Of kinds that are not known here, TLS itself will tell.
+    private static boolean fit(PrivateKey key, PublicKey pair) throws GeneralSecurityException {
+        var algorithm = switch (pair.getAlgorithm()) {
+            case "EC" -> "SHA256withECDSA";
+            case "RSA" -> "SHA256withRSA";
+            case "EdDSA" -> "EdDSA";
+            default -> "";
+        };
+        if (algorithm.isEmpty()) {
+            return true;
+        }
+        var word = "fci".getBytes(StandardCharsets.US_ASCII);
+        var signing = Signature.getInstance(algorithm);
+        signing.initSign(key);
+        signing.update(word);
+        var verifying = Signature.getInstance(algorithm);
+        verifying.initVerify(pair);
+        verifying.update(word);
+        return verifying.verify(signing.sign());
+    }
+
+    private static byte[] bytes(Path file) throws Unusable {
+        try {
+            return Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw new Unusable(file + " cannot be read: " + e.getClass().getSimpleName(), e);
+        }
+    }
+}

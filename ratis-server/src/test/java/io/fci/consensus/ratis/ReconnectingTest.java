@@ -1,0 +1,83 @@
+package io.fci.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.core.command.Outcome;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Connections that met a cut stay dumb for ever here; see [Wires].
+@Tag("thorough")
+class ReconnectingTest {
+    @TempDir
+    Path data;
+
+    private Lab lab;
+
+    @BeforeEach
+    void start() throws CannotStart {
+        lab = Lab.wired(data);
+    }
+
+    @AfterEach
+    void stop() {
+        lab.close();
+        assertThat(lab.fatal).isEmpty();
+    }
+
+    @Test
+    void aFollowerThatWasCutOffIsFedAgainByTheSameLeader() throws Exception {
+        var follower = lab.follower();
+        lab.wires().cut(follower);
+        Lab.await("it hears nobody", () -> !hearsALeader(follower));
+        var leadership = lab.node(lab.leader()).leadership();
+        var created = Asking.untilAnswered(() -> lab.node(lab.leader()), Asking.create("meanwhile"));
+        assertThat(created).isInstanceOf(Outcome.Accepted.class);
+        lab.wires().mend(follower);
+        Lab.await("it has what was decided meanwhile",
+                () -> lab.node(follower).state().group(new GroupName("meanwhile")).isPresent());
+        assertThat(lab.node(follower).barrier().get(10, TimeUnit.SECONDS).groups()).hasSize(1);
+        assertThat(lab.node(lab.leader()).leadership().term()).isEqualTo(leadership.term());
+    }
+
+    @Test
+    void nodesThatWereAllCutOffFromEachOtherHaveALeaderAgain() {
+        Lab.NAMES.forEach(lab.wires()::cut);
+        Lab.await("nobody leads, and all have tried to", () -> Lab.NAMES.stream().noneMatch(this::hearsALeader)
+                && lab.wires().allTriedInVain());
+        Lab.stays("who has no leader has heard from none", 300, () -> Lab.NAMES.stream()
+                .allMatch(name -> lab.node(name).leadership().heardMillisAgo() < 0));
+        Lab.NAMES.forEach(lab.wires()::mend);
+        assertThat(Asking.untilAnswered(() -> lab.node(lab.leader()), Asking.create("afterwards")))
+                .isInstanceOf(Outcome.Accepted.class);
+        Lab.await("all have it", () -> Lab.NAMES.stream()
+                .allMatch(name -> lab.node(name).state().group(new GroupName("afterwards")).isPresent()));
+    }
+
+    /// Signs of life that are answered over one connection must not hide that another one carries nothing.
+    @Test
+    void whicheverConnectionFallsSilentTheFollowerIsFed() {
+        var leader = lab.leader();
+        var follower = lab.follower();
+        int connections = lab.wires().connections(leader, follower);
+        for (int i = 0; i < connections; i++) {
+            lab.wires().silence(leader, follower, i);
+            var name = "after-" + i;
+            assertThat(Asking.untilAnswered(() -> lab.node(lab.leader()), Asking.create(name)))
+                    .isInstanceOf(Outcome.Accepted.class);
+            Lab.await("it has " + name, () -> lab.node(follower).state().group(new GroupName(name)).isPresent());
+        }
+    }
+
+    private boolean hearsALeader(NodeName node) {
+        return lab.node(node).leadership().leader().isPresent();
+    }
+}

@@ -1,0 +1,75 @@
+package io.fci.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.core.command.Outcome;
+import io.fci.core.state.NodeName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A replica whose log begins behind a snapshot, and what a crash has left of that snapshot.
+class SnapshotDirectoryTest {
+    private static final NodeName N1 = new NodeName("n1");
+
+    @TempDir
+    Path data;
+
+    private Lab lab;
+    private Path snapshots;
+
+    @BeforeEach
+    void aLogThatBeginsBehindASnapshot() throws Exception {
+        lab = Lab.alone(data, 30);
+        for (int i = 0; i < 20; i++) {
+            Asking.untilAnswered(() -> lab.node(N1), Asking.ballast());
+        }
+        for (int i = 0; i < 40; i++) {
+            var group = Asking.create("g" + i);
+            Asking.untilAnswered(() -> lab.node(N1), group);
+        }
+        Lab.await("a purge", () -> !lab.logStartsAtTheBeginning(N1));
+        lab.kill(N1);
+        snapshots = lab.directory(N1, "sm");
+    }
+
+    @AfterEach
+    void close() {
+        lab.close();
+        assertThat(lab.fatal).isEmpty();
+    }
+
+    @Test
+    @Tag("thorough")
+    void snapshotsThatWereMovedAsideForNewOnesAreUsedWhenThoseNeverCame() throws Exception {
+        Files.move(snapshots, snapshots.resolveSibling("sm.tmp20261220-004200"));
+        lab.start(N1);
+        assertThat(Asking.untilAnswered(() -> lab.node(N1), Asking.create("after")))
+                .isInstanceOf(Outcome.Accepted.class);
+        assertThat(lab.node(N1).state().groups()).hasSize(41);
+    }
+
+    @Test
+    void withoutThemTheReplicaIsNotTakenForAnEmptyOne() throws Exception {
+        delete(snapshots);
+        assertThatThrownBy(() -> lab.start(N1)).isInstanceOf(CannotStart.class)
+                .hasMessageContaining("there is no snapshot in " + snapshots + ", and the log begins with entry ")
+                .hasMessageContaining("have this node get everything from the others");
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

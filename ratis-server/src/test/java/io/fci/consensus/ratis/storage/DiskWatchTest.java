@@ -1,0 +1,76 @@
+package io.fci.consensus.ratis.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.consensus.ratis.support.Fatal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DiskWatchTest {
+    private static final Path DATA = Path.of("/var/lib/fci");
+
+    private final List<Throwable> reasons = new ArrayList<>();
+    /// What the disk answers; empty: nothing yet.
+    private CompletableFuture<Long> disk = new CompletableFuture<>();
+    private final DiskWatch watch = new DiskWatch(DATA, () -> disk, new Fatal(reasons::add));
+
+    @Test
+    void theReplicaEndsWhileThereIsStillRoomForItsVoteAndSaysWhere() {
+        disk = CompletableFuture.completedFuture(DiskWatch.LEAST_BYTES);
+        look(20);
+        assertThat(reasons).as("enough is enough").isEmpty();
+        disk = CompletableFuture.completedFuture(DiskWatch.LEAST_BYTES - 1);
+        look(10);
+        assertThat(reasons).singleElement().extracting(Throwable::getMessage).asString()
+                .contains("15 MiB are left at /var/lib/fci");
+    }
+
+    @Test
+    void aDiskThatStandsStillEndsTheReplicaWithinSecondsAndIsNamed() {
+        look(5_000 / DiskWatch.EVERY_MILLIS - 3);
+        assertThat(reasons).singleElement().extracting(Throwable::getMessage).asString()
+                .contains("stands still").contains("/var/lib/fci");
+    }
+
+    @Test
+    void aBusyDiskThatAnswersAfterTwoSecondsEndsNothing() {
+        for (int round = 0; round < 5; round++) {
+            disk = new CompletableFuture<>();
+            look(2_000 / DiskWatch.EVERY_MILLIS);
+            disk.complete(DiskWatch.LEAST_BYTES);
+            look(1);
+        }
+        assertThat(reasons).isEmpty();
+    }
+
+    @Test
+    void whatTheDiskObjectsIsSaid() {
+        disk.completeExceptionally(new IOException("No space left on device"));
+        look(10);
+        assertThat(reasons).singleElement().extracting(Throwable::getMessage).asString()
+                .contains("No space left on device, at /var/lib/fci").contains("df -i");
+    }
+
+    @Test
+    void aRealDiskAnswersAndKeepsNothing(@TempDir Path directory) {
+        assertThat(new DiskProbe(directory).attempt().join()).isPositive();
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aDirectoryThatIsGoneIsAnObjection(@TempDir Path directory) {
+        assertThat(new DiskProbe(directory.resolve("gone")).attempt()).failsWithin(Duration.ofSeconds(10));
+    }
+
+    private void look(int times) {
+        for (int i = 0; i < times; i++) {
+            watch.run();
+        }
+    }
+}

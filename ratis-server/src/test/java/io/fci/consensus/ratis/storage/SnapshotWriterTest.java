@@ -1,0 +1,77 @@
+package io.fci.consensus.ratis.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.consensus.codec.StateCodec.Snapshot;
+import io.fci.consensus.ratis.Lab;
+import io.fci.core.state.State;
+import io.fci.time.SystemClock;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotWriterTest {
+    @TempDir
+    Path data;
+
+    private SnapshotWriter writer;
+
+    @BeforeEach
+    void create() {
+        writer = new SnapshotWriter(new SimpleStateMachineStorage() {
+            @Override
+            public File getSnapshotFile(long term, long index) {
+                return data.resolve(getSnapshotFileName(term, index)).toFile();
+            }
+        }, data.resolve("staging"), 100, new SystemClock());
+    }
+
+    @AfterEach
+    void close() {
+        writer.close();
+    }
+
+    @Test
+    void aFewLargeEntriesTriggerASnapshotWhileLaterOnesAreApplied() throws IOException {
+        writer.applied((int) SnapshotWriter.MAX_LOG_BYTES - 1);
+        assertThat(writer.needsCall(5)).isFalse();
+        writer.applied(1);
+        stage(6);
+        assertThat(writer.advance(at(9))).isEqualTo(6);
+        assertThat(SnapshotFile.read(data.resolve("snapshot.1_6"), 1, 6)).isEqualTo(at(6));
+        assertThat(writer.needsCall(9)).isFalse();
+    }
+
+    @Test
+    void aSnapshotFromTheLeaderSupersedesOneInProgress() {
+        stage(100);
+        writer.suspend();
+        assertThat(writer.advance(at(101))).isNegative();
+        writer.restored(500, 1);
+        assertThat(writer.advance(at(500))).isNegative();
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
+    void aFailedWritePurgesNothingAndIsNotRepeatedAtOnce() throws IOException {
+        Files.createDirectory(data.resolve("staging.tmp"));
+        stage(100);
+        assertThat(writer.advance(at(100))).isNegative();
+        assertThat(writer.needsCall(101)).isFalse();
+    }
+
+    private void stage(long index) {
+        assertThat(writer.advance(at(index))).isNegative();
+        Lab.await("the background write", () -> writer.needsCall(index));
+    }
+
+    private static Snapshot at(long index) {
+        return new Snapshot(1, index, State.EMPTY);
+    }
+}

@@ -1,0 +1,107 @@
+package io.fci.core.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Command.Report;
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceName;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReportsTest {
+    private static final EpochKey KEY = new EpochKey(new GroupName("orders"), 7);
+    private static final Subject WEB = Subject.of(KEY, new ResourceName("web"));
+
+    private final List<Deed> told = new ArrayList<>();
+    private final Reports reports = new Reports(told);
+    private long now = 1;
+
+    @Test
+    void whatIsNotDecidedIsSaidAgainAfterAPause() {
+        reports.tell(WEB, said(1), now);
+        reports.answered(WEB, false, now);
+        reports.again(now);
+        assertThat(attempts()).containsExactly(1);
+        assertThat(reports.nextLook(now + 10_000)).isGreaterThan(now).isLessThan(now + 10_000);
+        now = reports.nextLook(now + 10_000);
+        reports.again(now);
+        reports.answered(WEB, true, now);
+        assertThat(attempts()).containsExactly(1, 1);
+        assertThat(reports.telling(WEB)).isFalse();
+        assertThat(reports.nextLook(now + 10_000)).isEqualTo(now + 10_000);
+    }
+
+    @Test
+    void whileOneIsUnderWayOnlyTheNewestWaits() {
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            reports.tell(WEB, said(attempt), now);
+        }
+        assertThat(attempts()).containsExactly(1);
+        reports.answered(WEB, false, now);
+        reports.answered(WEB, true, now);
+        assertThat(attempts()).containsExactly(1, 3);
+        assertThat(reports.telling(WEB)).isFalse();
+    }
+
+    @Test
+    void anAnswerOfAnIncarnationThatIsOverMeansNothing() {
+        reports.tell(WEB, said(1), now);
+        reports.clear();
+        reports.answered(WEB, false, now);
+        reports.again(now + 10_000);
+        assertThat(attempts()).containsExactly(1);
+    }
+
+    @Test
+    void whatIsNotUrgentIsToldAfterAWhileOrWithWhatComesNext() {
+        reports.tellLater(WEB, said(1), now);
+        assertThat(attempts()).isEmpty();
+        assertThat(reports.telling(WEB)).isTrue();
+        now = reports.nextLook(now + 10_000);
+        reports.again(now);
+        reports.answered(WEB, true, now);
+        assertThat(attempts()).containsExactly(1);
+        reports.tellLater(WEB, said(2), now);
+        reports.tell(WEB, said(3), now);
+        reports.answered(WEB, true, now);
+        reports.answered(WEB, true, now);
+        assertThat(attempts()).as("the log hears both").containsExactly(1, 2, 3);
+        assertThat(reports.telling(WEB)).isFalse();
+    }
+
+    @Test
+    void whatWasStoppedIsTakenBackUnlessItWasSent() {
+        var ip = Subject.of(KEY, new ResourceName("ip"));
+        var name = Subject.of(KEY, new ResourceName("name"));
+        reports.tell(name, said("name", 1, new Report.Online()), now);
+        reports.tellLater(WEB, said("web", 1, new Report.Stopped()), now);
+        reports.tellLater(name, said("name", 1, new Report.Stopped()), now);
+        reports.tellLater(ip, said("ip", 1, new Report.Online()), now);
+        assertThat(reports.takeStopped(new EpochKey(KEY.group(), 8))).isEmpty();
+        assertThat(reports.takeStopped(KEY).stream().map(stopped -> stopped.resource().value()))
+                .containsExactly("web", "name");
+        assertThat(reports.telling(WEB)).isFalse();
+        reports.answered(name, true, now);
+        reports.again(reports.nextLook(now + 10_000));
+        assertThat(told).containsExactly(new Deed.Tell(name, said("name", 1, new Report.Online())),
+                new Deed.Tell(ip, said("ip", 1, new Report.Online())));
+    }
+
+    /// Told apart by the attempt.
+    private static Command said(int attempt) {
+        return said("web", attempt, new Report.Online());
+    }
+
+    private static Command said(String resource, int attempt, Report report) {
+        return new Command.ReportResource(new NodeName("n1"), 1, KEY.group(), KEY.epoch(), new ResourceName(resource),
+                attempt, report, 0);
+    }
+
+    private List<Integer> attempts() {
+        return told.stream().map(deed -> ((Command.ReportResource) ((Deed.Tell) deed).command()).attempt()).toList();
+    }
+}

@@ -1,0 +1,66 @@
+package io.fci.network.arp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.state.Event;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourcePolicy.OnFailure;
+import io.fci.core.state.ResourceState.Phase;
+import io.fci.server.Station;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("thorough")
+class RivalsTest {
+    private final Station station = new Station();
+    private final List<Throwable> faults = new CopyOnWriteArrayList<>();
+    private final Rivals rivals = new Rivals(Station.N1, station.journal, station.hands, station.clock,
+            (address, inUse) -> "n3 has " + address.ip() + ", too", faults::add);
+
+    @AfterEach
+    void close() throws Exception {
+        rivals.close();
+        station.close();
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void whoeverBeginsToUseAnAddressIsAConcernForAsLongAsHeDoes() {
+        station.up().create();
+        station.awaitOnline();
+        assertThat(rivals.concerns()).isEmpty();
+        station.hands.takenElsewhere(Station.VIP);
+        station.await("it is a concern", () -> {
+            station.pass(1_000);
+            return !rivals.concerns().isEmpty();
+        });
+        assertThat(rivals.concerns()).containsExactly("group orders is online here, but n3 has 10.77.0.50, too");
+        station.hands.leave(Station.VIP);
+        station.await("it is none any more", () -> {
+            station.pass(1_000);
+            return rivals.concerns().isEmpty();
+        });
+    }
+
+    @Test
+    void whatWasInUseIsTriedAgainWhenNobodyHasIt() {
+        var once = new ResourcePolicy(OnFailure.RESTART_ONLY, 0, 900_000, 500, 5_000, 60_000, 60_000,
+                OptionalLong.of(3_600_000));
+        station.hands.takenElsewhere(Station.VIP);
+        station.up().create("orders", Station.VIP.getHostAddress(), once);
+        station.await("it was given up", () -> station.group().resource(new ResourceName("ip")).abandoned());
+        station.hands.leave(Station.VIP);
+        station.await("it is online", () -> {
+            station.pass(100);
+            return station.group().resource(new ResourceName("ip")).phase() == Phase.ONLINE;
+        });
+        assertThat(station.journal.state().events().values()).extracting(Event::message).contains(
+                "the failures of orders/ip are forgotten, its budgets are full, and what was given up is tried again:"
+                        + " nobody else has 10.77.0.50 any more");
+    }
+}

@@ -1,0 +1,193 @@
+package io.fci.node;
+
+import static io.fci.server.Station.N1;
+import static io.fci.server.Station.N2;
+import static io.fci.server.Station.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.consensus.NotDecided.NotDone;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Shutdown;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Unowned;
+import io.fci.core.state.PauseState;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
+import io.fci.server.Station;
+import io.fci.transport.guard.HandsRefused;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class DepartureTest {
+    private static final Duration TIME = Duration.ofSeconds(75);
+
+    private final Station station = new Station();
+
+    @AfterEach
+    void close() {
+        station.close();
+    }
+
+    @Test
+    void whatRunsIsStoppedInOrderAndGoesToAnotherNodeForThisReason() {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.hands.shutDown(TIME);
+        station.await("the node takes no groups", () -> pauseState(N1).paused().isPresent());
+        assertThat(station.owner().node()).as("while it looks around, everything runs on").isEqualTo(N1);
+        assertThat(station.resource("web").phase()).isEqualTo(ResourceState.Phase.ONLINE);
+        station.passUntil("another owner", () -> !station.owner().node().equals(N1));
+        station.passUntil("the guard may end", () -> station.hands.done().contains("emptied"));
+        var done = station.hands.done();
+        assertThat(done.subList(done.indexOf("signal 15 " + owned + " web"), done.size())).containsExactly(
+                "signal 15 " + owned + " web", "kill " + owned + " web",
+                "end connections to 10.77.0.50 " + owned + " ip", "remove 10.77.0.50 " + owned + " ip",
+                "close " + owned, "emptied");
+        var operation = station.journal.state().operation(station.group().operation().orElseThrow()).orElseThrow();
+        assertThat(operation.message()).contains("n1 is shutting down");
+    }
+
+    @Test
+    void whatIsAboutToEndAsWellIsGivenNothingAndIsWaitedFor() {
+        station.up().create().awaitOnline();
+        mark(N2);
+        mark(N3);
+        station.hands.shutDown(TIME);
+        station.passUntil("it waits for a node", () -> station.group().ownership() instanceof Unowned);
+        station.passUntil("the guard may end", () -> station.hands.done().contains("emptied"));
+        assertThat(station.group().lastOwner()).contains(N1);
+        assertThat(((Unowned) station.group().ownership()).reason().orElseThrow()).contains("n2 is shutting down");
+    }
+
+    @Test
+    void whoIsNeededByAnotherThatStillStopsStays() {
+        station.up().create().awaitOnline();
+        station.move(N2);
+        station.passUntil("another owner", () -> station.owner().node().equals(N2));
+        mark(N2);
+        mark(N3);
+        station.hands.shutDown(TIME);
+        station.passUntil("drained", () -> pauseState(N1).paused().flatMap(PauseState.Paused::drain).isPresent());
+        for (int second = 0; second < 10; second++) {
+            station.pass(1_000);
+        }
+        assertThat(station.hands.done()).doesNotContain("emptied");
+        station.offline();
+        var owner = station.owner();
+        station.decide(new Command.Released(N2, owner.incarnation(), station.group().name(), owner.epoch()));
+        station.await("the guard may end", () -> station.hands.done().contains("emptied"));
+    }
+
+    @Test
+    void aLogThatDecidesNothingIsNotWaitedFor() {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.journal.failWith(Optional.of(new NotDone("no leader")));
+        station.hands.shutDown(TIME);
+        advanceUntilEmptied();
+        assertThat(station.hands.done()).containsSubsequence("signal 15 " + owned + " web", "close " + owned,
+                "emptied");
+    }
+
+    private void advanceUntilEmptied() {
+        station.await("the guard may end", () -> {
+            station.clock.advance(10);
+            return station.hands.done().contains("emptied");
+        });
+    }
+
+    @Test
+    void itsOwnMarkIsTakenOffWhenItIsBack() {
+        mark(N1);
+        station.up();
+        station.await("it takes groups", () -> pauseState(N1) instanceof PauseState.Open);
+    }
+
+    /// It may be started with a release that knows nothing of marks.
+    @Test
+    void whileSomeNodeIsOlderTheMarkGoesWithTheLastLife() {
+        try (var old = new Station(State.EMPTY)) {
+            old.up().create().awaitOnline();
+            old.hands.shutDown(TIME);
+            old.passUntil("the guard may end", () -> old.hands.done().contains("emptied"));
+            old.decide(new Command.NodeLost(N1, old.incarnation(N1), new Evidence.Dead(Shutdown.words(N1))));
+            assertThat(old.journal.state().node(N1).orElseThrow().pauseState().paused()).isPresent();
+            old.departure.close();
+            assertThat(old.journal.state().node(N1).orElseThrow().pauseState()).isInstanceOf(PauseState.Open.class);
+        }
+    }
+
+    @Test
+    void aPauseByAPersonStaysWhenItIsBack() {
+        station.journal.decide(new Proposal(Optional.empty(), "anna", drain(N1, Shutdown.words(N1))));
+        station.up();
+        assertThat(station.journal.proposed()).noneMatch(Command.ResumeNode.class::isInstance);
+    }
+
+    @Test
+    void aNodeThatAPersonPausedStopsWhatItKeptAndStaysPaused() {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.journal.decide(new Proposal(Optional.empty(), "anna", drain(N1, "new disk")));
+        station.hands.shutDown(TIME);
+        advanceUntilEmptied();
+        assertThat(station.hands.done()).containsSubsequence("signal 15 " + owned + " web", "close " + owned);
+        assertThat(pauseState(N1).paused().orElseThrow().reason()).isEqualTo("new disk");
+    }
+
+    @Test
+    void whatDoesNotStopInTimeIsEndedByForceAndThatIsOnRecord() {
+        station.up().create().awaitOnline();
+        station.hands.stubborn("web");
+        station.hands.shutDown(Duration.ofSeconds(2));
+        station.passUntil("another owner", () -> !station.owner().node().equals(N1));
+        station.passUntil("the guard may end", () -> station.hands.done().contains("emptied"));
+        assertThat(station.journal.state().node(N1).orElseThrow().concerns()).singleElement().asString()
+                .startsWith("web of orders did not end within").endsWith("was ended by force");
+    }
+
+    @Test
+    void aStopInProgressKeepsTheShutdownOpen() throws InterruptedException {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.hands.faults().freeze("kill");
+        station.hands.shutDown(Duration.ofDays(1));
+        station.passUntil("the stop begins", station.monitor::isStopping);
+        station.hands.faults().awaitFrozen("kill");
+        for (int step = 0; step < 10; step++) {
+            station.pass(20_000);
+        }
+        station.hands.faults().thaw("kill");
+        advanceUntilEmptied();
+        assertThat(station.hands.done()).containsSubsequence("close " + owned, "emptied");
+    }
+
+    @Test
+    void aStopThatKeepsFailingDoesNotKeepTheShutdownOpen() {
+        station.up().create().awaitOnline();
+        var owned = station.owned();
+        station.hands.faults().refuse("kill", HandsRefused.Reason.SYSTEM);
+        station.hands.shutDown(Duration.ofDays(1));
+        station.await("the guard may end", () -> {
+            station.clock.advance(2_000);
+            return station.hands.done().contains("emptied");
+        });
+        assertThat(station.hands.done()).doesNotContain("close " + owned);
+    }
+
+    private PauseState pauseState(NodeName node) {
+        return station.journal.state().node(node).orElseThrow().pauseState();
+    }
+
+    private void mark(NodeName node) {
+        station.decide(drain(node, Shutdown.words(node)));
+    }
+
+    private static Command drain(NodeName node, String reason) {
+        return new Command.DrainNode(node, reason, Optional.empty(), true, false, 1);
+    }
+}

@@ -1,0 +1,77 @@
+package io.fci.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.reconcile.Result;
+import io.fci.resource.AgentFailed;
+import io.fci.time.ManualClock;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.HandsRefused.Reason;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class WorkTest {
+    private final LinkedBlockingQueue<Work.Ended> ends = new LinkedBlockingQueue<>();
+    private final ManualClock clock = new ManualClock();
+    private final Work work = new Work(clock, ends::add);
+
+    @Test
+    void theEndOfAStepSaysWhichItWasAndHowLongItTook() throws Exception {
+        var goOn = new CountDownLatch(1);
+        work.begin(7, "orders", () -> {
+            goOn.await();
+            return Result.done();
+        });
+        clock.advance(30);
+        goOn.countDown();
+        assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30));
+    }
+
+    @Test
+    void whatIsGivenUpIsSoonOver() throws Exception {
+        var never = new CountDownLatch(1);
+        work.begin(7, "orders", () -> {
+            never.await();
+            return Result.done();
+        });
+        work.giveUp(7);
+        var ended = next();
+        assertThat(ended.result()).isInstanceOf(Result.Refused.class);
+        assertThat(ended.result().ended()).isFalse();
+        work.over(ended);
+        work.giveUp(7);
+    }
+
+    @Test
+    void everyWayToEndIsAResult() throws Exception {
+        assertThat(result(() -> Result.done())).isEqualTo(Result.done());
+        assertThat(result(() -> {
+            throw new AgentFailed("it does not listen");
+        })).isEqualTo(new Result.Failed("it does not listen"));
+        assertThat(result(() -> {
+            throw new HandsRefused(Reason.RELEASED, "it was released", Map.of());
+        }).ended()).isTrue();
+        assertThat(result(() -> {
+            throw new InterruptedException();
+        })).isInstanceOf(Result.Refused.class);
+        assertThat(result(() -> {
+            throw new IllegalStateException("a mistake");
+        }).why()).contains("a mistake");
+    }
+
+    private Result result(Work.Doing doing) throws InterruptedException {
+        work.begin(1, "orders", doing);
+        var ended = next();
+        work.over(ended);
+        return ended.result();
+    }
+
+    private Work.Ended next() throws InterruptedException {
+        var ended = ends.poll(10, TimeUnit.SECONDS);
+        assertThat(ended).isNotNull();
+        return ended;
+    }
+}

@@ -1,0 +1,39 @@
+package io.fci.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.cluster.leader.Timekeeper;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.node.GuardVoice;
+import io.fci.time.SystemClock;
+import org.junit.jupiter.api.Test;
+
+class GuardNewsTest {
+    @Test
+    void anExitIsToldInTheWordsOfAnOperator() {
+        assertThat(told(0, 9)).endsWith(" was killed by signal 9");
+        assertThat(told(ToDaemon.Exited.NO_MEMORY, 9))
+                .endsWith(" killed by the kernel, which had no memory left for it");
+        assertThat(told(ToDaemon.Exited.UNKNOWN, 0)).isEqualTo("its main process has ended");
+    }
+
+    @Test
+    void aProgramThatGoesToTheBackgroundIsToldToStay() {
+        assertThat(told(0, 0)).endsWith(" exited with status 0; a program that goes to the background has to be told to"
+                + " stay in the foreground, or needs forking");
+    }
+
+    private static String told(int status, int signal) {
+        try (var station = new Station().up().create()) {
+            station.awaitOnline();
+            var news = new GuardNews(new SystemClock());
+            news.tell(station.monitor, station.life, station.losses, station.transfer, station.followers,
+                    new Timekeeper(station.journal, station.clock),
+                    new GuardVoice(Station.N1, station.journal), station.departure);
+            long pid = station.hands.pid("orders", "web").orElseThrow();
+            news.exited("orders", station.owner().epoch(), "web", pid, status, signal);
+            station.await("the log knows", () -> station.resource("web").failure().isPresent());
+            return station.resource("web").failure().orElseThrow();
+        }
+    }
+}

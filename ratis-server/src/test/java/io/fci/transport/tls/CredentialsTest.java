@@ -1,0 +1,161 @@
+package io.fci.transport.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.fci.config.NodeConfig;
+import io.fci.config.NodeConfig.Tls;
+import io.fci.core.state.NodeName;
+import io.fci.guard.protocol.Profile;
+import io.fci.time.SystemClock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CredentialsTest {
+    @TempDir
+    private Path directory;
+
+    private TestCertificates authority;
+    private Tls files;
+
+    @BeforeEach
+    void authority() throws Exception {
+        authority = new TestCertificates(directory, "authority");
+        files = new Tls(directory.resolve("ca"), directory.resolve("certificate"), directory.resolve("key"));
+    }
+
+    private Credentials read() throws Unusable {
+        var nodes = new TreeMap<NodeName, InetAddress>();
+        nodes.put(new NodeName("n1"), InetAddress.ofLiteral("127.0.0.1"));
+        return Credentials.read(new NodeConfig(
+                new NodeConfig.Identity(new UUID(1, 1), "test", new NodeName("n1"), nodes),
+                new NodeConfig.Directories(directory, directory),
+                new NodeConfig.Network(NodeConfig.Ports.DEFAULT, List.of(), false), NodeConfig.Dns.of("fci.test"),
+                Profile.LAN, NodeConfig.SelfFencing.KILL,
+                new NodeConfig.Security(Optional.of(files), Optional.empty(), false), NodeConfig.Programs.DEFAULT),
+                new SystemClock()).orElseThrow();
+    }
+
+    private void put(Tls made) throws IOException {
+        Files.copy(made.ca(), files.ca(), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(made.certificate(), files.certificate(), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(made.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static X509Certificate shown(Credentials credentials) {
+        var keys = credentials.keys();
+        return keys.getCertificateChain(keys.chooseEngineServerAlias("EC", null, null))[0];
+    }
+
+    @Test
+    void whatEndsIsSaidThirtyDaysBeforeAndAfterwards() throws Exception {
+        put(authority.issue("long", "n1", "127.0.0.1", Duration.ofDays(32)));
+        assertThat(read().concerns()).isEmpty();
+        put(authority.issue("short", "n1", "127.0.0.1", Duration.ofDays(10)));
+        assertThat(read().concerns()).singleElement().asString().startsWith("the certificate of n1 ends on 20")
+                .contains(files.certificate().toString());
+        put(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
+        assertThat(read().concerns()).singleElement().asString().startsWith("the certificate of n1 ended on 20")
+                .contains("refuse");
+    }
+
+    @Test
+    void renewedFilesAreUsed() throws Exception {
+        put(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
+        var credentials = read();
+        var before = shown(credentials);
+        put(authority.issue("n1"));
+        credentials.look();
+        assertThat(shown(credentials)).isNotEqualTo(before);
+        assertThat(credentials.concerns()).isEmpty();
+    }
+
+    @Test
+    void aWrongFileNeverReplacesWhatIsUsedAndIsSaidWhenItStays() throws Exception {
+        put(authority.issue("n1"));
+        var credentials = read();
+        var used = shown(credentials);
+        var renewed = authority.issue("renewed", "n1", "127.0.0.1", Duration.ofDays(90));
+
+        Files.copy(renewed.certificate(), files.certificate(), StandardCopyOption.REPLACE_EXISTING);
+        credentials.look();
+        assertThat(credentials.concerns()).as("the key may be on its way").isEmpty();
+        said(credentials, used, "the key in " + files.key() + " does not belong to the certificate");
+
+        put(authority.issue("other", "n2", "127.0.0.1", Duration.ofDays(90)));
+        said(credentials, used, "is for 'n2', not for node n1");
+
+        put(authority.issue("moved", "n1", "127.0.0.9", Duration.ofDays(90)));
+        said(credentials, used, "does not name the address 127.0.0.1 of node n1");
+
+        put(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
+        said(credentials, used, "ended on 20");
+
+        put(renewed);
+        Files.copy(new TestCertificates(directory, "elsewhere").issue("stranger").ca(), files.ca(),
+                StandardCopyOption.REPLACE_EXISTING);
+        said(credentials, used, "is not believed with the authorities in " + files.ca());
+
+        put(renewed);
+        Files.write(files.certificate(), Arrays.copyOf(Files.readAllBytes(files.certificate()), 300));
+        said(credentials, used, files.certificate() + " is no PEM file of certificates, or not a whole one");
+
+        Files.delete(files.certificate());
+        said(credentials, used, files.certificate() + " cannot be read");
+
+        put(renewed);
+        credentials.look();
+        credentials.look();
+        assertThat(credentials.concerns()).isEmpty();
+        assertThat(shown(credentials)).isNotEqualTo(used);
+    }
+
+    private static void said(Credentials credentials, X509Certificate used, String why) {
+        credentials.look();
+        credentials.look();
+        assertThat(credentials.concerns()).singleElement().asString().contains(why)
+                .endsWith("; what was read before stays in use");
+        assertThat(shown(credentials)).isEqualTo(used);
+    }
+
+    /// First both are believed, then each node gets its new certificate, then the old authority is left out.
+    @Test
+    void anAuthorityIsReplacedByWayOfBoth() throws Exception {
+        var old = authority.issue("n1");
+        put(old);
+        var credentials = read();
+        var next = new TestCertificates(directory, "next").issue("new", "n1", "127.0.0.1", Duration.ofDays(90));
+        Files.writeString(files.ca(), Files.readString(old.ca()) + Files.readString(next.ca()));
+        credentials.look();
+        assertThat(credentials.trust().getAcceptedIssuers()).hasSize(2);
+        Files.copy(next.certificate(), files.certificate(), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(next.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
+        credentials.look();
+        Files.copy(next.ca(), files.ca(), StandardCopyOption.REPLACE_EXISTING);
+        credentials.look();
+        assertThat(credentials.concerns()).isEmpty();
+        assertThat(credentials.trust().getAcceptedIssuers()).hasSize(1);
+        assertThat(shown(credentials).getIssuerX500Principal().getName()).isEqualTo("CN=next");
+    }
+
+    @Test
+    void filesThatAreNotWhatTheyShouldBeAreOneSentence() throws Exception {
+        put(authority.issue("n1"));
+        Files.writeString(files.key(), "nonsense");
+        assertThat(catchThrowableOfType(Unusable.class, this::read)).hasMessageContaining(files.key().toString())
+                .hasMessageContaining("PKCS#8");
+    }
+}
