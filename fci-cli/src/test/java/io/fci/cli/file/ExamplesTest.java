@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
@@ -108,9 +110,10 @@ class ExamplesTest {
     }
 
     /// Some show only resources, as they stand in such a file.
-    @Test
-    void everyGroupFileIsOne(@TempDir Path directory) throws IOException {
-        var examples = Manual.examples("resources.md", "yaml");
+    @ParameterizedTest
+    @ValueSource(strings = {"resources.md", "networking.md", "guide-postgresql.md", "guide-container.md"})
+    void everyGroupFileIsOne(String page, @TempDir Path directory) throws IOException {
+        var examples = Manual.examples(page, "yaml");
         assertThat(examples).isNotEmpty();
         for (var example : examples) {
             var whole = example.startsWith("name:") ? example : "name: orders\nspec:\n  resources:\n" + example;
