@@ -18,8 +18,11 @@ final class Verbs implements IFactory {
         var writes = Arrays.stream(type.getDeclaredConstructors())
                 .filter(c -> Arrays.equals(c.getParameterTypes(), new Class<?>[]{Terminal.class}))
                 .findFirst();
-        return writes.isPresent()
-                ? type.cast(writes.get().newInstance(terminal))
-                : CommandLine.defaultFactory().create(type);
+        if (writes.isEmpty()) {
+            return CommandLine.defaultFactory().create(type);
+        }
+        // Commands are in another package, and only this factory constructs them.
+        writes.get().setAccessible(true);
+        return type.cast(writes.get().newInstance(terminal));
     }
 }

@@ -5,7 +5,6 @@ import io.fci.core.command.Entry;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.PlausibleCommands;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,7 +24,6 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
-import io.fci.core.state.Shown;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;

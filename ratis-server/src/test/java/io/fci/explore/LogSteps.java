@@ -2,7 +2,6 @@ package io.fci.explore;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
-import io.fci.core.state.Journal;
 import io.fci.core.state.Life;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;

@@ -2,7 +2,6 @@ package io.fci.explore;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
-import io.fci.core.state.Journal;
 import io.fci.explore.Said.Fact;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,8 +1,6 @@
 package io.fci.sim;
 
-import io.fci.core.state.Caretaker;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Operator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

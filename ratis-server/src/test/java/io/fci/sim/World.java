@@ -3,7 +3,6 @@ package io.fci.sim;
 import io.fci.core.command.Command.ClusterInit;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Oracle;
 import io.fci.guard.protocol.Profile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -20,7 +20,7 @@ public final class RequestSize implements ServerInterceptor {
     static final int MOST = 4 << 20;
     public static final int CUT_OFF = 2 * MOST;
     /// As encoded. A request of many short values takes ten times as much heap.
-    static final int MAX_PENDING_BYTES = 8 << 20;
+    public static final int MAX_PENDING_BYTES = 8 << 20;
     /// The limit on concurrent calls is enough for requests up to this size.
     private static final int SMALL_BYTES = 8 << 10;
 

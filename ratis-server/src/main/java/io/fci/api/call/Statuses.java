@@ -139,7 +139,7 @@ public final class Statuses {
     }
 
     /// The table of errors.proto.
-    static Code codeOf(ErrorReason reason) {
+    public static Code codeOf(ErrorReason reason) {
         return switch (reason) {
             case ERROR_REASON_NO_LEADER, ERROR_REASON_NO_QUORUM, ERROR_REASON_OUTCOME_UNKNOWN, ERROR_REASON_NODE_BEHIND,
                     ERROR_REASON_NODE_NOT_READY, ERROR_REASON_WRONG_CLUSTER ->

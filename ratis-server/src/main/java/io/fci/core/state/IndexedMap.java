@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable sorted map beside which its subclass keeps indexes. They follow from the entries, so they are never stored or compared.
-public abstract class IndexedMap<K extends Comparable<K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
+abstract class IndexedMap<K extends Comparable<K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
     final SortedMap<K, V> entries;
 
     IndexedMap(SortedMap<K, V> entries) {

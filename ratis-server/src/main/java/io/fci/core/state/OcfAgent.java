@@ -1,6 +1,5 @@
 package io.fci.core.state;
 
-import io.fci.core.fencing.FencingOrders.Trial;
 import io.fci.core.state.ResourceKind.Process;
 import java.util.List;
 import java.util.Optional;

@@ -1,0 +1,168 @@
+package io.fci.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Proposal;
+import io.fci.core.placement.Competitors;
+import io.fci.core.placement.ProbeResults;
+import io.fci.core.preflight.ProbeSchedule;
+import io.fci.core.preflight.ProbeSchedule.Round;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What a probe round compares and stops, beyond looking for activity.
+class ProbeRoundTest {
+    private static final GroupName OLD = new GroupName("old");
+    private static final GroupName NEW = new GroupName("new");
+    private static final NodeName A = new NodeName("a");
+    private static final NodeName B = new NodeName("b");
+    private static final ResourceName RESOURCE = new ResourceName("r");
+    private static final ResourceKind UNIT = new ResourceKind.SystemdUnit("ftpd.service");
+    private static final ResourceKind AGENT = new OcfAgent("heartbeat:symlink", Sorted.empty(), List.of(), 1_000,
+            List.of(), true);
+    private static final List<ProbeFinding> ACTIVE = List
+            .of(new ProbeFinding(RESOURCE, ProbeFinding.Kind.ACTIVE, "has it"));
+
+    private State state = State.EMPTY.atLevel(Feature.NEWEST);
+
+    @BeforeEach
+    void start() {
+        apply(CommandSequences.init(2));
+        for (var node : List.of(A, B)) {
+            boot(node);
+            apply(new ProbeSchedule(node).registration(state).orElseThrow());
+        }
+    }
+
+    @Test
+    void aStartedGroupIsNotComparedAndBlocksEveryOther() {
+        create(OLD, UNIT);
+        report(OLD, A, ACTIVE);
+        report(OLD, B, ACTIVE);
+        release(OLD);
+        create(NEW, UNIT);
+        report(NEW, A, List.of());
+        report(NEW, B, List.of());
+        assertThat(competitors(NEW)).isEmpty();
+        assertThat(competitors(OLD)).containsExactly(NEW);
+    }
+
+    @Test
+    void twoGroupsThatStartTogetherBlockEachOtherAndThenTheOlderOneStarts() {
+        create(OLD, UNIT);
+        create(NEW, UNIT);
+        assertThat(competitors(OLD)).containsExactly(NEW);
+        assertThat(competitors(NEW)).containsExactly(OLD);
+        for (var group : List.of(OLD, NEW)) {
+            report(group, A, ACTIVE);
+            report(group, B, ACTIVE);
+            release(group);
+        }
+        assertThat(competitors(OLD)).isEmpty();
+        assertThat(competitors(NEW)).containsExactly(OLD);
+    }
+
+    @Test
+    void aBlockedAdditionToARunningGroupDoesNotBlockTheOlderGroup() {
+        create(OLD, UNIT);
+        create(NEW, AGENT);
+        report(NEW, A, List.of());
+        report(NEW, B, List.of());
+        apply(new Command.UpdateGroup(NEW, spec(UNIT), Sorted.empty(), OptionalLong.empty(), true, false,
+                Sorted.empty()));
+        assertThat(competitors(NEW)).containsExactly(OLD);
+        assertThat(competitors(OLD)).containsExactly(NEW);
+        report(NEW, B, ACTIVE);
+        assertThat(competitors(OLD)).isEmpty();
+    }
+
+    @Test
+    void aRebootedOwnerStopsItsLeftoverOnce() {
+        startAgent();
+        boot(A);
+        var schedule = new ProbeSchedule(A);
+        assertThat(probe(schedule, 0).leftovers()).as("before a probe has found it").isEmpty();
+        report(OLD, B, List.of());
+        release(OLD);
+        assertThat(probe(schedule, 100_000).leftovers()).extracting(ResourceSpec::name).containsExactly(RESOURCE);
+        assertThat(probe(schedule, 200_000).leftovers()).as("after a stop that did not help").isEmpty();
+    }
+
+    @Test
+    void aCopyIsNotStoppedOnAStandbyOrAfterTheFormerOwnerWasFoundClean() {
+        startAgent();
+        boot(A);
+        report(OLD, A, List.of());
+        report(OLD, B, ACTIVE);
+        release(OLD);
+        report(OLD, A, ACTIVE);
+        assertThat(List.of(A, B)).allSatisfy(
+                node -> assertThat(ProbeResults.leftovers(state, state.groups().get(OLD), node)).isEmpty());
+    }
+
+    /// Runs a round that finds the resource active.
+    private Round probe(ProbeSchedule schedule, long now) {
+        var round = schedule.due(state, now).getFirst();
+        schedule.report(state, round, ACTIVE).ifPresent(this::apply);
+        schedule.finished(state, round, now);
+        return round;
+    }
+
+    private List<GroupName> competitors(GroupName group) {
+        return Competitors.of(state, state.groups().get(group)).stream().map(Competitors.Competitor::group).toList();
+    }
+
+    private void startAgent() {
+        create(OLD, AGENT);
+        report(OLD, A, List.of());
+        report(OLD, B, List.of());
+    }
+
+    private void create(GroupName name, ResourceKind kind) {
+        apply(new Command.CreateGroup(name, spec(kind), Sorted.empty(), Group.Desired.ONLINE));
+    }
+
+    private static GroupSpec spec(ResourceKind kind) {
+        return new GroupSpec(List.of(), List.of(A), GroupSpec.FailoverPolicy.DEFAULT,
+                List.of(new ResourceSpec(RESOURCE, List.of(), ResourcePolicy.DEFAULT, kind)), "", Takeover.LEASE);
+    }
+
+    private void release(GroupName name) {
+        var owner = state.groups().get(name).owner().orElseThrow();
+        apply(new Command.Released(owner.node(), owner.incarnation(), name, owner.epoch()));
+        assertThat(state.groups().get(name).owner()).isEmpty();
+    }
+
+    private void boot(NodeName node) {
+        apply(new Command.GuardUp(node, node + "-" + state.revision(), state.nodes().get(node).life().last(), "lan",
+                List.of(), List.of(), true, Optional.empty(), 0));
+    }
+
+    private void report(GroupName group, NodeName node, List<ProbeFinding> findings) {
+        apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(),
+                Optional.of(new Command.ProbeResult(group, state.revision(), findings))));
+    }
+
+    private void apply(Command command) {
+        state = Cluster.apply(state, new Entry(0, 0, List.of(Proposal.of(command)))).state();
+    }
+}
