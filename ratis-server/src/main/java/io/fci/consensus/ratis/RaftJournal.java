@@ -183,7 +183,15 @@ public final class RaftJournal implements Journal, Elections {
         DataDirectory.require(config.data());
         // Before there is a replica: one whose disk stops within its start may lead already.
         every(DiskWatch.EVERY_MILLIS, watch, new DiskWatch(config.data(), diskProbe::attempt, fatal));
-        var started = RatisServer.start(config, credentials, timing, snapshotEvery, client, replica, firstVote);
+        RatisServer started;
+        try {
+            started = RatisServer.start(config, credentials, timing, snapshotEvery, client, replica, firstVote);
+        } catch (CannotStart e) {
+            // The directory may belong to another daemon, so the disk watch must stop writing there.
+            stopWatches();
+            awaitWatches();
+            throw e;
+        }
         member = started;
         every(LifeWatch.EVERY_MILLIS, watch, new LifeWatch(started::life, fatal::because));
         every(Reconnecting.EVERY_MILLIS, peerWatch, started.reconnecting(timing));
@@ -343,9 +351,7 @@ public final class RaftJournal implements Journal, Elections {
     @Override
     public void close() {
         fatal.closing();
-        watch.shutdownNow();
-        peerWatch.shutdownNow();
-        storage.shutdownNow();
+        stopWatches();
         duties.close();
         groupCommit.close();
         forwarder.close();
@@ -360,6 +366,12 @@ public final class RaftJournal implements Journal, Elections {
         }
         threads.shutdownNow();
         awaitWatches();
+    }
+
+    private void stopWatches() {
+        watch.shutdownNow();
+        peerWatch.shutdownNow();
+        storage.shutdownNow();
     }
 
     /// They write into the data directory, which is somebody else's once this is closed.
