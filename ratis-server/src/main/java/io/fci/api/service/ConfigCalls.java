@@ -10,6 +10,7 @@ import io.fci.core.state.Group;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.v1.ConfigServiceGrpc;
+import io.fci.v1.Explanation;
 import io.fci.v1.Plan;
 import io.fci.v1.SimulateRequest;
 import io.fci.v1.SimulateResponse;
@@ -17,6 +18,10 @@ import io.grpc.stub.StreamObserver;
 
 /// ConfigService.
 public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
+    /// An explanation has a verdict for each node, so those of 10,000 groups would take a large part of the heap.
+    private static final int MAX_DETAIL_BYTES = 1 << 20;
+    private static final String OMITTED = "details omitted: the plan is too large";
+
     private final UnaryCalls answers;
     private final Consensus consensus;
 
@@ -33,26 +38,37 @@ public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
             var simulated = Simulate.of(state, incidents);
             return SimulateResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
-                    .setPlan(plan(simulated))
+                    .setPlan(plan(simulated, MAX_DETAIL_BYTES))
                     .addAllRefused(simulated.refused())
                     .build();
         });
     }
 
-    private static Plan plan(Simulate simulated) {
+    /// Every affected group is listed. Reasons and explanations end once the plan has reached `maxDetailBytes`.
+    static Plan plan(Simulate simulated, int maxDetailBytes) {
+        long bytes = 0;
         var plan = Plan.newBuilder().setRevision(simulated.before().revision());
         for (var move : simulated.moves()) {
-            plan.addMoves(Plan.Move.newBuilder()
+            var written = Plan.Move.newBuilder()
                     .setGroup(ApiNames.of(move.group()))
                     .setFromNode(move.from().map(ApiNames::of).orElse(""))
                     .setToNode(move.to().map(ApiNames::of).orElse(""))
-                    .setReason(move.reason()));
+                    .setReason(bytes < maxDetailBytes ? move.reason() : OMITTED)
+                    .build();
+            bytes += written.getSerializedSize();
+            plan.addMoves(written);
         }
         var after = simulated.after();
-        after.groups().values().stream()
-                .filter(group -> group.desired() == Group.Desired.ONLINE
-                        && GroupStates.of(after, group) != GroupState.ONLINE)
-                .forEach(group -> plan.addBlocked(ExplainWriter.write(after, group, after.clusterTime())));
+        for (var group : after.groups().values()) {
+            if (group.desired() == Group.Desired.ONLINE && GroupStates.of(after, group) != GroupState.ONLINE) {
+                var written = bytes < maxDetailBytes
+                        ? ExplainWriter.write(after, group, after.clusterTime())
+                        : Explanation.newBuilder().setName(ApiNames.of(group.name()))
+                                .setHeadline(group.name() + " is not online; " + OMITTED).build();
+                bytes += written.getSerializedSize();
+                plan.addBlocked(written);
+            }
+        }
         return plan.build();
     }
 }
