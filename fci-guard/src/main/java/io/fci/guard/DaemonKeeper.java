@@ -6,6 +6,7 @@ import io.fci.guard.host.Processes;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.Launch;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /// Starts the daemon under its own user, and again when it ended, after everything of the old one is gone. One thread.
@@ -35,19 +35,19 @@ final class DaemonKeeper {
     private final Reaper reaper;
     private final BooleanSupplier everConnected;
     private final IntConsumer unusable;
-    private final Consumer<String> notes;
+    private final Log log;
     private volatile Optional<Child> running = Optional.empty();
     private volatile boolean stopping;
 
     /// `unusable` is called when the daemon says, before it ever connected, that its configuration is wrong.
     DaemonKeeper(Settings settings, Processes place, Reaper reaper, BooleanSupplier everConnected,
-            IntConsumer unusable, Consumer<String> notes) {
+            IntConsumer unusable, Log log) {
         this.settings = settings;
         this.place = place;
         this.reaper = reaper;
         this.everConnected = everConnected;
         this.unusable = unusable;
-        this.notes = notes;
+        this.log = log;
     }
 
     void start() {
@@ -98,14 +98,17 @@ final class DaemonKeeper {
                 if (stopping) {
                     return;
                 }
-                notes.accept("the daemon ended "
-                        + (ending.signal() != 0 ? "by signal " + ending.signal() : "with status " + ending.status()));
+                if (ending.signal() != 0) {
+                    log.warn("Daemon was killed", "signal", ending.signal());
+                } else {
+                    log.warn("Daemon exited", "status", ending.status());
+                }
                 if (ending.status() == Guard.MISCONFIGURED && ending.signal() == 0 && !everConnected.getAsBoolean()) {
                     unusable.accept(Guard.MISCONFIGURED);
                     return;
                 }
             } catch (IOException | ExecutionException e) {
-                notes.accept("starting the daemon: " + e.getMessage());
+                log.error("Cannot start the daemon", "error", e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -150,7 +153,8 @@ final class DaemonKeeper {
         return prefixed;
     }
 
-    /// The guard's own environment: it is the launcher's, which is what an administrator set.
+    /// The guard's own environment: it is the launcher's, which is what an administrator set. The daemon shares the
+    /// guard's stderr too, and needs `JOURNAL_STREAM` to tell whether that is the journal.
     private static List<String> environment() {
         return System.getenv().entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList();
     }

@@ -2,6 +2,7 @@ package io.fci.guard;
 
 import io.fci.guard.lease.Daemon;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.DaemonCodec;
 import io.fci.guard.protocol.Frames;
 import io.fci.guard.protocol.ToDaemon;
@@ -14,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// One daemon's connection, the outgoing half: a bounded queue and the thread that writes it. Sending never blocks.
 /// Evidence and health are repeated by their source, so only the newest of a kind is kept; of everything else nothing may be lost, and a
@@ -28,7 +28,7 @@ final class DaemonLine implements Daemon {
 
     private final SocketChannel channel;
     private final ToDaemon.Welcome welcome;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Thread writer;
     private final Deque<ToDaemon> queue = new ArrayDeque<>();
     private final Map<Kind, ToDaemon> evidence = new LinkedHashMap<>();
@@ -41,10 +41,10 @@ final class DaemonLine implements Daemon {
     private boolean ending;
     private volatile long heardNanos = BootClock.now();
 
-    DaemonLine(SocketChannel channel, ToDaemon.Welcome welcome, Consumer<String> notes) {
+    DaemonLine(SocketChannel channel, ToDaemon.Welcome welcome, Log log) {
         this.channel = channel;
         this.welcome = welcome;
-        this.notes = notes;
+        this.log = log;
         this.writer = Thread.ofPlatform().daemon().name("to daemon").start(this::write);
     }
 
@@ -146,11 +146,11 @@ final class DaemonLine implements Daemon {
             closed = true;
             notifyAll();
         }
-        notes.accept("closing the daemon's connection: " + why);
+        log.info("Closing the daemon connection", "reason", why);
         try {
             channel.close();
         } catch (IOException e) {
-            notes.accept("closing the daemon's connection: " + e.getMessage());
+            log.warn("Cannot close the daemon connection", "error", e.getMessage());
         }
     }
 

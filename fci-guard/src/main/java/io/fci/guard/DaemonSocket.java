@@ -2,6 +2,7 @@ package io.fci.guard;
 
 import io.fci.guard.executor.GuardHands;
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Frames;
 import io.fci.guard.protocol.GuardCodec;
 import io.fci.guard.protocol.HandsReason;
@@ -21,7 +22,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 
 /// `<run>/guard.sock`, which only the daemon's user may open: one thread accepts, one per connection reads. The newest
 /// connection that said hello commands; what an older one still sends is not obeyed.
@@ -34,7 +34,7 @@ final class DaemonSocket {
     private final GuardHands hands;
     private final OrderlyEnd end;
     private final ToDaemon.Welcome welcome;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Semaphore connections = new Semaphore(CONNECTIONS);
     private final AtomicReference<DaemonLine> newest;
     private final AtomicBoolean daemonSeen;
@@ -43,7 +43,7 @@ final class DaemonSocket {
     /// @param daemonSeen set when any daemon said hello to this guard
     DaemonSocket(Path run, OptionalInt daemonUid, LeaseLoop lease, GuardHands hands, OrderlyEnd end,
             ToDaemon.Welcome welcome, AtomicReference<DaemonLine> newest, AtomicBoolean daemonSeen,
-            Consumer<String> notes) throws IOException {
+            Log log) throws IOException {
         this.path = run.resolve("guard.sock");
         this.lease = lease;
         this.hands = hands;
@@ -51,7 +51,7 @@ final class DaemonSocket {
         this.welcome = welcome;
         this.newest = newest;
         this.daemonSeen = daemonSeen;
-        this.notes = notes;
+        this.log = log;
         Files.deleteIfExists(path);
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         server.bind(UnixDomainSocketAddress.of(path));
@@ -73,7 +73,7 @@ final class DaemonSocket {
                 Thread.ofPlatform().daemon().name("from daemon").start(() -> serve(channel));
             } catch (IOException e) {
                 connections.release();
-                notes.accept("accepting on " + path + ": " + e.getMessage());
+                log.warn("Cannot accept a daemon connection", "socket", path, "error", e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -82,7 +82,7 @@ final class DaemonSocket {
     }
 
     private void serve(SocketChannel channel) {
-        var line = new DaemonLine(channel, welcome, notes);
+        var line = new DaemonLine(channel, welcome, log);
         String why;
         try {
             hello(line);

@@ -18,6 +18,9 @@ import io.fci.guard.linux.Self;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.linux.Uptime;
 import io.fci.guard.linux.WatchdogDevice;
+import io.fci.guard.log.AsyncLog;
+import io.fci.guard.log.Log;
+import io.fci.guard.log.Stderr;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.TeardownStep;
 import io.fci.guard.protocol.ToDaemon;
@@ -59,10 +62,10 @@ public final class Guard {
         try {
             run(args);
         } catch (SettingsException e) {
-            System.err.println("fci-guard: " + e.getMessage());
+            Stderr.error("Invalid configuration", "error", e.getMessage());
             System.exit(MISCONFIGURED);
         } catch (IOException e) {
-            System.err.println("fci-guard: " + e.getMessage());
+            Stderr.error("Cannot start the guard", "error", e.getMessage());
             System.exit(1);
         }
     }
@@ -74,12 +77,13 @@ public final class Guard {
         Thread.setDefaultUncaughtExceptionHandler(Guard::die);
         Files.createDirectories(settings.run());
         var lock = alone(settings.run());
-        var notes = new Notes();
+        Stderr.warmUp();
+        var log = new AsyncLog(settings.logLevel(), Stderr::write);
         var concerns = new ArrayList<String>();
         var deadlines = deadlines(option(args, "--deadlines"), concerns);
         var priority = priority(option(args, "--priority"));
         var profile = slower(settings.profile(), priority.isPresent() || Self.realTime(), concerns);
-        var machine = machine(settings, profile, option(args, "--cgroup"), option(args, "--units"), notes);
+        var machine = machine(settings, profile, option(args, "--cgroup"), option(args, "--units"), log);
         concerns.addAll(machine.concerns());
         lockMemory(settings, concerns);
         if (key.isEmpty() && !settings.demoLoopback()) {
@@ -87,17 +91,17 @@ public final class Guard {
         }
         var launcher = new LauncherLine(deadlines, profile, uptimeBehind(concerns));
 
-        var reaper = new Reaper(notes::say);
+        var reaper = new Reaper(log);
         var permission = new Permission();
-        var leaseFiles = new LeaseFiles(settings.run(), permission, notes::say);
+        var leaseFiles = new LeaseFiles(settings.run(), permission, log);
         // What an earlier guard left behind ends before anybody may say that its incarnation is over.
         var found = clean(machine, leaseFiles.left(), () -> new GuardHands(machine, profile, permission, reaper,
-                settings.data(), settings.run(), leaseFiles, _ -> {}, Optional.empty(), notes::say).undoAll());
+                settings.data(), settings.run(), leaseFiles, _ -> {}, Optional.empty(), log).undoAll());
         // The daemon needs longer to start than what follows here, and tries again until this guard listens: a node that returns is
         // needed.
         var daemonSeen = new AtomicBoolean();
         var keeper = new DaemonKeeper(settings, machine.daemon(), reaper, daemonSeen::get,
-                status -> Thread.ofPlatform().name("exit").start(() -> System.exit(status)), notes::say);
+                status -> Thread.ofPlatform().name("exit").start(() -> System.exit(status)), log);
         keeper.start();
         var rehearsal = new TeardownRehearsal(machine, reaper);
         rehearsal.warmUp();
@@ -110,13 +114,13 @@ public final class Guard {
         var guard = UUID.randomUUID();
         var newest = new AtomicReference<DaemonLine>();
         var plane = new LeasePlane(settings, key);
-        var watchdog = watchdog(settings, profile, concerns, notes);
+        var watchdog = watchdog(settings, profile, concerns, log);
         var lease = new LeaseLoop(settings, profile, guard, plane, permission, machine, launcher, watchdog,
-                found, notes::say);
+                found, log);
         var fence = new SelfFence(settings.selfFence(), watchdog);
         var hands = new GuardHands(machine, profile, permission, reaper, settings.data(), settings.run(), leaseFiles,
                 event -> Optional.ofNullable(newest.get()).ifPresent(line -> line.send(event)),
-                fence.kind().restartsTheMachine() ? Optional.of(fence::fence) : Optional.empty(), notes::say);
+                fence.kind().restartsTheMachine() ? Optional.of(fence::fence) : Optional.empty(), log);
         var left = hands.undoAll();
         if (!left.isEmpty()) {
             throw new IOException("what an earlier guard left behind is not undone: " + left);
@@ -126,9 +130,9 @@ public final class Guard {
                 fence::fence);
         var welcome = new ToDaemon.Welcome(guard, 0, profile, Self.realTime(), settings.demoLoopback(),
                 machine.tunnels().possible(), concerns, List.copyOf(settings.lease().peers().keySet()));
-        var end = new OrderlyEnd(newest, permission, hands, settings.stopSeconds(), notes::say);
+        var end = new OrderlyEnd(newest, permission, hands, settings.stopSeconds(), log);
         var socket = new DaemonSocket(settings.run(), settings.daemonUid(), lease, hands, end, welcome, newest,
-                daemonSeen, notes::say);
+                daemonSeen, log);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("stop")
                         .unstarted(() -> stop(end, lease, keeper, machine.gate(), watchdog)));
@@ -137,16 +141,16 @@ public final class Guard {
         // have to copy it, for 5 ms.
         System.gc();
         lease.start(teardown::begin, keeper::replace, () -> {
-            notes.say(
-                    "the launcher ended; this guard gives up, ends everything and ends, and is started by the next one");
+            log.error("Launcher exited, stopping all groups and exiting");
             Thread.ofPlatform().name("exit").start(() -> System.exit(UNWATCHED));
         });
         socket.start();
         Reminder.start(lease::health, hands::announceAgain);
-        notes.say("node " + settings.node() + " of cluster " + settings.clusterName() + ": profile " + profile.word()
-                + (concerns.isEmpty() ? "" : "; " + String.join("; ", concerns)));
+        log.info("Guard started", "node", settings.node(), "cluster", settings.clusterName(),
+                "profile", profile.word());
+        concerns.forEach(concern -> log.warn("Guard runs with a limitation", "detail", concern));
         age();
-        report(plane, lease, launcher, notes);
+        report(plane, lease, launcher, log);
         lock.release();
     }
 
@@ -196,9 +200,12 @@ public final class Guard {
 
     /// With a thread missing a guard must not live; the launcher ends every group when it is gone.
     private static void die(Thread thread, Throwable e) {
-        System.err.println("fci-guard: thread " + thread.getName() + " failed: " + e);
-        e.printStackTrace();
-        Runtime.getRuntime().halt(SelfFence.EXIT);
+        try {
+            Stderr.error("Thread failed, exiting", "thread", thread.getName(), "error", e);
+            Stderr.stackTrace(e);
+        } finally {
+            Runtime.getRuntime().halt(SelfFence.EXIT);
+        }
     }
 
     private static Optional<ClusterKey> clusterKey(Settings settings) throws SettingsException {
@@ -220,7 +227,7 @@ public final class Guard {
     }
 
     private static Machine machine(Settings settings, Profile profile, Optional<String> cgroup,
-            Optional<String> units, Notes notes)
+            Optional<String> units, Log log)
             throws SettingsException, IOException {
         if (settings.demoLoopback()) {
             return LoopbackMachine.in(settings.run());
@@ -231,7 +238,7 @@ public final class Guard {
         }
         return KernelMachine.in(Path.of(cgroup.orElseThrow(
                 () -> new SettingsException("--cgroup DIR is missing: the launcher passes it; " + USAGE))),
-                units.map(Path::of), settings.run(), profile.leaseNanos(), notes::say);
+                units.map(Path::of), settings.run(), profile.leaseNanos(), log);
     }
 
     private static void lockMemory(Settings settings, List<String> concerns) {
@@ -257,7 +264,7 @@ public final class Guard {
 
     /// Armed only after everything that an earlier guard left behind was found gone: until then a watchdog that still counts
     /// is to restart this machine.
-    private static Watchdog watchdog(Settings settings, Profile profile, List<String> concerns, Notes notes)
+    private static Watchdog watchdog(Settings settings, Profile profile, List<String> concerns, Log log)
             throws SettingsException {
         if (settings.watchdog().isEmpty()) {
             return Watchdog.NONE;
@@ -276,8 +283,7 @@ public final class Guard {
                         "the watchdog '" + device.identity() + "' cannot be stopped (nowayout): when this node ends,"
                                 + " its machine restarts some time later unless the node is started again before");
             }
-            notes.say("the watchdog '" + device.identity() + "' restarts this machine unless it is petted within "
-                    + device.timeoutSeconds() + " s");
+            log.info("Watchdog armed", "identity", device.identity(), "timeout_s", device.timeoutSeconds());
             return new PettedWatchdog(new PettedWatchdog.Device() {
                 @Override
                 public void pet() throws IOException {
@@ -288,7 +294,7 @@ public final class Guard {
                 public void disarm() throws IOException {
                     device.disarm();
                 }
-            }, BootClock::now, notes::say);
+            }, BootClock::now, log);
         } catch (IOException e) {
             throw new SettingsException("watchdog.device " + wanted.device() + " cannot be used: " + e.getMessage());
         }
@@ -328,7 +334,7 @@ public final class Guard {
         try {
             boolean clean = done.await(7, TimeUnit.SECONDS);
             if (!clean) {
-                System.err.println("fci-guard: the teardown did not end within 7 s; the launcher ends the groups");
+                Stderr.error("Teardown timed out, leaving the groups to the launcher", "timeout_s", 7);
             }
             keeper.stop();
             // Otherwise it stays, closed, before whatever is left.
@@ -337,7 +343,7 @@ public final class Guard {
                 watchdog.disarm();
             }
         } catch (IOException e) {
-            System.err.println("fci-guard: stopping: " + e.getMessage());
+            Stderr.error("Shutdown failed", "error", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -345,7 +351,7 @@ public final class Guard {
 
     /// The main thread's life: counts what strangers sent, and says once a minute what the lease thread counted and does not
     /// say itself.
-    private static void report(LeasePlane plane, LeaseLoop lease, LauncherLine launcher, Notes notes) {
+    private static void report(LeasePlane plane, LeaseLoop lease, LauncherLine launcher, Log log) {
         var never = new CountDownLatch(1);
         var said = lease.health();
         long unsaid = 0;
@@ -356,7 +362,7 @@ public final class Guard {
                     lease.strangers(plane.strangers().count());
                 } catch (IOException e) {
                     if (minute) {
-                        notes.say("datagrams of strangers are not counted: " + e.getMessage());
+                        log.warn("Cannot count datagrams from unknown senders", "error", e.getMessage());
                     }
                 }
                 if (!minute) {
@@ -364,14 +370,13 @@ public final class Guard {
                 }
                 var health = lease.health();
                 if (health.dropped() != said.dropped() || health.unsent() != said.unsent()) {
-                    notes.say("in the last minute " + (health.dropped() - said.dropped())
-                            + " datagrams were no member's and dropped, " + (health.unsent() - said.unsent())
-                            + " could not be sent");
+                    log.warn("Lease datagrams were rejected or not sent in the last minute",
+                            "rejected", health.dropped() - said.dropped(), "unsent", health.unsent() - said.unsent());
                 }
                 said = health;
                 if (launcher.unsaid() != unsaid) {
-                    notes.say("the launcher does not read: " + (launcher.unsaid() - unsaid) + " lines were lost in the"
-                            + " last minute; should this guard hang too, nothing ends its groups");
+                    log.error("Launcher is not reading deadlines, so nothing stops the groups if the guard hangs",
+                            "lost_last_minute", launcher.unsaid() - unsaid);
                 }
                 unsaid = launcher.unsaid();
             }

@@ -7,6 +7,7 @@ import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.Profile;
@@ -51,7 +52,7 @@ final class LeaseLoop {
     /// @param profile the one in use, which is not the configured one where real-time scheduling is missing
     LeaseLoop(Settings settings, Profile profile, UUID guard, LeasePlane plane, Permission permission,
             Machine machine, LauncherLine launcher, Watchdog watchdog, Optional<ToDaemon.TornDown> found,
-            Consumer<String> notes) {
+            Log log) {
         this.profile = profile;
         this.plane = plane;
         this.permission = permission;
@@ -65,7 +66,7 @@ final class LeaseLoop {
         this.vitals = new Vitals(profile, others);
         this.health = vitals.told(now, 0, plane.arrived());
         this.keeper = new LeaseKeeper(settings.node(), guard, profile, acceptors, vitals, found, now);
-        this.orders = new LeaseOrders(keeper, notes);
+        this.orders = new LeaseOrders(keeper, log);
         this.deadline = new DeadlineWatch(plane::wake);
     }
 

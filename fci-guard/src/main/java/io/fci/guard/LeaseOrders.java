@@ -2,13 +2,14 @@ package io.fci.guard;
 
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.log.Level;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Datagram;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// The lease thread's one inbox: what other threads order, and what that means for the lease.
 final class LeaseOrders {
@@ -16,12 +17,14 @@ final class LeaseOrders {
 
     private final BlockingQueue<LeaseOrder> inbox = new ArrayBlockingQueue<>(CAPACITY);
     private final LeaseKeeper keeper;
-    private final Consumer<String> notes;
+    private final Log log;
     private Runnable stopped = () -> {};
+    /// Only selects a log level: losing the lease is expected during a shutdown.
+    private boolean stopping;
 
-    LeaseOrders(LeaseKeeper keeper, Consumer<String> notes) {
+    LeaseOrders(LeaseKeeper keeper, Log log) {
         this.keeper = keeper;
-        this.notes = notes;
+        this.log = log;
     }
 
     /// From any thread. False when the inbox stayed full for a second: the lease thread is not running, or flooded.
@@ -52,11 +55,13 @@ final class LeaseOrders {
             case LeaseOrder.Revoke(var line, var node, var incarnation) ->
                 keeper.passOn(now, line, new Datagram.Revoke(node, incarnation));
             case LeaseOrder.TornDown(var report) -> {
-                notes.accept(report.toString());
+                log.write(stopping ? Level.INFO : Level.WARN, "Lease ended, all groups stopped", "incarnation",
+                        report.incarnation(), "reason", report.why(), "steps", report.steps());
                 yield keeper.tornDown(now, report.message());
             }
             case LeaseOrder.Stop(var then) -> {
                 stopped = then;
+                stopping = true;
                 yield keeper.stop(now);
             }
         };

@@ -3,12 +3,12 @@ package io.fci.guard;
 import io.fci.guard.executor.GuardHands;
 import io.fci.guard.executor.ownership.Permission;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// What a guard does first that is told to end while its node runs something: its daemon has some time to stop that in order and to
 /// have it run elsewhere, and the lease is kept meanwhile. Whatever ends the lease ends the wait, too: then nothing runs.
@@ -23,18 +23,18 @@ final class OrderlyEnd {
     private final Permission permission;
     private final GuardHands hands;
     private final int seconds;
-    private final Consumer<String> notes;
+    private final Log log;
     private volatile Optional<DaemonLine> emptied = Optional.empty();
 
     /// @param commanding the line of the newest daemon, if there is one
     /// @param seconds that it may take
     OrderlyEnd(AtomicReference<DaemonLine> commanding, Permission permission, GuardHands hands, int seconds,
-            Consumer<String> notes) {
+            Log log) {
         this.commanding = commanding;
         this.permission = permission;
         this.hands = hands;
         this.seconds = seconds;
-        this.notes = notes;
+        this.log = log;
     }
 
     /// Said by a daemon: nothing runs here any more.
@@ -60,15 +60,14 @@ final class OrderlyEnd {
                 return;
             }
             if (now > end || now - heard > UNATTENDED_NANOS) {
-                notes.accept("what runs here did not stop within " + TimeUnit.NANOSECONDS.toSeconds(now - begun)
-                        + " s and is ended by force");
+                log.warn("Graceful shutdown timed out, killing all groups",
+                        "elapsed_s", TimeUnit.NANOSECONDS.toSeconds(now - begun));
                 return;
             }
             heard = line.map(DaemonLine::heardNanos).orElse(heard);
             if (now - heard > HANGS_NANOS) {
                 if (!asked) {
-                    notes.accept(
-                            "no daemon answers, so the main processes are asked to end by this guard, all at once");
+                    log.warn("Daemon is not responding, sending SIGTERM to all main processes");
                     hands.askMains();
                     asked = true;
                 } else if (!hands.hasMains()) {

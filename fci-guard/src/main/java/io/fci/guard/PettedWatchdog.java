@@ -1,8 +1,8 @@
 package io.fci.guard;
 
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Pets a device on a thread of its own, because some are slow. Each time it looks first whether that is still allowed, and no
@@ -21,7 +21,7 @@ final class PettedWatchdog implements Watchdog {
 
     private final Device device;
     private final LongSupplier clock;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Thread thread;
     private volatile long freshUntil = STARVED;
     private volatile boolean over;
@@ -30,11 +30,10 @@ final class PettedWatchdog implements Watchdog {
     private long petted;
     private boolean failing;
 
-    /// @param notes must not block
-    PettedWatchdog(Device device, LongSupplier clock, Consumer<String> notes) {
+    PettedWatchdog(Device device, LongSupplier clock, Log log) {
         this.device = device;
         this.clock = clock;
-        this.notes = notes;
+        this.log = log;
         this.petted = clock.getAsLong() - INTERVAL_NANOS;
         thread = Thread.ofPlatform().daemon().name("watchdog").start(this::run);
     }
@@ -75,8 +74,7 @@ final class PettedWatchdog implements Watchdog {
             failing = false;
         } catch (IOException e) {
             if (!failing && !over) {
-                notes.accept("the watchdog does not take it that this node is well, and may restart this machine: "
-                        + e.getMessage());
+                log.error("Watchdog keepalive failed, so the machine may reboot", "error", e.getMessage());
             }
             failing = true;
         }

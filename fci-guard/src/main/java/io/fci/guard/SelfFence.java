@@ -1,6 +1,7 @@
 package io.fci.guard;
 
 import io.fci.guard.linux.Self;
+import io.fci.guard.log.Stderr;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
@@ -56,7 +57,7 @@ final class SelfFence {
     void fence(String why) {
         watchdog.starve();
         var line = Thread.ofPlatform().daemon().name("last words")
-                .start(() -> System.err.println("fci-guard: SAFETY MARGIN EXCEEDED, fencing this node: " + why));
+                .start(() -> Stderr.error("SAFETY MARGIN EXCEEDED, fencing this node", "reason", why));
         try {
             line.join(20);
         } catch (InterruptedException e) {
@@ -68,7 +69,7 @@ final class SelfFence {
                 try {
                     restart.now();
                 } catch (IOException e) {
-                    System.err.println("fci-guard: this machine does not restart: " + e.getMessage());
+                    Stderr.error("Cannot reboot the machine", "error", e.getMessage());
                 }
                 halt.accept(EXIT);
             }

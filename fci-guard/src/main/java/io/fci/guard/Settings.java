@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import io.fci.guard.log.Level;
 import io.fci.guard.protocol.Profile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.UUID;
 /// @param demoLoopback the whole cluster is on this machine, to be looked at
 /// @param stopSeconds how long the groups may take to stop in order when this node is told to end
 record Settings(Identity identity, LeaseSettings lease, FenceSettings fence, Directories directories,
-        DaemonSettings daemon, boolean demoLoopback, int stopSeconds) {
+        DaemonSettings daemon, boolean demoLoopback, int stopSeconds, Level logLevel) {
 
     /// Which node of which cluster this is.
     record Identity(UUID cluster, String clusterName, String node) {}

@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import io.fci.guard.log.Level;
 import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -27,7 +28,7 @@ final class SettingsFile {
     private static final List<String> KEYS = List.of("cluster.id", "cluster.name", "node", "lease.address", "peers",
             "cluster.key", "insecure", "profile", "lease.renew_ms", "lease.lease_ms", "lease.reaction_ms", "self_fence",
             "self_fence_confirmed", "run", "data", "daemon.uid", "daemon.command", "daemon.ports_below_1024",
-            "demo_loopback", "watchdog.device", "watchdog.seconds", "stop.seconds");
+            "demo_loopback", "watchdog.device", "watchdog.seconds", "stop.seconds", "log.level");
 
     private final Properties values = new Properties();
     private final String hostname;
@@ -69,7 +70,14 @@ final class SettingsFile {
                 new Settings.Identity(uuid(required("cluster.id")), name("cluster.name"), name("node")),
                 new Settings.LeaseSettings(address, peers(address), clusterKey(address), profile()),
                 new Settings.FenceSettings(selfFence(), watchdog()), new Settings.Directories(run(), path("data")),
-                new Settings.DaemonSettings(command(), uid(), flag("daemon.ports_below_1024")), demo, stopSeconds());
+                new Settings.DaemonSettings(command(), uid(), flag("daemon.ports_below_1024")), demo, stopSeconds(),
+                logLevel());
+    }
+
+    private Level logLevel() throws SettingsException {
+        var word = values.getProperty("log.level", "info").strip();
+        return Level.parse(word).orElseThrow(
+                () -> new SettingsException("log.level '" + word + "' must be one of error, warn, info, debug"));
     }
 
     private Optional<Settings.WatchdogSettings> watchdog() throws SettingsException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What the launcher makes of lines whose end it did not see. The guard is a shell that writes them and then says nothing more.
 class LauncherLinesTest {
-    private static final String ENDED = "the deadline passed before the guard said that nothing is left";
+    private static final String ENDED = "Guard missed its deadline";
 
     @TempDir
     Path home;
@@ -56,7 +56,7 @@ class LauncherLinesTest {
     void whatIsGivenUpBehindADeadlineHasNone() throws Exception {
         var said = heard("D ${soon}Q\\n");
         Deadline.until("it is taken for stuck, and holds nothing", 15_000,
-                () -> Files.readString(said).contains("the guard says nothing since"));
+                () -> Files.readString(said).contains("Guard is not responding"));
         assertThat(said).content().doesNotContain(ENDED);
     }
 
@@ -70,6 +70,6 @@ class LauncherLinesTest {
                 (setsid -w bash -c 'read -r me < /proc/self/stat; echo "$me" > "$0/$$"; exec sleep 60' %s; touch %s) &
                 """.formatted(ENDED, home.resolve("said"), place, ended));
         Deadline.until("it is ended", 10_000, () -> Files.exists(ended));
-        assertThat(said).content().doesNotContain("the guard says nothing since");
+        assertThat(said).content().doesNotContain("Guard is not responding");
     }
 }

@@ -447,7 +447,8 @@ class LauncherTest {
         assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).isTrue();
         assertThat(launcher.exitValue()).isEqualTo(78);
         assertThat(new String(launcher.getInputStream().readAllBytes()))
-                .isEqualTo("fci-guard: key 'lease.address' is missing\n");
+                .endsWith(" ERROR fci-guard: Invalid configuration: error=\"key 'lease.address' is missing\"\n")
+                .hasLineCount(1);
     }
 
     private GuardNode loopback() throws IOException {

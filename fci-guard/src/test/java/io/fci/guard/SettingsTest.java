@@ -3,6 +3,7 @@ package io.fci.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fci.guard.log.Level;
 import io.fci.guard.protocol.Profile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -35,12 +36,15 @@ class SettingsTest {
         assertThat(settings.daemon().uid()).hasValue(7001);
         assertThat(settings.clusterKey()).hasValue(Path.of("/etc/fci/cluster.key"));
         assertThat(settings.demoLoopback()).isFalse();
+        assertThat(settings.logLevel()).isEqualTo(Level.INFO);
+        assertThat(SettingsFile.parse(GOOD + "log.level=warn", "host1").logLevel()).isEqualTo(Level.WARN);
         assertThat(settings.selfFence()).isEqualTo(SelfFence.Kind.KILL);
     }
 
     @Test
     void eachFaultIsOneSentenceThatNamesTheKeyAndTheValue() {
         refused(GOOD + "colour=red", "unknown key 'colour'");
+        refused(GOOD + "log.level=loud", "log.level 'loud' must be one of error, warn, info, debug");
         refused(GOOD.replace("self_fence=kill", ""), "key 'self_fence' is missing: it says what to do");
         refused(GOOD.replace("=kill", "=reboot"), "confirm it with self_fence_confirmed=host1 (it says '')");
         refused(GOOD.replace("=kill", "=reboot") + "self_fence_confirmed=host2", "it says 'host2'");

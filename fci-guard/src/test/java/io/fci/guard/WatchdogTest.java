@@ -31,7 +31,7 @@ class WatchdogTest {
         public void disarm() {
             done.add("disarm");
         }
-    }, now::get, done::add);
+    }, now::get, entry -> done.add(entry.toString()));
 
     @Test
     void itIsPettedOnlyWhileThatIsFresh() throws Exception {

@@ -3,6 +3,7 @@ package io.fci.guard.containment;
 import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.Inotify;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Reports which cgroups were created, removed or entered by a process. A cgroup that cannot be watched counts as
@@ -25,7 +25,7 @@ final class CgroupWatch {
 
     private final Path mount;
     private final Predicate<Path> ignored;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Optional<Inotify> inotify;
     private final Map<Integer, Path> paths = new HashMap<>();
     private final Map<Path, Integer> watches = new HashMap<>();
@@ -34,10 +34,10 @@ final class CgroupWatch {
     private boolean warned;
 
     /// @param ignored cgroups that are not watched, with all below them
-    CgroupWatch(Path mount, Predicate<Path> ignored, Consumer<String> notes) {
+    CgroupWatch(Path mount, Predicate<Path> ignored, Log log) {
         this.mount = mount;
         this.ignored = ignored;
-        this.notes = notes;
+        this.log = log;
         this.inotify = open();
     }
 
@@ -174,8 +174,8 @@ final class CgroupWatch {
 
     private void warn(SystemCallException e) {
         if (!warned) {
-            notes.accept("cannot watch cgroups, polling them instead (" + e.getMessage()
-                    + "); raise the fs.inotify limits");
+            log.warn("Cannot watch cgroups, polling them instead", "error", e.getMessage(),
+                    "hint", "raise the fs.inotify limits");
         }
         warned = true;
     }

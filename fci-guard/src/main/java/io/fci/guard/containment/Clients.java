@@ -1,6 +1,7 @@
 package io.fci.guard.containment;
 
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ final class Clients {
 
     private final Markers markers;
     private final List<Path> trees;
-    private final Consumer<String> notes;
+    private final Log log;
     private final LinkedHashMap<Integer, Client> remembered = new LinkedHashMap<>();
     /// Also the clients of the host.
     private final LinkedHashSet<Integer> seen = new LinkedHashSet<>();
@@ -29,10 +30,10 @@ final class Clients {
     record Client(int pid, Origin origin, Request request, long seenNanos) {}
 
     /// @param trees the cgroups that hold the processes of resources
-    Clients(Markers markers, List<Path> trees, Consumer<String> notes) {
+    Clients(Markers markers, List<Path> trees, Log log) {
         this.markers = markers;
         this.trees = trees;
-        this.notes = notes;
+        this.log = log;
     }
 
     /// @return how many clients, of resources or of the host, were not seen before
@@ -100,7 +101,7 @@ final class Clients {
         var origin = client.origin();
         if (origin.policy.isPresent() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)
                 && origin.problems.putIfAbsent(client.request().client().name(), problem) == null) {
-            notes.accept(origin.cgroup + " " + problem);
+            log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
         }
     }
 

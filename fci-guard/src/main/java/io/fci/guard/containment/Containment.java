@@ -3,6 +3,7 @@ package io.fci.guard.containment;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.Wakeup;
+import io.fci.guard.log.Log;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,25 +35,25 @@ public final class Containment implements AutoCloseable {
     private final CgroupWatch watch;
     private final Recapture recapture;
     private final Delegations delegations;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Wakeup wakeup = new Wakeup();
     private final List<String> concerns = new ArrayList<>();
     private final Set<Path> changed = new LinkedHashSet<>();
     private final Map<String, Origin> byResource = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private Containment(Path root, Path stopCommands, Optional<Path> units, Path run, Consumer<String> notes)
+    private Containment(Path root, Path stopCommands, Optional<Path> units, Path run, Log log)
             throws IOException {
         var mount = Cgroups.mountOf(root);
         var worker = Executors.newFixedThreadPool(WORKERS, Thread.ofPlatform().daemon().name("managers-", 0).factory());
         this.root = root;
         this.stopCommands = stopCommands;
-        this.notes = notes;
+        this.log = log;
         this.markers = new Markers(root, units.isPresent());
         this.adopted = new AdoptedCgroups(run, markers.retired);
-        this.watch = new CgroupWatch(mount, this::isOfResources, notes);
-        this.recapture = new Recapture(mount, units, markers, adopted, worker, notes);
-        this.delegations = new Delegations(run, units, markers.retired, worker, this::inspectUnit, notes);
+        this.watch = new CgroupWatch(mount, this::isOfResources, log);
+        this.recapture = new Recapture(mount, units, markers, adopted, worker, log);
+        this.delegations = new Delegations(run, units, markers.retired, worker, this::inspectUnit, log);
         adopted.all().forEach(inherited -> changed.add(inherited.cgroup()));
     }
 
@@ -62,12 +63,12 @@ public final class Containment implements AutoCloseable {
     /// @param stopCommands the cgroup of their stop commands
     /// @param units the slice of their systemd units; present if the node runs as the machine's service
     public static Containment start(Path root, Path stopCommands, Optional<Path> units, Path run,
-            Consumer<String> notes) throws IOException {
-        var containment = new Containment(root, stopCommands, units, run, notes);
+            Log log) throws IOException {
+        var containment = new Containment(root, stopCommands, units, run, log);
         var trees = new ArrayList<>(List.of(root, stopCommands));
         units.ifPresent(trees::add);
         try {
-            new RequestWatch(containment.markers, containment.delegations, trees, notes).start();
+            new RequestWatch(containment.markers, containment.delegations, trees, log).start();
         } catch (IOException e) {
             containment.concerns.add("services that resources start through systemd or Docker are not detected: "
                     + e.getMessage() + "; raise the fs.inotify limits and restart the node");
@@ -117,7 +118,7 @@ public final class Containment implements AutoCloseable {
             then.accept(origin.failed);
         } else {
             var _ = origin.examined.thenRun(() -> then.accept(origin.failed)).exceptionally(e -> {
-                notes.accept("cannot report the exit of a program in " + cgroup + ": " + e);
+                log.error("Cannot report the exit of a program", "cgroup", cgroup, "error", e);
                 return null;
             });
         }
@@ -137,7 +138,7 @@ public final class Containment implements AutoCloseable {
                 }
             } catch (IOException e) {
                 // The place counts as running until the cgroup is empty, so the caller kills again.
-                notes.accept("cannot kill " + each.cgroup() + ": " + e);
+                log.warn("Cannot kill a cgroup", "cgroup", each.cgroup(), "error", e);
             }
         }
         if (wake) {
@@ -278,7 +279,7 @@ public final class Containment implements AutoCloseable {
                 Descriptor.readable(descriptors, retry ? RETRY_MILLIS : SWEEP_MILLIS);
             } catch (IOException | RuntimeException e) {
                 if (!failing) {
-                    notes.accept("the search for escaped processes failed, will retry: " + e);
+                    log.warn("Search for escaped processes failed, will retry", "error", e);
                 }
                 failing = true;
                 LockSupport.parkNanos(MAX_REST_NANOS);

@@ -1,5 +1,6 @@
 package io.fci.guard.containment;
 
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ final class Delegations {
     private final Optional<String> slice;
     private final Executor worker;
     private final Consumer<String> found;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Map<String, Delegation> byUnit = new ConcurrentHashMap<>();
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
@@ -45,13 +46,13 @@ final class Delegations {
     /// @param found receives each unit that turns out to belong to a resource
     /// @param retired gets the units that an earlier guard had found
     Delegations(Path run, Optional<Path> units, Origin retired, Executor worker, Consumer<String> found,
-            Consumer<String> notes) throws IOException {
+            Log log) throws IOException {
         this.directory = Files.createDirectories(run.resolve("delegated"));
         this.managers = new Managers(run);
         this.slice = units.map(Cgroups::name);
         this.worker = worker;
         this.found = found;
-        this.notes = notes;
+        this.log = log;
         try (var files = Files.list(directory)) {
             files.map(Cgroups::name).filter(Managers::manages)
                     .forEach(unit -> byUnit.put(unit, new Delegation(retired, 0)));
@@ -77,7 +78,7 @@ final class Delegations {
         try {
             Files.write(directory.resolve(unit), new byte[0]);
         } catch (IOException e) {
-            notes.accept("cannot record " + unit + ", so a later guard would not stop it: " + e);
+            log.warn("Cannot record a unit, so the next guard would not stop it", "unit", unit, "error", e);
         }
     }
 
@@ -120,7 +121,8 @@ final class Delegations {
     }
 
     private void unknown(String unit, Origin origin, String why) {
-        notes.accept("cannot tell whether " + origin.cgroup + " has started " + unit + ": " + why);
+        log.warn("Cannot determine whether a resource started a unit", "cgroup", origin.cgroup, "unit", unit,
+                "error", why);
         origin.problems.put("", "may run a service outside the lease; see the node's log, then restart the resource");
     }
 
@@ -145,7 +147,7 @@ final class Delegations {
         // Podman runs the health checks of its containers through timers.
         if (!covered && !request.setsTimer() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
             var problem = request.problem(unit);
-            notes.accept(origin.cgroup + " " + problem);
+            log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
             origin.problems.put(unit, problem);
             origin.enforce(problem);
         }
@@ -198,7 +200,7 @@ final class Delegations {
             }
         } catch (IOException e) {
             if (!delegation.warned) {
-                notes.accept("cannot query or stop " + unit + ", will retry: " + e.getMessage());
+                log.warn("Cannot query or stop a unit, will retry", "unit", unit, "error", e.getMessage());
             }
             delegation.warned = true;
         } finally {

@@ -1,6 +1,7 @@
 package io.fci.guard.containment;
 
 import io.fci.guard.linux.Child;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Deals with the marked processes in a foreign cgroup. A scope or container that holds nothing else is adopted, which
@@ -27,18 +27,18 @@ final class Recapture {
     private final Markers markers;
     private final AdoptedCgroups adopted;
     private final Executor worker;
-    private final Consumer<String> notes;
+    private final Log log;
     /// Foreign cgroups that may still hold processes of these origins.
     private final Map<Path, Set<Origin>> remaining = new HashMap<>();
 
     Recapture(Path mount, Optional<Path> units, Markers markers, AdoptedCgroups adopted, Executor worker,
-            Consumer<String> notes) {
+            Log log) {
         this.mount = mount;
         this.units = units;
         this.markers = markers;
         this.adopted = adopted;
         this.worker = worker;
-        this.notes = notes;
+        this.log = log;
     }
 
     /// Cgroups that need another inspection even if they do not change.
@@ -179,9 +179,9 @@ final class Recapture {
         var problem = "runs process " + pid + " (" + Proc.name(pid) + ") outside the lease, and the kernel refuses"
                 + " to move it back; configure the program to stay in its cgroup";
         if (origin.problems.putIfAbsent(cgroup.toString(), problem) == null) {
-            notes.accept(origin.cgroup + " " + problem);
+            log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
             origin.examine(() -> origin.enforce(problem), worker,
-                    error -> notes.accept("cannot fail the resource in " + origin.cgroup + ": " + error));
+                    error -> log.error("Cannot fail an escaped resource", "cgroup", origin.cgroup, "error", error));
         }
         return false;
     }

@@ -3,6 +3,7 @@ package io.fci.guard.containment;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Inotify;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /// Matches the units that systemd creates or starts with the clients that resources run. A client lives for only a few
 /// milliseconds, so the search for it begins when it is executed, on a thread that takes no lock.
@@ -28,7 +28,7 @@ final class RequestWatch {
     private final Markers markers;
     private final Delegations delegations;
     private final Clients clients;
-    private final Consumer<String> notes;
+    private final Log log;
     /// When units of the host last stopped. A resource that merely restarts one does not become its owner.
     private final LinkedHashMap<String, Long> stops = new LinkedHashMap<>();
     /// Executions whose process has not been found yet.
@@ -36,11 +36,11 @@ final class RequestWatch {
     private long searchUntil;
 
     /// @param trees the cgroups that hold the processes of resources
-    RequestWatch(Markers markers, Delegations delegations, List<Path> trees, Consumer<String> notes) {
+    RequestWatch(Markers markers, Delegations delegations, List<Path> trees, Log log) {
         this.markers = markers;
         this.delegations = delegations;
-        this.clients = new Clients(markers, trees, notes);
-        this.notes = notes;
+        this.clients = new Clients(markers, trees, log);
+        this.log = log;
     }
 
     /// Does nothing on a machine without systemd.
@@ -62,7 +62,8 @@ final class RequestWatch {
                 inotify.add(Files.exists(file) ? file : Path.of("/bin", program), Inotify.OPEN | Inotify.ATTRIBUTES);
             } catch (SystemCallException e) {
                 if (e.errno() != SystemCallException.ENOENT) {
-                    notes.accept("cannot watch " + program + ", so requests through it may go unnoticed: " + e);
+                    log.warn("Cannot watch a program, so requests through it may go unnoticed", "program", program,
+                            "error", e);
                 }
             }
         }
@@ -85,7 +86,7 @@ final class RequestWatch {
                 inotify.descriptor().readable(missing > 0 ? SEARCH_INTERVAL_MILLIS : -1);
             }
         } catch (IOException e) {
-            notes.accept("services that resources start through systemd or Docker are no longer detected: " + e);
+            log.error("Services that resources start through systemd or Docker are no longer detected", "error", e);
         }
     }
 
@@ -105,7 +106,7 @@ final class RequestWatch {
             missing = search ? Math.max(0, missing - clients.searchNewest()) : 0;
         } catch (IOException e) {
             missing = 0;
-            notes.accept("cannot tell whether a resource has called systemd: " + e);
+            log.warn("Cannot determine whether a resource called systemd", "error", e);
         }
     }
 
@@ -136,7 +137,7 @@ final class RequestWatch {
         try {
             clients.forEach(client -> examine(client, units));
         } catch (IOException e) {
-            notes.accept("cannot tell whether a resource has started " + units + ": " + e);
+            log.warn("Cannot determine whether a resource started units", "units", units.toString(), "error", e);
         }
     }
 

@@ -6,6 +6,7 @@ import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.host.Check;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /// What one daemon leaves to the next while this guard goes on: what it called online stays, and everything else that
 /// it had begun is killed. A resource that needs its stop command, or survives the kill, is handed to the next daemon
@@ -35,13 +35,13 @@ public final class DaemonChange {
     private final Ledger ledger;
     private final Deeds deeds;
     private final CleanupRecords records;
-    private final Consumer<String> notes;
+    private final Log log;
 
-    public DaemonChange(Ledger ledger, Deeds deeds, CleanupRecords records, Consumer<String> notes) {
+    public DaemonChange(Ledger ledger, Deeds deeds, CleanupRecords records, Log log) {
         this.ledger = ledger;
         this.deeds = deeds;
         this.records = records;
-        this.notes = notes;
+        this.log = log;
     }
 
     public void keep(ToGuard.Keep word) {
@@ -127,7 +127,8 @@ public final class DaemonChange {
             return deeds.discard(of, open, resource);
         } catch (IOException | RefusedException e) {
             if (last) {
-                notes.accept("resource '" + resource + "' of " + of + " is left to the new daemon: " + e.getMessage());
+                log.warn("Cannot stop a resource, leaving it to the new daemon", "group", of.group(),
+                        "epoch", of.epoch(), "resource", resource, "error", e.getMessage());
             }
             return false;
         }

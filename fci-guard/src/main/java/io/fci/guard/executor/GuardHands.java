@@ -31,6 +31,7 @@ import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.Signalable;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
@@ -81,7 +82,7 @@ public final class GuardHands {
     private final Reaper reaper;
     private final LeaseFiles leaseFiles;
     private final Consumer<ToDaemon> events;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Optional<Consumer<String>> fence;
     private final Ledger ledger = new Ledger();
     private final Deeds deeds;
@@ -100,12 +101,12 @@ public final class GuardHands {
             new ArrayBlockingQueue<>(WAITING),
             Thread.ofPlatform().daemon().stackSize(Chores.HAND_STACK_BYTES).name("hand-", 0).factory());
 
-    /// `events` and `notes` must not block.
+    /// `events` must not block.
     /// @param profile by which this guard holds its lease
     /// @param fence ends what a kill does not end, with the whole machine, and does not return; empty: nothing does
     public GuardHands(Machine machine, Profile profile, Permission permission, Reaper reaper, Path data, Path run,
             LeaseFiles leaseFiles, Consumer<ToDaemon> events, Optional<Consumer<String>> fence,
-            Consumer<String> notes) throws IOException {
+            Log log) throws IOException {
         // Each would be started by a request, which would wait for it.
         pool.prestartAllCoreThreads();
         this.fence = fence;
@@ -113,22 +114,22 @@ public final class GuardHands {
         this.reaper = reaper;
         this.leaseFiles = leaseFiles;
         this.events = events;
-        this.notes = notes;
-        var chores = new Chores(notes);
-        var outputs = new OutputFiles(data, notes);
-        var words = new LastWords(run, notes);
+        this.log = log;
+        var chores = new Chores(log);
+        var outputs = new OutputFiles(data, log);
+        var words = new LastWords(run, log);
         this.deeds = new Deeds(machine.processes(), machine.addresses(), ledger);
         this.processHands = new ProcessHands(machine.processes(), deeds, outputs,
                 new Lookout(2 * THREADS, THREADS / 2, PATIENCE_NANOS));
         this.examinations = new Examinations(machine.processes(), processHands, words, reaper, chores, pool);
-        var extensions = new TimeoutExtensions(run, events, notes);
+        var extensions = new TimeoutExtensions(run, events, log);
         this.processes = machine.processes();
-        this.records = new CleanupRecords(new CleanupFiles(run), notes);
+        this.records = new CleanupRecords(new CleanupFiles(run), log);
         this.undoings = new Undoings(records, machine.undoing(), examinations, extensions, chores);
-        this.services = new Services(processes, processHands, reaper, chores, records, extensions, run, events, notes);
-        this.addressHands = new AddressHands(machine.addresses(), deeds, chores, lifetimeSeconds(profile), notes);
+        this.services = new Services(processes, processHands, reaper, chores, records, extensions, run, events, log);
+        this.addressHands = new AddressHands(machine.addresses(), deeds, chores, lifetimeSeconds(profile), log);
         this.tunnelHands = new TunnelHands(machine.tunnels(), addressHands, processHands, deeds);
-        this.daemonChange = new DaemonChange(ledger, deeds, records, notes);
+        this.daemonChange = new DaemonChange(ledger, deeds, records, log);
         this.needs = new Needs(machine.processes(), machine.addresses(), reaper,
                 new Lookout(LOOKING_FOR_NEEDS, 1, PATIENCE_NANOS));
         this.probes = new ResourceProbes(machine, examinations, chores, leaseFiles, PATIENCE_NANOS);
@@ -138,7 +139,7 @@ public final class GuardHands {
         chores.every(EXTENSIONS_MILLIS, "extensions", extensions::report);
         chores.every(REST_MILLIS, "rest", machine.addresses()::rest);
         new AddressWatch(machine.addresses(), ledger, events,
-                links -> forEachOpen((open, check) -> addressHands.announceOn(links, open, check)), notes).start();
+                links -> forEachOpen((open, check) -> addressHands.announceOn(links, open, check)), log).start();
     }
 
     private boolean isHere(String group) {
@@ -195,7 +196,8 @@ public final class GuardHands {
             try {
                 processes.endExamination(of, resource);
             } catch (IOException e) {
-                notes.accept("cannot kill the health check of resource '" + resource + "' of " + of + ": " + e);
+                log.warn("Cannot kill a health check", "group", of.group(), "epoch", of.epoch(), "resource", resource,
+                        "error", e);
             }
         }
     }
@@ -267,7 +269,7 @@ public final class GuardHands {
         try {
             deeds.signalMains(TERM);
         } catch (IOException e) {
-            notes.accept("a main process cannot be asked to end: " + e.getMessage());
+            log.warn("Cannot send SIGTERM to a main process", "error", e.getMessage());
         }
     }
 
@@ -323,7 +325,7 @@ public final class GuardHands {
             reply.accept(new HandsAnswer.Refused(HandsReason.BUSY, "the guard is stopping", Map.of()));
         } catch (RuntimeException e) {
             // A fault of ours in one request must not end every group of the node.
-            notes.accept("a request about " + about + " failed: " + e);
+            log.error("Request failed with an internal error", "subject", about, "error", e);
             reply.accept(new HandsAnswer.Refused(HandsReason.SYSTEM, about + ": " + e, Map.of()));
         }
     }

@@ -24,12 +24,6 @@ public final class TeardownWorker {
         public ToDaemon.TornDown message() {
             return new ToDaemon.TornDown(incarnation, why, steps);
         }
-
-        @Override
-        public String toString() {
-            return "incarnation " + incarnation + " is over (" + why + "); torn down: "
-                    + String.join(", ", steps.stream().map(TeardownStep::toString).toList());
-        }
     }
 
     /// Of a teardown that had to be repeated over and over, the first steps tell enough.

@@ -80,7 +80,7 @@ final class Undoings {
             }
             attempt.program().close();
             underWay.remove(entry);
-            chores.after(TIDY_MILLIS, "removing the place of a program", place::remove);
+            chores.after(TIDY_MILLIS, "removing the cgroup of a stop command", place::remove);
             attempt.answer().complete(answer);
             reply.accept(answer);
         };

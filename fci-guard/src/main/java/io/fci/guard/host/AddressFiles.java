@@ -1,6 +1,7 @@
 package io.fci.guard.host;
 
 import io.fci.guard.linux.LocalAddresses;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// A file for each address that this guard has on the machine, named as the address, with its interface inside:
 /// `<run>/addresses/10.0.0.50`. From them the launcher, a shell, knows what to remove when the guard is dead or hangs, long
@@ -22,7 +22,7 @@ final class AddressFiles {
     private static final String DIRECTORY = "addresses";
 
     private final Path directory;
-    private final Consumer<String> notes;
+    private final Log log;
     /// Interfaces by address, as the files should say it.
     private final Map<String, String> wanted = new ConcurrentHashMap<>();
     /// Whose files may be wrong.
@@ -31,10 +31,10 @@ final class AddressFiles {
     private final Map<String, String> written = new ConcurrentHashMap<>();
     private final Thread writer;
 
-    /// @param run the guard's run directory, where the files of an earlier guard stay until [#removeAll]; @param notes must not block
-    AddressFiles(Path run, Consumer<String> notes) throws IOException {
+    /// @param run the guard's run directory, where the files of an earlier guard stay until [#removeAll]
+    AddressFiles(Path run, Log log) throws IOException {
         this.directory = Files.createDirectories(run.resolve(DIRECTORY));
-        this.notes = notes;
+        this.log = log;
         try (var old = Files.newDirectoryStream(directory)) {
             old.forEach(file -> written.put(file.getFileName().toString(), ""));
         }
@@ -43,7 +43,7 @@ final class AddressFiles {
 
     /// The routes that depend on the addresses are recorded beside them, for the same readers.
     RouteKeeper keepRoutes(LocalAddresses here) throws IOException {
-        return new RouteKeeper(here, directory.resolveSibling("routes"), notes);
+        return new RouteKeeper(here, directory.resolveSibling("routes"), log);
     }
 
     void add(InetAddress address, String link) {
@@ -80,7 +80,8 @@ final class AddressFiles {
                 try {
                     correct(address);
                 } catch (IOException e) {
-                    notes.accept("the launcher does not know all addresses, should this guard die: " + e);
+                    log.warn("Cannot record a virtual IP, so the launcher cannot remove it if the guard dies",
+                            "address", address, "error", e);
                     // With the next change: the disk may be full until then.
                     changed.add(address);
                     break;

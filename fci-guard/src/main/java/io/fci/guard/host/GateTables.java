@@ -5,6 +5,7 @@ import io.fci.guard.linux.Link;
 import io.fci.guard.linux.NfTables;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -27,7 +27,7 @@ final class GateTables {
     private final NftCommand nft;
     private final RouteNetlink links;
     private final NfTables netlink = NfTables.open();
-    private final Consumer<String> notes;
+    private final Log log;
     private final Set<InetAddress> covered = new HashSet<>();
     private final Set<Integer> hooked = new HashSet<>();
     private final List<String> concerns = new ArrayList<>();
@@ -37,11 +37,11 @@ final class GateTables {
 
     /// Closed, over what an earlier guard left behind.
     GateTables(NftCommand nft, RouteNetlink links, Collection<InetAddress> leftBehind, GateTimes times,
-            Consumer<String> notes) throws IOException {
+            Log log) throws IOException {
         this.nft = nft;
         this.links = links;
         this.times = times;
-        this.notes = notes;
+        this.log = log;
         covered.addAll(leftBehind);
         load();
         links.links().stream().filter(Link::speaksArp).filter(link -> !ORDINARY.test(link.name()))
@@ -63,7 +63,8 @@ final class GateTables {
             var concern = "the kernel gate does not see frames (" + e.getMessage()
                     + "): a node whose guard is frozen still answers for its addresses on the wire";
             concerns.add(concern);
-            notes.accept(concern);
+            log.warn("Kernel gate cannot filter frames, so a frozen node still answers ARP and NDP",
+                    "error", e.getMessage());
         }
     }
 
@@ -140,7 +141,8 @@ final class GateTables {
                 hookNew("");
             }
         } catch (IOException e) {
-            notes.accept("address " + address.getHostAddress() + " comes without the kernel gate: " + e.getMessage());
+            log.warn("Cannot add a virtual IP to the kernel gate, so it is not gated",
+                    "address", address.getHostAddress(), "error", e.getMessage());
         }
     }
 
@@ -152,8 +154,8 @@ final class GateTables {
         try {
             netlink.apply(GateRules.uncover(frames, address), 0);
         } catch (IOException e) {
-            notes.accept("address " + address.getHostAddress() + " went, and stays in the kernel gate: "
-                    + e.getMessage());
+            log.warn("Cannot remove a virtual IP from the kernel gate", "address", address.getHostAddress(),
+                    "error", e.getMessage());
         }
     }
 
@@ -166,7 +168,7 @@ final class GateTables {
         try {
             netlink.apply(GateRules.uncoverAll(frames), 0);
         } catch (IOException e) {
-            notes.accept("addresses that are gone stay in the kernel gate: " + e.getMessage());
+            log.warn("Cannot remove released virtual IPs from the kernel gate", "error", e.getMessage());
         }
     }
 
@@ -179,7 +181,7 @@ final class GateTables {
         }
         restored = now;
         load();
-        notes.accept("somebody took the tables of the gate away (nftables); they are back");
+        log.warn("Restored the nftables tables of the kernel gate, which another program had removed");
     }
 
     synchronized void remove() throws IOException {

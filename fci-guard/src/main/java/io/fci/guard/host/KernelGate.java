@@ -4,10 +4,10 @@ import io.fci.guard.lease.Walls;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.NfTables;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// Keeps the gate as open as the lease allows, on a thread of its own: the lease thread leaves the deadline here and goes
 /// on. Whatever happens to this thread, the kernel closes the gate at the deadline that it was given last.
@@ -25,7 +25,7 @@ final class KernelGate implements Gate {
     private final GateTables tables;
     private final NfTables netlink;
     private final GateRenewal renewal;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Thread thread;
     private volatile long wanted = CLOSED;
     private volatile boolean removed;
@@ -35,9 +35,9 @@ final class KernelGate implements Gate {
     private boolean failing;
     private boolean changing;
 
-    KernelGate(GateTables tables, Consumer<String> notes) throws SystemCallException {
+    KernelGate(GateTables tables, Log log) throws SystemCallException {
         this.tables = tables;
-        this.notes = notes;
+        this.log = log;
         netlink = NfTables.open();
         renewal = new GateRenewal(netlink, tables.times());
         thread = Thread.ofPlatform().daemon().name("gate").start(this::run);
@@ -89,14 +89,14 @@ final class KernelGate implements Gate {
                 set(until);
                 if (failing) {
                     failing = false;
-                    notes.accept("the gate of group addresses works again");
+                    log.info("Kernel gate recovered");
                 }
             } catch (IOException e) {
                 open = false;
                 if (!failing && !removed) {
                     failing = true;
-                    notes.accept(
-                            "the gate of group addresses does not obey, their traffic may stop: " + e.getMessage());
+                    log.error("Cannot update the kernel gate, so virtual IP traffic may stop",
+                            "error", e.getMessage());
                 }
             }
         }
@@ -144,8 +144,9 @@ final class KernelGate implements Gate {
         netlink.apply(GateRules.renew(tables.frames()), millis);
         if (!changing && !tables.times().isEmpty()) {
             changing = true;
-            notes.accept("the gate of group addresses was not prolonged by a packet to " + GateRenewal.SELF
-                    + ", which other rules may hold back; it is by changes of the rule set, which slow down who lists it");
+            log.warn("Kernel gate renewal packet was lost, renewing by rule set updates instead",
+                    "destination", GateRenewal.SELF,
+                    "hint", "other rules may drop the packet; the updates slow down listing the rule set");
         }
     }
 

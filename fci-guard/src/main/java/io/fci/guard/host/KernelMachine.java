@@ -2,12 +2,12 @@ package io.fci.guard.host;
 
 import io.fci.guard.containment.Containment;
 import io.fci.guard.linux.RouteNetlink;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// A machine with privilege: cgroups, real addresses, and the kernel's gate before them where there is nftables.
 ///
@@ -21,38 +21,38 @@ public record KernelMachine(Processes processes, Processes daemon, Processes und
     ///
     /// @param units where the service manager runs the units of groups; empty: there are none
     /// @param leaseNanos the longest for which the gate will be held open at a time
-    /// @param run where the launcher looks for what this guard put on the machine; @param notes must not block
-    public static KernelMachine in(Path cgroup, Optional<Path> units, Path run, long leaseNanos, Consumer<String> notes)
+    /// @param run where the launcher looks for what this guard put on the machine
+    public static KernelMachine in(Path cgroup, Optional<Path> units, Path run, long leaseNanos, Log log)
             throws IOException {
         var netlink = RouteNetlink.open();
-        var files = new AddressFiles(run, notes);
+        var files = new AddressFiles(run, log);
         GateTables tables;
         try {
             var nft = NftCommand.find().orElseThrow(() -> new IOException("nft is not installed (package nftables)"));
             tables = new GateTables(nft, netlink, KernelAddresses.marked(netlink), GateTimes.upTo(leaseNanos),
-                    notes);
+                    log);
         } catch (IOException e) {
-            return in(cgroup, units, run, files, netlink, notes, Optional.empty(), new NoGate(),
+            return in(cgroup, units, run, files, netlink, log, Optional.empty(), new NoGate(),
                     List.of("no kernel gate: " + e.getMessage()
                             + "; a node whose guard is frozen past its lease answers"
                             + " under its addresses until the kernel removes them, seconds later"));
         }
-        return in(cgroup, units, run, files, netlink, notes, Optional.of(tables), new KernelGate(tables, notes),
+        return in(cgroup, units, run, files, netlink, log, Optional.of(tables), new KernelGate(tables, log),
                 tables.concerns());
     }
 
     private static KernelMachine in(Path cgroup, Optional<Path> units, Path run, AddressFiles files,
-            RouteNetlink netlink, Consumer<String> notes,
+            RouteNetlink netlink, Log log,
             Optional<GateTables> tables, Gate gate,
             List<String> concerns) throws IOException {
         var undoing = cgroup.resolveSibling(cgroup.getFileName() + ".undoing");
-        var containment = Containment.start(cgroup, undoing, units, run, notes);
+        var containment = Containment.start(cgroup, undoing, units, run, log);
         var all = new ArrayList<>(concerns);
         all.addAll(containment.concerns());
         return new KernelMachine(new CgroupProcesses(cgroup, units.map(UnitSlice::new), Optional.of(containment)),
                 new CgroupProcesses(cgroup.resolveSibling(cgroup.getFileName() + ".daemon")),
                 new CgroupProcesses(undoing, Optional.empty(), Optional.of(containment)),
                 new KernelAddresses(netlink, tables, files),
-                new KernelTunnels(netlink, notes), gate, List.copyOf(all));
+                new KernelTunnels(netlink, log), gate, List.copyOf(all));
     }
 }

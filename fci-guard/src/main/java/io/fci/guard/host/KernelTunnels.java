@@ -5,13 +5,13 @@ import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.linux.TunnelDevice;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.Tunnelled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /// Tunnels over devices that are gone when nobody has them open.
 final class KernelTunnels implements Tunnels {
@@ -25,11 +25,11 @@ final class KernelTunnels implements Tunnels {
     private static final InetAddress EXAMPLE = InetAddress.ofLiteral("2001:db8::5efe:c000:201");
 
     private final RouteNetlink netlink;
-    private final Consumer<String> notes;
+    private final Log log;
 
-    KernelTunnels(RouteNetlink netlink, Consumer<String> notes) {
+    KernelTunnels(RouteNetlink netlink, Log log) {
         this.netlink = netlink;
-        this.notes = notes;
+        this.log = log;
     }
 
     @Override
@@ -40,7 +40,7 @@ final class KernelTunnels implements Tunnels {
             ends.route(EXAMPLE, Tunnelled.ISATAP, true);
             return true;
         } catch (IOException | RefusedException e) {
-            notes.accept("no IPv6 tunnels can be made here: " + e.getMessage());
+            log.info("IPv6 tunnels are unavailable", "error", e.getMessage());
             return false;
         }
     }

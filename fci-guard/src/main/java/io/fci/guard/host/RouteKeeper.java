@@ -7,6 +7,7 @@ import io.fci.guard.linux.Route;
 import io.fci.guard.linux.RouteFile;
 import io.fci.guard.linux.RoutingTables;
 import io.fci.guard.linux.RoutingTables.Entry;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -22,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -43,7 +43,7 @@ final class RouteKeeper {
     private final RoutingTables tables = new RoutingTables();
     private final LocalAddresses here;
     private final Path file;
-    private final Consumer<String> notes;
+    private final Log log;
     private final ReentrantLock lock = new ReentrantLock();
     /// Group addresses that were added to an interface without an IPv4 address of its own, with its index.
     private final Map<InetAddress, Integer> unnumbered = new ConcurrentHashMap<>();
@@ -56,15 +56,14 @@ final class RouteKeeper {
 
     /// Restores the routes that were lost with the addresses of an earlier guard.
     ///
-    /// @param notes must not block
-    RouteKeeper(LocalAddresses here, Path file, Consumer<String> notes) throws IOException {
+    RouteKeeper(LocalAddresses here, Path file, Log log) throws IOException {
         this.here = here;
         this.file = file;
-        this.notes = notes;
+        this.log = log;
         try {
             restore(RouteFile.read(file));
         } catch (IOException e) {
-            notes.accept("cannot restore the routes that the previous guard recorded: " + e.getMessage());
+            log.warn("Cannot restore the routes that the previous guard recorded", "error", e.getMessage());
         }
         refresh();
         Thread.ofPlatform().daemon().name("routes").start(this::watch);
@@ -137,7 +136,7 @@ final class RouteKeeper {
                 }
                 tables.awaitChange(IDLE_MILLIS);
             } catch (IOException e) {
-                notes.accept("cannot record the routes that depend on group addresses: " + e);
+                log.warn("Cannot record the routes that depend on virtual IPs", "error", e);
                 rest += 1_000_000_000;
             }
             LockSupport.parkNanos(DEBOUNCE_NANOS + rest);
@@ -154,7 +153,7 @@ final class RouteKeeper {
             }
         } catch (IOException | UncheckedIOException e) {
             outdated.set(true);
-            notes.accept("cannot track the routes that depend on group addresses: " + e.getMessage());
+            log.warn("Cannot track the routes that depend on virtual IPs", "error", e.getMessage());
         } finally {
             lock.unlock();
         }
@@ -164,7 +163,7 @@ final class RouteKeeper {
         var listing = tables.list(route -> dependency(route).isPresent(), MAX_ROUTES);
         large = listing.total() > MAX_INLINE_ROUTES;
         if (listing.matches().size() == MAX_ROUTES) {
-            notes.accept("too many routes depend on group addresses; only " + MAX_ROUTES + " are protected");
+            log.warn("Too many routes depend on virtual IPs, so only some are protected", "limit", MAX_ROUTES);
         }
         var own = here.own();
         var found = listing.matches().stream().flatMap(entry -> dependency(entry.route())
@@ -233,9 +232,9 @@ final class RouteKeeper {
             } else {
                 tables.append(route);
             }
-            notes.accept("kept the route to " + route + ", which depended on a group address");
+            log.info("Kept a route that depended on a virtual IP", "route", route);
         } catch (IOException e) {
-            notes.accept("cannot keep a route that depended on a group address: " + e.getMessage());
+            log.warn("Cannot keep a route that depended on a virtual IP", "error", e.getMessage());
         }
     }
 }

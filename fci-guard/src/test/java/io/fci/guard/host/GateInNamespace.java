@@ -8,6 +8,7 @@ import io.fci.guard.linux.IpSocket;
 import io.fci.guard.linux.NfTables;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.LogEntry;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
 import java.net.InetAddress;
@@ -33,7 +34,7 @@ final class GateInNamespace {
     public static void main(String[] args) throws Exception {
         Shell.run("ip", "link", "add", "one", "type", "veth", "peer", "name", "two");
         Shell.run("ip", "link", "add", "odd;name", "type", "veth", "peer", "name", "fine");
-        var notes = new ArrayList<String>();
+        var notes = new ArrayList<LogEntry>();
         var links = RouteNetlink.open();
         var tables = new GateTables(NftCommand.find().orElseThrow(), links, List.of(V4),
                 GateTimes.upTo(LEASE_NANOS), notes::add);
@@ -88,7 +89,7 @@ final class GateInNamespace {
     }
 
     /// As containers do.
-    private static void hooksWhatStaysWhileOthersComeAndGo(GateTables tables, List<String> notes) throws Exception {
+    private static void hooksWhatStaysWhileOthersComeAndGo(GateTables tables, List<LogEntry> notes) throws Exception {
         var others = new ProcessBuilder("ip", "-batch", "-").start();
         try (var script = others.outputWriter()) {
             script.write("link add gone type veth peer name too\nlink del gone\n".repeat(100));
@@ -155,7 +156,7 @@ final class GateInNamespace {
     }
 
     /// Who lists all rules gets them only if nobody changes any meanwhile, and that takes long where there are many.
-    private static void leavesOthersInPeace(List<String> notes) throws Exception {
+    private static void leavesOthersInPeace(List<LogEntry> notes) throws Exception {
         var tables = new GateTables(NftCommand.find().orElseThrow(), RouteNetlink.open(), List.of(V4),
                 GateTimes.upTo(LEASE_NANOS), notes::add);
         var gate = new KernelGate(tables, notes::add);
@@ -209,7 +210,7 @@ final class GateInNamespace {
                 SystemCallException.class, e -> assertThat(e.errno()).isEqualTo(SystemCallException.ENOENT));
     }
 
-    private static void opensClosesAndComesBack(GateTables tables, List<String> notes) throws Exception {
+    private static void opensClosesAndComesBack(GateTables tables, List<LogEntry> notes) throws Exception {
         var gate = new KernelGate(tables, notes::add);
         tables.cover(V4);
         gate.openUntil(BootClock.now() + 60_000_000_000L);
@@ -226,7 +227,7 @@ final class GateInNamespace {
         gate.openUntil(BootClock.now() + 60_000_000_000L);
         Deadline.until("back", 5_000, () -> leases() == 2);
         assertThat(rules().split("10.1.2.3", -1)).as("with its addresses, in both tables").hasSize(3);
-        assertThat(notes).singleElement().asString().contains("they are back");
+        assertThat(notes).singleElement().asString().contains("Restored the nftables tables");
         gate.remove();
         assertThat(rules()).isBlank();
     }

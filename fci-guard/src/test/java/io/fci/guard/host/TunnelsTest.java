@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.Self;
+import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Tunnelled;
 import io.fci.guard.testbed.Shell;
 import java.net.InetAddress;
@@ -25,13 +26,13 @@ class TunnelsTest {
 
     static final class InNamespace {
         public static void main(String[] args) throws Exception {
-            var notes = new ArrayList<String>();
+            var notes = new ArrayList<LogEntry>();
             var tunnels = new KernelTunnels(RouteNetlink.open(), notes::add);
             assertThat(tunnels.possible()).as("with IPv6: %s", notes).isTrue();
             answersLeaveThroughIt(tunnels);
             Files.writeString(Path.of("/proc/sys/net/ipv6/conf/default/disable_ipv6"), "1");
             assertThat(tunnels.possible()).as("without").isFalse();
-            assertThat(notes).singleElement().asString().contains("no IPv6 tunnels can be made here");
+            assertThat(notes).singleElement().asString().contains("IPv6 tunnels are unavailable");
             assertThat(Shell.run("ip", "-o", "link")).as("nothing is left").doesNotContain("fci");
         }
 

@@ -6,6 +6,7 @@ import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.host.Addresses;
 import io.fci.guard.host.Check;
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Adds, announces and removes addresses of resources. Called by the threads of the hands, several at a time.
@@ -33,15 +33,15 @@ public final class AddressHands {
     private final Deeds deeds;
     private final Chores chores;
     private final int lifetimeSeconds;
-    private final Consumer<String> notes;
+    private final Log log;
 
     /// @param lifetimeSeconds how long an address may stay without [#keep]
-    public AddressHands(Addresses addresses, Deeds deeds, Chores chores, int lifetimeSeconds, Consumer<String> notes) {
+    public AddressHands(Addresses addresses, Deeds deeds, Chores chores, int lifetimeSeconds, Log log) {
         this.deeds = deeds;
         this.lifetimeSeconds = lifetimeSeconds;
         this.addresses = addresses;
         this.chores = chores;
-        this.notes = notes;
+        this.log = log;
     }
 
     public void add(Ledger.Open open, HandsRequest.AddAddress request, Check check)
@@ -139,7 +139,7 @@ public final class AddressHands {
             } catch (RefusedException e) {
                 return; // The lease is lost: silence is right.
             } catch (IOException e) {
-                notes.accept("announcing " + address.getHostAddress() + ": " + e.getMessage());
+                log.warn("Cannot announce a virtual IP", "address", address.getHostAddress(), "error", e.getMessage());
             }
         });
     }
@@ -158,7 +158,7 @@ public final class AddressHands {
         }
         addresses.tickle(request.address(), request.peers(), check::now);
         if (left > 1) {
-            chores.after(TICKLE_MILLIS, "telling the peers of " + request.address().getHostAddress(),
+            chores.after(TICKLE_MILLIS, "notifying the clients of " + request.address().getHostAddress(),
                     () -> tickle(open, request, check, left - 1));
         }
     }
@@ -181,8 +181,8 @@ public final class AddressHands {
         try {
             addresses.endConnections(address);
         } catch (IOException e) {
-            notes.accept(
-                    "the clients of " + address.getHostAddress() + " wait for their own timers: " + e.getMessage());
+            log.warn("Cannot reset client connections, so they will time out", "address", address.getHostAddress(),
+                    "error", e.getMessage());
         }
     }
 
@@ -219,7 +219,7 @@ public final class AddressHands {
         try {
             deeds.keep(open, address, lifetimeSeconds, check);
         } catch (IOException e) {
-            notes.accept("keeping " + address.getHostAddress() + ": " + e.getMessage());
+            log.warn("Cannot refresh a virtual IP", "address", address.getHostAddress(), "error", e.getMessage());
         }
     }
 

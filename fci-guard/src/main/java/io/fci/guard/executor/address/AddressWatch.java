@@ -2,6 +2,7 @@ package io.fci.guard.executor.address;
 
 import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.host.Addresses;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,16 +19,16 @@ public final class AddressWatch {
     private final Ledger ledger;
     private final Consumer<ToDaemon> events;
     private final Consumer<Set<Integer>> back;
-    private final Consumer<String> notes;
+    private final Log log;
 
     /// @param back told of interfaces that others can be reached over again
     public AddressWatch(Addresses addresses, Ledger ledger, Consumer<ToDaemon> events, Consumer<Set<Integer>> back,
-            Consumer<String> notes) {
+            Log log) {
         this.addresses = addresses;
         this.ledger = ledger;
         this.events = events;
         this.back = back;
-        this.notes = notes;
+        this.log = log;
     }
 
     /// On a thread of its own, for as long as this process lives.
@@ -38,7 +39,7 @@ public final class AddressWatch {
                     take(addresses.awaitNews(WAIT_MILLIS));
                 } catch (IOException e) {
                     // The kernel is out of something; the daemon's own checks of its addresses still stand.
-                    notes.accept("watching addresses: " + e.getMessage());
+                    log.warn("Cannot watch virtual IPs", "error", e.getMessage());
                 }
             }
         });

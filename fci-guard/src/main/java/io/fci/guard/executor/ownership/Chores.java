@@ -1,12 +1,12 @@
 package io.fci.guard.executor.ownership;
 
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// What the hands do without being asked at that moment: again and again for as long as the guard lives, or once a little
 /// later.
@@ -20,10 +20,10 @@ public final class Chores {
 
     private final ScheduledThreadPoolExecutor later = new ScheduledThreadPoolExecutor(2,
             Thread.ofPlatform().daemon().name("later-", 0).factory());
-    private final Consumer<String> notes;
+    private final Log log;
 
-    public Chores(Consumer<String> notes) {
-        this.notes = notes;
+    public Chores(Log log) {
+        this.log = log;
         later.setRemoveOnCancelPolicy(true);
     }
 
@@ -49,7 +49,7 @@ public final class Chores {
             } catch (RefusedException e) {
                 return;
             } catch (IOException | RuntimeException e) {
-                notes.accept(what + ": " + e);
+                log.warn("Background task failed", "task", what, "error", e);
             }
         }, millis, TimeUnit.MILLISECONDS);
     }

@@ -2,6 +2,7 @@ package io.fci.guard.executor.ownership;
 
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.GuardCodec;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
@@ -16,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /// The stop commands that are still owed: one for each resource whose effects outlive its processes, such as a mount.
 /// A record is stored before the resource starts and removed when its command has succeeded. Thread-safe.
@@ -51,15 +51,15 @@ public final class CleanupRecords {
     }
 
     private final Store store;
-    private final Consumer<String> notes;
+    private final Log log;
     private final NavigableMap<Long, Entry> entries = new ConcurrentSkipListMap<>();
     private final List<String> unreadable = new ArrayList<>();
     /// Never reused: the removal of an old record must not hit a new one.
     private final AtomicLong lastNumber = new AtomicLong();
 
-    public CleanupRecords(Store store, Consumer<String> notes) throws IOException {
+    public CleanupRecords(Store store, Log log) throws IOException {
         this.store = store;
-        this.notes = notes;
+        this.log = log;
         for (long number : store.numbers()) {
             lastNumber.accumulateAndGet(number, Math::max);
             try {
@@ -105,7 +105,7 @@ public final class CleanupRecords {
             store.delete(entry.number());
         } catch (IOException e) {
             // The next guard runs the command once more, which stop commands must tolerate.
-            notes.accept("cannot remove cleanup record " + store.location(entry.number()) + ": " + e);
+            log.warn("Cannot remove a cleanup record", "file", store.location(entry.number()), "error", e);
         }
         entries.remove(entry.number());
     }

@@ -2,6 +2,7 @@ package io.fci.guard.executor.ownership;
 
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.linux.SteeredClock;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// A small file for each open epoch of a group, from which its processes read whether they may still act, without asking
 /// anybody: `<run>/leases/<group>.<epoch>`, readable by every user. `docs/lease-file.md` is for them.
@@ -25,7 +25,7 @@ public final class LeaseFiles {
 
     private final Path directory;
     private final Permission permission;
-    private final Consumer<String> notes;
+    private final Log log;
     private final boolean left;
     private final Map<GroupEpoch, Entry> entries = new ConcurrentHashMap<>();
 
@@ -56,10 +56,10 @@ public final class LeaseFiles {
     }
 
     /// Files of an earlier guard's life say that it is over, also to who has them open, and are gone.
-    public LeaseFiles(Path run, Permission permission, Consumer<String> notes) throws IOException {
+    public LeaseFiles(Path run, Permission permission, Log log) throws IOException {
         this.directory = run.resolve(DIRECTORY);
         this.permission = permission;
-        this.notes = notes;
+        this.log = log;
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         try (var old = Files.list(directory)) {
@@ -122,7 +122,7 @@ public final class LeaseFiles {
         try {
             Files.deleteIfExists(entry.path);
         } catch (IOException e) {
-            notes.accept("the lease file " + entry.path + " says that its lease is over, and stays: " + e.getMessage());
+            log.warn("Cannot remove an expired lease file", "file", entry.path, "error", e.getMessage());
         }
     }
 

@@ -79,7 +79,7 @@ public final class Examinations {
         }
 
         synchronized void endIn(long millis) {
-            limit = Optional.of(chores.after(millis, "ending a health check of " + of, this::timeIsUp));
+            limit = Optional.of(chores.after(millis, "timing out a health check of " + of, this::timeIsUp));
         }
 
         private synchronized void timeIsUp() throws IOException {
@@ -171,7 +171,7 @@ public final class Examinations {
             try {
                 hands.execute(() -> run.answer(ending));
             } catch (RejectedExecutionException e) {
-                chores.after(0, "forgetting a health check of " + of, run::drop);
+                chores.after(0, "cleaning up a health check of " + of, run::drop);
                 reply.accept(new HandsAnswer.Refused(HandsReason.BUSY, "the guard has no time for a health check",
                         Map.of()));
             }

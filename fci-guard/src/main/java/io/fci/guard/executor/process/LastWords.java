@@ -1,6 +1,7 @@
 package io.fci.guard.executor.process;
 
 import io.fci.guard.linux.Room;
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,7 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /// What programs print last that run for a moment, to look or to take back: `<run>/said/<number>`, and each file is gone with its program.
 /// That is memory on most machines, so one that prints without end is kept short while it does.
@@ -22,14 +22,14 @@ public final class LastWords {
     static final long LIMIT = 1 << 20;
 
     private final Path directory;
-    private final Consumer<String> notes;
+    private final Log log;
     private final AtomicLong numbers = new AtomicLong();
     private final Set<Path> written = ConcurrentHashMap.newKeySet();
 
     /// @param run the run directory
-    public LastWords(Path run, Consumer<String> notes) throws IOException {
+    public LastWords(Path run, Log log) throws IOException {
         this.directory = run.resolve("said");
-        this.notes = notes;
+        this.log = log;
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(
                 "rwx------")));
         // Nobody asks for what an earlier guard was told.
@@ -80,7 +80,7 @@ public final class LastWords {
             } catch (IOException e) {
                 // A file that was taken meanwhile has disappeared for a good reason.
                 if (written.remove(file)) {
-                    notes.accept("what a program prints into " + file + " is not bounded: " + e.getMessage());
+                    log.warn("Cannot limit the size of an output file", "file", file, "error", e.getMessage());
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.process;
 
+import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// What processes print: `<data>/output/<group>/<resource>.log`, and the part before that as `.log.1`. The process writes
@@ -36,13 +36,13 @@ public final class OutputFiles {
     private static final int ROUNDS = 16;
 
     private final Path directory;
-    private final Consumer<String> notes;
+    private final Log log;
     private final Set<Path> used = ConcurrentHashMap.newKeySet();
     private int seconds;
 
-    public OutputFiles(Path data, Consumer<String> notes) {
+    public OutputFiles(Path data, Log log) {
         this.directory = data.resolve("output");
-        this.notes = notes;
+        this.log = log;
     }
 
     /// The file for a process that is about to start.
@@ -66,7 +66,7 @@ public final class OutputFiles {
         } catch (NoSuchFileException e) {
             return;
         } catch (IOException | DirectoryIteratorException | UncheckedIOException e) {
-            notes.accept("old output in " + directory + " is not removed: " + e);
+            log.warn("Cannot remove old output files", "directory", directory, "error", e);
         }
     }
 
@@ -106,7 +106,7 @@ public final class OutputFiles {
                 bound(file);
             } catch (IOException e) {
                 used.remove(file);
-                notes.accept("output file " + file + " is no longer bounded: " + e);
+                log.warn("Cannot rotate an output file, so its size is no longer limited", "file", file, "error", e);
             }
         }
     }
@@ -122,7 +122,7 @@ public final class OutputFiles {
                 drain(channel, copy);
             } catch (IOException e) {
                 // A full disk is one more reason to empty the file.
-                notes.accept("what is cut off output file " + file + " is not kept: " + e);
+                log.warn("Cannot save rotated output, discarding it", "file", file, "error", e);
                 channel.truncate(0);
                 Files.deleteIfExists(copy);
                 return;

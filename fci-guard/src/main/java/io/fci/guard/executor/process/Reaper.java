@@ -3,6 +3,7 @@ package io.fci.guard.executor.process;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.News;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.log.Log;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,15 +26,15 @@ public final class Reaper {
     private final Set<Long> late = ConcurrentHashMap.newKeySet();
     private final AtomicLong numbers = new AtomicLong();
     private final News news;
-    private final Consumer<String> notes;
+    private final Log log;
 
-    public Reaper(Consumer<String> notes) throws SystemCallException {
-        this(new News(), notes);
+    public Reaper(Log log) throws SystemCallException {
+        this(new News(), log);
     }
 
-    Reaper(News news, Consumer<String> notes) {
+    Reaper(News news, Log log) {
         this.news = news;
-        this.notes = notes;
+        this.log = log;
         Thread.ofPlatform().daemon().name("reaper").start(this::run);
     }
 
@@ -44,7 +45,8 @@ public final class Reaper {
         try {
             news.add(child.ended(), number);
         } catch (SystemCallException e) {
-            notes.accept("the end of process " + child.pid() + " is noticed a second late: " + e.getMessage());
+            log.warn("Cannot watch a process, polling it every second instead", "pid", child.pid(),
+                    "error", e.getMessage());
             late.add(number);
         }
     }
@@ -55,7 +57,7 @@ public final class Reaper {
                 news.await(LATE_MILLIS).forEach(this::look);
                 late.removeIf(this::look);
             } catch (SystemCallException e) {
-                notes.accept("waiting for children: " + e.getMessage());
+                log.warn("Cannot wait for child processes", "error", e.getMessage());
             }
         }
     }
@@ -73,7 +75,7 @@ public final class Reaper {
         try {
             ending = each.child().collect();
         } catch (SystemCallException e) {
-            notes.accept("process " + each.child().pid() + ": " + e.getMessage());
+            log.warn("Cannot read the exit status of a process", "pid", each.child().pid(), "error", e.getMessage());
             ending = Optional.of(new Child.Ending(255, 0));
         }
         if (ending.isEmpty()) {
@@ -91,7 +93,7 @@ public final class Reaper {
                 news.remove(child.ended());
             }
         } catch (SystemCallException e) {
-            notes.accept("process " + child.pid() + " is over: " + e.getMessage());
+            log.warn("Cannot stop watching an exited process", "pid", child.pid(), "error", e.getMessage());
         }
         child.close();
     }

@@ -80,7 +80,7 @@ final class Background implements Service {
                 return;
             }
         } catch (IOException e) {
-            kin.note("looking for the main process of " + kin.name() + ": " + e.getMessage());
+            kin.warn("Cannot find the main process", "error", e.getMessage());
         }
         kin.after(LOOK_MILLIS, () -> look(last, until));
     }

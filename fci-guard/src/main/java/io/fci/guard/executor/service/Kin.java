@@ -9,9 +9,6 @@ import java.util.function.Consumer;
 
 /// The processes of a resource, and what it takes to follow them.
 interface Kin {
-    /// For people.
-    String name();
-
     /// All of them.
     Set<Integer> members() throws IOException;
 
@@ -24,7 +21,8 @@ interface Kin {
     /// Once, a little later, unless it is cancelled.
     Future<?> after(int millis, Runnable what);
 
-    void note(String sentence);
+    /// Logs a warning about this resource, with one more field.
+    void warn(String message, String key, Object value);
 
     /// The process with that number, if it is one of them.
     default Optional<Child> hold(int pid) throws IOException {

@@ -15,6 +15,7 @@ import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.NotifySocket;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.linux.Wakeup;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
@@ -51,7 +52,7 @@ public final class Services {
     private final TimeoutExtensions extensions;
     private final Path directory;
     private final Consumer<ToDaemon> events;
-    private final Consumer<String> notes;
+    private final Log log;
     private final AtomicLong numbers = new AtomicLong();
     /// Bounded by the number of processes alive.
     private final Queue<Listening> arriving = new ConcurrentLinkedQueue<>();
@@ -61,7 +62,7 @@ public final class Services {
 
     /// @param run the run directory
     public Services(Processes processes, ProcessHands hands, Reaper reaper, Chores chores, CleanupRecords records,
-            TimeoutExtensions extensions, Path run, Consumer<ToDaemon> events, Consumer<String> notes)
+            TimeoutExtensions extensions, Path run, Consumer<ToDaemon> events, Log log)
             throws IOException {
         this.processes = processes;
         this.hands = hands;
@@ -71,7 +72,7 @@ public final class Services {
         this.extensions = extensions;
         this.directory = run.resolve(DIRECTORY);
         this.events = events;
-        this.notes = notes;
+        this.log = log;
         this.wakeup = new Wakeup();
         prepare();
         Thread.ofPlatform().daemon().name("notices").start(this::run);
@@ -219,7 +220,7 @@ public final class Services {
                     LockSupport.parkNanos(REST_NANOS);
                 }
             } catch (SystemCallException e) {
-                notes.accept("waiting for what programs say: " + e.getMessage());
+                log.warn("Cannot wait for sd_notify messages", "error", e.getMessage());
             }
         }
     }
@@ -240,7 +241,7 @@ public final class Services {
         try {
             Files.deleteIfExists(each.file());
         } catch (IOException e) {
-            notes.accept(each.file() + " stays: " + e);
+            log.warn("Cannot remove a notification socket", "file", each.file(), "error", e);
         }
         return true;
     }
@@ -252,11 +253,6 @@ public final class Services {
         Home(GroupEpoch of, String resource) {
             this.of = of;
             this.resource = resource;
-        }
-
-        @Override
-        public String name() {
-            return "resource '" + resource + "' of " + of;
         }
 
         @Override
@@ -276,12 +272,12 @@ public final class Services {
 
         @Override
         public Future<?> after(int millis, Runnable what) {
-            return chores.after(millis, "listening to " + name(), what::run);
+            return chores.after(millis, "monitoring resource '" + resource + "' of " + of, what::run);
         }
 
         @Override
-        public void note(String sentence) {
-            notes.accept(sentence);
+        public void warn(String message, String key, Object value) {
+            log.warn(message, "group", of.group(), "epoch", of.epoch(), "resource", resource, key, value);
         }
     }
 }

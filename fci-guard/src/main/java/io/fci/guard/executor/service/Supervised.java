@@ -56,7 +56,7 @@ final class Supervised implements Service {
                 }
             }
         } catch (IOException e) {
-            kin.note("what " + kin.name() + " says of itself: " + e.getMessage());
+            kin.warn("Cannot read an sd_notify message", "error", e.getMessage());
         }
         return true;
     }
@@ -75,8 +75,7 @@ final class Supervised implements Service {
         if (main.filter(process -> process.pid() == message.pid()).isEmpty()
                 && !kin.members().contains(message.pid())) {
             if (!ignored) {
-                kin.note("process " + message.pid() + " speaks for " + kin.name()
-                        + " and is none of it: what such processes say is ignored");
+                kin.warn("Ignoring sd_notify messages from outside the resource", "pid", message.pid());
             }
             ignored = true;
             strangers.add(message.pid());
@@ -101,7 +100,7 @@ final class Supervised implements Service {
             kin.handedOver();
             kin.watch(next.get(), ending -> ended(next.get(), ending));
         } else {
-            kin.note(kin.name() + " says that its main process is " + pid + ", which is none of it");
+            kin.warn("Ignoring a MAINPID that is outside the resource", "pid", pid);
         }
     }
 

@@ -2,6 +2,7 @@ package io.fci.guard.executor.service;
 
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
@@ -27,16 +28,16 @@ public final class TimeoutExtensions {
 
     private final Path directory;
     private final Consumer<ToDaemon> events;
-    private final Consumer<String> notes;
+    private final Log log;
     private final AtomicLong numbers = new AtomicLong();
     /// Bounded by the number of running programs.
     private final Set<Tracked> tracked = ConcurrentHashMap.newKeySet();
 
     /// @param run the run directory
-    public TimeoutExtensions(Path run, Consumer<ToDaemon> events, Consumer<String> notes) throws IOException {
+    public TimeoutExtensions(Path run, Consumer<ToDaemon> events, Log log) throws IOException {
         this.directory = run.resolve("extend");
         this.events = events;
-        this.notes = notes;
+        this.log = log;
         Files.createDirectories(directory,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try (var old = Files.newDirectoryStream(directory)) {
@@ -104,7 +105,8 @@ public final class TimeoutExtensions {
                     extension.request(text.strip(), BootClock.now());
                 }
             } catch (IOException e) {
-                notes.accept("cannot read the timeout extension of resource '" + resource + "' of " + of + ": " + e);
+                log.warn("Cannot read a timeout extension", "group", of.group(), "epoch", of.epoch(),
+                        "resource", resource, "error", e);
                 file = Optional.empty();
             }
         }
@@ -124,7 +126,7 @@ public final class TimeoutExtensions {
                     Files.deleteIfExists(file.get());
                 }
             } catch (IOException e) {
-                notes.accept("cannot remove " + file.get() + ": " + e);
+                log.warn("Cannot remove a timeout extension file", "file", file.get(), "error", e);
             }
             file = Optional.empty();
             extension.reset();

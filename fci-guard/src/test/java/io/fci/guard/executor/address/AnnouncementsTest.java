@@ -7,6 +7,7 @@ import io.fci.guard.executor.ownership.Deeds;
 import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.host.Addresses;
 import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.testbed.Deadline;
@@ -27,7 +28,7 @@ class AnnouncementsTest {
     @TempDir
     Path home;
 
-    private final List<String> notes = new CopyOnWriteArrayList<>();
+    private final List<LogEntry> notes = new CopyOnWriteArrayList<>();
     private final Chores chores = new Chores(notes::add);
     private final Ledger.Open open = new Ledger.Open(1);
 

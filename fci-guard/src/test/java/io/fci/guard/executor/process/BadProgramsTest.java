@@ -6,6 +6,7 @@ import io.fci.guard.executor.GuardHands;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.Permission;
 import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
@@ -42,7 +43,7 @@ class BadProgramsTest {
     Path home;
 
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
-    private final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
+    private final BlockingQueue<LogEntry> notes = new LinkedBlockingQueue<>();
     private GuardHands hands;
 
     @BeforeEach

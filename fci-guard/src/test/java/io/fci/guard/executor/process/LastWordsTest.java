@@ -2,6 +2,7 @@ package io.fci.guard.executor.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.log.LogEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,7 +16,7 @@ class LastWordsTest {
     @TempDir
     Path run;
 
-    private final List<String> notes = new ArrayList<>();
+    private final List<LogEntry> notes = new ArrayList<>();
 
     private static long kilobytes(Path file) throws Exception {
         var du = new ProcessBuilder("du", "-k", file.toString()).start();

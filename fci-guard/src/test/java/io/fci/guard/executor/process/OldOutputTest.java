@@ -2,6 +2,7 @@ package io.fci.guard.executor.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.log.LogEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class OldOutputTest {
     @TempDir
     Path data;
 
-    private final List<String> notes = new ArrayList<>();
+    private final List<LogEntry> notes = new ArrayList<>();
 
     private Path write(String file, long daysAgo) throws IOException {
         var path = data.resolve("output").resolve(file);

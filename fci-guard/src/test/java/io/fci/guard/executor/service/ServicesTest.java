@@ -8,6 +8,7 @@ import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.Permission;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
@@ -47,7 +48,7 @@ class ServicesTest {
     Path home;
 
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
-    private final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
+    private final BlockingQueue<LogEntry> notes = new LinkedBlockingQueue<>();
     private GuardHands hands;
     private Path words;
 
@@ -200,7 +201,8 @@ class ServicesTest {
                     s.sendto(b'READY=1', sys.argv[1])
                 """, socket.toString()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try {
-            assertThat(notes.poll(10, TimeUnit.SECONDS)).contains("speaks for resource 'web'", "is none of it");
+            assertThat(notes.poll(10, TimeUnit.SECONDS)).asString()
+                .contains("Ignoring sd_notify messages from outside the resource", "resource=web");
             assertThat(said(0).well()).isFalse();
             say("READY=1");
             until(new HandsAnswer.Said(true, "it says 'here'"));
