@@ -80,7 +80,7 @@ final class DaemonKeeper {
         place.killAll();
         while (place.anyRunning()) {
             if (BootClock.now() > end) {
-                throw new IOException("processes of the old daemon are still there 5 s after they were killed");
+                throw new IOException("processes of the old daemon are still running 5 s after they were killed");
             }
             LockSupport.parkNanos(1_000_000);
             place.killAll();

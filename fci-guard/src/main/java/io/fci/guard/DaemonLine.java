@@ -108,7 +108,7 @@ final class DaemonLine implements Daemon {
             notifyAll();
         }
         if (stuck) {
-            close("the daemon does not read");
+            close("the daemon is not reading");
         }
     }
 

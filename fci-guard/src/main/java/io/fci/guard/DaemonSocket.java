@@ -103,8 +103,8 @@ final class DaemonSocket {
         switch (GuardCodec.decode(Frames.read(line.channel()))) {
             case ToGuard.Hello hello -> {
                 if (hello.version() != Frames.VERSION) {
-                    throw new WireException("the daemon speaks version " + hello.version() + " and the guard "
-                            + Frames.VERSION + ": they are of different releases");
+                    throw new WireException("the daemon uses protocol version " + hello.version() + " and the guard "
+                            + Frames.VERSION + ": they are from different releases");
                 }
                 line.heard();
                 daemonSeen.set(true);
@@ -172,7 +172,7 @@ final class DaemonSocket {
 
     private void tell(LeaseOrder order) throws IOException {
         if (!lease.tell(order)) {
-            throw new IOException("the lease thread takes no more orders");
+            throw new IOException("the lease thread is not accepting requests");
         }
     }
 }

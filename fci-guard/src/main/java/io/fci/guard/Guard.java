@@ -87,7 +87,7 @@ public final class Guard {
         concerns.addAll(machine.concerns());
         lockMemory(settings, concerns);
         if (key.isEmpty() && !settings.demoLoopback()) {
-            concerns.add("no cluster key: whoever can send from a node's address can speak in its name");
+            concerns.add("no cluster key: anyone who can send from a node's address can impersonate that node");
         }
         var launcher = new LauncherLine(deadlines, profile, uptimeBehind(concerns));
 
@@ -123,7 +123,7 @@ public final class Guard {
                 fence.kind().restartsTheMachine() ? Optional.of(fence::fence) : Optional.empty(), log);
         var left = hands.undoAll();
         if (!left.isEmpty()) {
-            throw new IOException("what an earlier guard left behind is not undone: " + left);
+            throw new IOException("cannot clean up the previous guard's resources: " + left);
         }
         TeardownRehearsal.takeover(hands, permission);
         var teardown = new TeardownWorker(machine, hands, report -> lease.tell(new LeaseOrder.TornDown(report)),
@@ -158,7 +158,7 @@ public final class Guard {
     private static Optional<PipeEnd> deadlines(Optional<String> descriptor, List<String> concerns)
             throws SettingsException {
         if (descriptor.isEmpty()) {
-            concerns.add("no launcher: nothing ends the groups of a guard that hangs or dies");
+            concerns.add("no launcher: nothing stops the groups if the guard hangs or dies");
             return Optional.empty();
         }
         try {
@@ -171,7 +171,7 @@ public final class Guard {
 
     private static Optional<Integer> priority(Optional<String> given) throws SettingsException {
         if (given.isPresent() && !given.get().matches("[1-9][0-9]?")) {
-            throw new SettingsException("--priority " + given.get() + " is no real-time priority (1 to 99)");
+            throw new SettingsException("--priority " + given.get() + " is not a real-time priority (1 to 99)");
         }
         return given.map(Integer::valueOf);
     }
@@ -181,8 +181,8 @@ public final class Guard {
         long behind = Uptime.behindNanos();
         if (behind != 0) {
             concerns.add("/proc/uptime is this container's own, " + behind / 1_000_000_000
-                    + " s behind the machine's clock (lxcfs): the launcher is told its deadlines by it, and a service that reads"
-                    + " FCI_LEASE_FILE must not compare it with that");
+                    + " s behind the machine's clock (lxcfs): the launcher's deadlines use it, but a service must not"
+                    + " compare FCI_LEASE_FILE with it");
         }
         return behind;
     }
@@ -234,7 +234,7 @@ public final class Guard {
         }
         if (!Self.root()) {
             throw new SettingsException("the guard needs root for cgroups, addresses and real-time scheduling;"
-                    + " demo_loopback=true shows a cluster on one machine without it");
+                    + " demo_loopback=true runs a demo cluster on one machine without root");
         }
         return KernelMachine.in(Path.of(cgroup.orElseThrow(
                 () -> new SettingsException("--cgroup DIR is missing: the launcher passes it; " + USAGE))),
@@ -280,8 +280,8 @@ public final class Guard {
             Watchdog.uncovered(profile, device.timeoutSeconds()).ifPresent(concerns::add);
             if (device.neverStops()) {
                 concerns.add(
-                        "the watchdog '" + device.identity() + "' cannot be stopped (nowayout): when this node ends,"
-                                + " its machine restarts some time later unless the node is started again before");
+                        "the watchdog '" + device.identity() + "' cannot be stopped (nowayout): when this node stops,"
+                                + " its machine reboots unless the node is started again in time");
             }
             log.info("Watchdog armed", "identity", device.identity(), "timeout_s", device.timeoutSeconds());
             return new PettedWatchdog(new PettedWatchdog.Device() {
@@ -316,13 +316,13 @@ public final class Guard {
         var problem = TeardownWorker.tearDown(machine, BootClock.now() + CLEAN_NANOS, steps);
         if (!problem.isEmpty()) {
             var left = stops.run();
-            throw new IOException("what an earlier guard left behind does not end: " + problem
+            throw new IOException("cannot stop the previous guard's resources: " + problem
                     + (left.isEmpty() ? "" : "; " + left));
         }
         machine.gate().forgetAddresses();
         return something
                 ? Optional
-                        .of(new ToDaemon.TornDown(0, "the guard that held it was gone; the next one cleared up", steps))
+                        .of(new ToDaemon.TornDown(0, "the guard exited, and the next guard cleaned up", steps))
                 : Optional.empty();
     }
 
@@ -390,7 +390,7 @@ public final class Guard {
         for (int i = 0; i < args.length; i += 2) {
             if (!List.of("--settings", "--cgroup", "--units", "--deadlines", "--priority").contains(args[i])
                     || i + 1 == args.length) {
-                throw new SettingsException("'" + args[i] + "' is not understood; " + USAGE);
+                throw new SettingsException("'" + args[i] + "' is not a valid argument; " + USAGE);
             }
             value = args[i].equals(name) ? Optional.of(args[i + 1]) : value;
         }

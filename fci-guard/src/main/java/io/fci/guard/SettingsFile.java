@@ -109,12 +109,12 @@ final class SettingsFile {
             }
             var name = entry.substring(0, equals).strip();
             if (peers.put(name, socketAddress("peers", entry.substring(equals + 1).strip())) != null) {
-                throw new SettingsException("peers: '" + name + "' twice");
+                throw new SettingsException("peers: '" + name + "' is listed twice");
             }
         }
         var node = name("node");
         if (peers.containsKey(node) && !peers.get(node).equals(own)) {
-            throw new SettingsException("peers says that '" + node + "' is at " + Settings.text(peers.get(node))
+            throw new SettingsException("peers lists '" + node + "' at " + Settings.text(peers.get(node))
                     + ", but lease.address is " + Settings.text(own));
         }
         if (new TreeSet<>(peers.values().stream().map(Settings::text).toList()).size() != peers.size()) {
@@ -131,8 +131,8 @@ final class SettingsFile {
         }
         if (!insecure && !own.getAddress().isLoopbackAddress()) {
             throw new SettingsException("key 'cluster.key' is missing: lease.address " + Settings.text(own)
-                    + " is on a network, where anybody could speak in a node's name (or insecure=true where you trust"
-                    + " everybody)");
+                    + " is on a network, where anyone could impersonate a node (or set insecure=true on a trusted"
+                    + " network)");
         }
         return Optional.empty();
     }
@@ -146,13 +146,13 @@ final class SettingsFile {
                 if (!confirmed.equals(hostname)) {
                     throw new SettingsException(
                             "self_fence is reboot, which restarts this machine when a teardown fails:"
-                                    + " confirm it with self_fence_confirmed=" + hostname + " (it says '" + confirmed
+                                    + " confirm it with self_fence_confirmed=" + hostname + " (currently '" + confirmed
                                     + "')");
                 }
                 yield SelfFence.Kind.REBOOT;
             }
             case "watchdog" -> SelfFence.Kind.WATCHDOG;
-            default -> throw new SettingsException("self_fence '" + word + "' is none of kill, reboot, watchdog");
+            default -> throw new SettingsException("self_fence '" + word + "' must be one of kill, reboot, watchdog");
         };
     }
 
@@ -175,13 +175,13 @@ final class SettingsFile {
     private Profile profile() throws SettingsException {
         var word = required("profile");
         var named = Profile.ofWord(word).orElseThrow(() -> new SettingsException(
-                "profile '" + word + "' is none of fast, lan, relaxed, safe, wan"));
+                "profile '" + word + "' must be one of fast, lan, relaxed, safe, wan"));
         try {
             return new Profile(word, millis("lease.renew_ms", named.renewMillis()),
                     millis("lease.lease_ms", named.leaseMillis()),
                     millis("lease.reaction_ms", named.reactionMillis()));
         } catch (IllegalArgumentException e) {
-            throw new SettingsException("the times of the lease do not hold: " + e.getMessage());
+            throw new SettingsException("invalid lease timing: " + e.getMessage());
         }
     }
 
@@ -255,7 +255,7 @@ final class SettingsFile {
         if (value.isEmpty()) {
             throw new SettingsException("key '" + key + "' is missing"
                     + (key.equals("self_fence")
-                            ? ": it says what to do when a teardown fails (kill, reboot or watchdog), and has"
+                            ? ": it sets what to do when a teardown fails (kill, reboot or watchdog), and has"
                                     + " no default because a wrong guess would restart a machine"
                             : ""));
         }

@@ -53,7 +53,7 @@ final class TeardownRehearsal {
     Optional<String> time(Profile profile) throws IOException {
         long took = once();
         return took > profile.reactionNanos() / 2
-                ? Optional.of("a rehearsed teardown took " + took / 1_000_000 + " ms of the "
+                ? Optional.of("the teardown self-test took " + took / 1_000_000 + " ms of the "
                         + profile.reactionNanos() / 1_000_000 + " ms that profile " + profile.word() + " allows")
                 : Optional.empty();
     }
@@ -66,7 +66,7 @@ final class TeardownRehearsal {
         long start = BootClock.now();
         var problem = TeardownWorker.tearDown(machine, start + PATIENCE_NANOS, new ArrayList<>());
         if (!problem.isEmpty()) {
-            throw new IOException("the rehearsed teardown failed: " + problem);
+            throw new IOException("the teardown self-test failed: " + problem);
         }
         return BootClock.now() - start;
     }
@@ -75,7 +75,7 @@ final class TeardownRehearsal {
         var command = machine.processes().joining(GROUP, resource, List.of("/bin/sleep", "60"));
         var child = new Launch(command, List.of("PATH=/usr/bin:/bin"), Optional.empty(), Optional.empty()).start();
         reaper.watch(child, ended);
-        await("a process did not join its place", () -> machine.processes().running(GROUP, resource));
+        await("a test process did not join its cgroup", () -> machine.processes().running(GROUP, resource));
         return child;
     }
 
@@ -83,7 +83,7 @@ final class TeardownRehearsal {
     private void stop(String resource) throws IOException {
         var ended = new CompletableFuture<Child.Ending>();
         start(resource, ended::complete).signal(TERM);
-        await("a process did not end when it was asked to", ended::isDone);
+        await("a test process did not exit on SIGTERM", ended::isDone);
         machine.processes().kill(GROUP, resource);
         machine.processes().remove(GROUP, resource);
     }
@@ -95,11 +95,11 @@ final class TeardownRehearsal {
                 machine.addresses().add(target, ADDRESS, 1);
             }
         } catch (RefusedException e) {
-            throw new IOException("the rehearsal's address was refused: " + e.getMessage(), e);
+            throw new IOException("the self-test's address was refused: " + e.getMessage(), e);
         }
         if (!machine.addresses().has(ADDRESS)) {
             throw new IOException(
-                    "this kernel does not keep the mark of an address, by which the guard finds what an earlier guard"
+                    "this kernel does not keep address marks, which the guard needs to find what a previous guard"
                             + " left behind");
         }
     }
@@ -128,9 +128,9 @@ final class TeardownRehearsal {
     private static void ask(GuardHands hands, HandsRequest.Claimed request) throws IOException {
         var answer = new CompletableFuture<HandsAnswer>();
         hands.perform(request, answer::complete);
-        await("a rehearsed takeover was not done", answer::isDone);
+        await("the takeover self-test did not finish", answer::isDone);
         if (answer.join() instanceof HandsAnswer.Refused refused) {
-            throw new IOException("a rehearsed takeover failed: " + refused.sentence());
+            throw new IOException("the takeover self-test failed: " + refused.sentence());
         }
     }
 

@@ -284,7 +284,7 @@ class LauncherTest {
             Deadline.until("the process runs", 5_000, () -> GuardNode.became(pid, "sleep"));
             guard = node.guardPid();
             Shell.run("kill", "-KILL", Long.toString(node.launcherPid()));
-            daemon.await(ToDaemon.LeaseLost.class, lost -> lost.why().contains("launcher ended"));
+            daemon.await(ToDaemon.LeaseLost.class, lost -> lost.why().contains("launcher exited"));
             Deadline.until("the group is gone", 2_000, () -> !GuardNode.runs(pid));
             // What it asked for now would be a life that nobody holds.
             assertThat(daemon.adopt(2, 2, List.of(new Standing("a", 2, false))))

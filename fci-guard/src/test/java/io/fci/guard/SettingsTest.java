@@ -45,17 +45,17 @@ class SettingsTest {
     void eachFaultIsOneSentenceThatNamesTheKeyAndTheValue() {
         refused(GOOD + "colour=red", "unknown key 'colour'");
         refused(GOOD + "log.level=loud", "log.level 'loud' must be one of error, warn, info, debug");
-        refused(GOOD.replace("self_fence=kill", ""), "key 'self_fence' is missing: it says what to do");
-        refused(GOOD.replace("=kill", "=reboot"), "confirm it with self_fence_confirmed=host1 (it says '')");
-        refused(GOOD.replace("=kill", "=reboot") + "self_fence_confirmed=host2", "it says 'host2'");
+        refused(GOOD.replace("self_fence=kill", ""), "key 'self_fence' is missing: it sets what to do");
+        refused(GOOD.replace("=kill", "=reboot"), "confirm it with self_fence_confirmed=host1 (currently '')");
+        refused(GOOD.replace("=kill", "=reboot") + "self_fence_confirmed=host2", "currently 'host2'");
         refused(GOOD.replace("=kill", "=watchdog"), "key 'watchdog.seconds' is missing");
         refused(GOOD.replace("=kill", "=watchdog") + "watchdog.seconds=4", "key 'watchdog.device' is missing");
         refused(GOOD.replace("=kill", "=watchdog") + "watchdog.seconds=4s\nwatchdog.device=/dev/watchdog",
                 "watchdog.seconds '4s' is not a number from 1 to 9999");
-        refused(GOOD.replace("=kill", "=maybe"), "self_fence 'maybe' is none of");
-        refused(GOOD.replace("=lan", "=quick"), "profile 'quick' is none of fast, lan, relaxed, safe, wan");
-        refused(GOOD + "lease.renew_ms=80", "the times of the lease do not hold: lease is 300 ms and must be at least"
-                + " 320 ms (four renewals of 80 ms, of which three may be lost): 20 ms too little");
+        refused(GOOD.replace("=kill", "=maybe"), "self_fence 'maybe' must be one of");
+        refused(GOOD.replace("=lan", "=quick"), "profile 'quick' must be one of fast, lan, relaxed, safe, wan");
+        refused(GOOD + "lease.renew_ms=80", "invalid lease timing: lease is 300 ms and must be at least"
+                + " 320 ms (four renewals of 80 ms, of which three may be lost): 20 ms too short");
         refused(GOOD + "lease.lease_ms=-1", "lease.lease_ms '-1' is not a number of milliseconds");
         refused(GOOD.replace("10.0.0.1:7400", "host:7400"), "'host:7400' is not address:port");
         refused(GOOD.replace("peers=a=10.0.0.1", "peers=a=10.0.0.9"), "lease.address is 10.0.0.1:7400");

@@ -138,7 +138,7 @@ class ThreeGuardsTest {
         assertThat(daemon.adopt(incarnation + 1, 10, List.of(new Standing("a", incarnation + 1, false))))
                 .isEqualTo(new HandsAnswer.Done());
         daemon.await(ToDaemon.TornDown.class,
-                m -> m.incarnation() == incarnation + 1 && m.why().contains("no majority answers"));
+                m -> m.incarnation() == incarnation + 1 && m.why().contains("no quorum answers"));
         assertThat(daemon.last(ToDaemon.Reach.class).orElseThrow().majority()).isFalse();
         guards.heal("a");
         // The newest word: it has heard of a majority before, when it connected.
@@ -259,7 +259,7 @@ class ThreeGuardsTest {
             Shell.run("kill", "-CONT", Long.toString(guard));
         }
         var torn = daemons.get("a").await(ToDaemon.TornDown.class, m -> m.incarnation() == incarnation);
-        assertThat(torn.why()).startsWith("the lease ended");
+        assertThat(torn.why()).startsWith("the lease expired");
         assertThat(guards.guard("a").guardPid()).as("the same guard").isEqualTo(guard);
         assertThat(guards.hasAddress("a", VIP)).isFalse();
         assertThat(daemons.get("a").adopt(incarnation + 1, 10, List.of(new Standing("a", incarnation + 1, false))))
@@ -339,8 +339,8 @@ class ThreeGuardsTest {
         try (var next = guards.guard("a").connect()) {
             assertThat(next.welcome().guard()).isEqualTo(daemons.get("a").welcome().guard());
             var torn = next.await(ToDaemon.TornDown.class, m -> m.incarnation() == incarnation);
-            assertThat(torn.why()).as("told to the next daemon, as the last one is gone").contains("connection ended")
-                    .contains("no other took over within 10 s");
+            assertThat(torn.why()).as("told to the next daemon, as the last one is gone").contains("connection closed")
+                    .contains("no new daemon took over within 10 s");
             assertThat(next.welcome().holds()).isZero();
             refused(next.adopt(incarnation, 10, List.of()), HandsReason.NOT_ADOPTED);
             refused(next.call(new HandsRequest.Open(orders)), HandsReason.NOT_CURRENT);

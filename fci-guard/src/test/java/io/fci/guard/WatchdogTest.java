@@ -74,7 +74,7 @@ class WatchdogTest {
         assertThatThrownBy(() -> WatchdogDevice.arm(file, 4)).hasMessage("it is not a device");
         assertThat(file).isEmptyFile();
         assertThatThrownBy(() -> WatchdogDevice.arm(Path.of("/dev/null"), 4))
-                .hasMessageStartingWith("it is no watchdog: ioctl: Inappropriate ioctl");
+                .hasMessageStartingWith("it is not a watchdog: ioctl: Inappropriate ioctl");
         assertThatThrownBy(() -> WatchdogDevice.arm(home.resolve("nothing"), 4)).isInstanceOf(IOException.class);
     }
 
@@ -89,8 +89,8 @@ class WatchdogTest {
                 "SETTIMEOUT 65535", "magic V", "disarmed");
         assertThat(armed(ALL, 60)).as("one that knows one timeout only").contains("a fake: 60 s");
         assertThat(armed(NO_MAGIC_CLOSE, 0)).as("disarmed before it is refused, as far as it can be")
-                .containsExactly("GETSUPPORT", "magic V", "refused: the watchdog 'a fake' cannot be told that it is"
-                        + " closed on purpose (magic close), so that ending this node would restart its machine");
+                .containsExactly("GETSUPPORT", "magic V", "refused: the watchdog 'a fake' does not support"
+                        + " magic close, so stopping this node would restart its machine");
         assertThat(armed(NO_TIMEOUT, 0)).containsExactly("GETSUPPORT", "magic V",
                 "refused: the watchdog 'a fake' has a timeout that cannot be set");
     }

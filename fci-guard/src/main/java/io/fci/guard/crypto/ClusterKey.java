@@ -33,8 +33,8 @@ public final class ClusterKey {
         try {
             var permissions = Files.getPosixFilePermissions(file);
             if (permissions.stream().anyMatch(OTHERS::contains)) {
-                throw new KeyException("the cluster key " + file + " can be read or changed by others than its owner;"
-                        + " chmod 600 it, and make a new key if they should not have seen it");
+                throw new KeyException("the cluster key " + file + " is accessible to users other than its owner;"
+                        + " chmod 600 it, and replace the key if it may have been exposed");
             }
             if (!Files.isRegularFile(file) || Files.size(file) > LONGEST_FILE) {
                 throw new KeyException("the cluster key " + file + " is not a file of one line");
@@ -58,8 +58,8 @@ public final class ClusterKey {
                     + " (make one with: openssl rand -hex 32)");
         }
         if (secret.length < LEAST_BYTES) {
-            throw new KeyException("the cluster key has " + secret.length + " bytes, and " + LEAST_BYTES
-                    + " are the least (make one with: openssl rand -hex 32)");
+            throw new KeyException("the cluster key has " + secret.length + " bytes, but at least " + LEAST_BYTES
+                    + " are required (make one with: openssl rand -hex 32)");
         }
         return new ClusterKey(secret);
     }

@@ -240,7 +240,7 @@ public final class GuardHands {
                 } catch (RefusedException e) {
                     reply.accept(e.answer());
                 } catch (IOException | RuntimeException e) {
-                    reply.accept(new HandsAnswer.Refused(HandsReason.SYSTEM, "asking who has "
+                    reply.accept(new HandsAnswer.Refused(HandsReason.SYSTEM, "probing for "
                             + about.getHostAddress() + ": " + e.getMessage(), Map.of()));
                 }
             });
@@ -261,7 +261,7 @@ public final class GuardHands {
 
     private static HandsAnswer busy() {
         return new HandsAnswer.Refused(HandsReason.BUSY,
-                WAITING + " requests are waiting for the guard already; ask again", Map.of());
+                WAITING + " requests are already waiting for the guard; try again", Map.of());
     }
 
     /// Asks every main process to end, in no order: for when there is nobody who knows one.
@@ -458,7 +458,7 @@ public final class GuardHands {
         }
         var lock = open.get().lock().writeLock();
         if (!lock.tryLock(5, TimeUnit.SECONDS)) {
-            throw new TimeoutException("something is still being done for " + of);
+            throw new TimeoutException("an action is still in progress for " + of);
         }
         try {
             deeds.release(of, records, commands, check);
@@ -476,7 +476,7 @@ public final class GuardHands {
                     + " is left", Map.of("resource", resource));
         }
         if (fence.isEmpty()) {
-            throw Deeds.notStopped(of, left.get() + ", and this node is not configured to end more than a kill ends",
+            throw Deeds.notStopped(of, left.get() + ", and this node is not configured to reboot when a kill fails",
                     resource);
         }
         fence.get().accept(of + " is not stopped: " + left.get());

@@ -74,7 +74,7 @@ public final class TeardownWorker {
                 machine.gate().forgetAddresses();
                 done.accept(new Report(loss.incarnation(), loss.why(), List.copyOf(steps)));
             } else {
-                failed.accept("incarnation " + loss.incarnation() + " (" + loss.why() + ") is not gone after "
+                failed.accept("incarnation " + loss.incarnation() + " (" + loss.why() + ") was not torn down within "
                         + loss.boundNanos() / 1_000_000 + " ms: " + problem);
             }
         }

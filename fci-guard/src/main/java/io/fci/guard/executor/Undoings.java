@@ -131,7 +131,7 @@ final class Undoings {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "this guard is ending";
+            return "the guard is stopping";
         }
         return !schedule.problem().isEmpty()
                 ? schedule.problem()
@@ -156,8 +156,8 @@ final class Undoings {
                 Optional.empty();
             case HandsAnswer.Examined(var status, var signal, var late, var said) ->
                 Optional.of(entry.command().program().argv().getFirst() + (late
-                        ? " did not end within " + entry.command().limitMillis() + " ms"
-                        : signal != 0 ? " was killed by signal " + signal : " exits with " + status)
+                        ? " did not finish within " + entry.command().limitMillis() + " ms"
+                        : signal != 0 ? " was killed by signal " + signal : " exited with " + status)
                         + (said.isBlank() ? "" : ": " + said.strip()));
             case HandsAnswer.Refused refused -> Optional.of(refused.sentence());
             case HandsAnswer other -> throw new IllegalStateException("answered with " + other);

@@ -44,7 +44,7 @@ final class AddressSearch {
         if (claimant.isPresent()) {
             var mac = claimant.get();
             throw new RefusedException(HandsReason.ADDRESS_IN_USE, "address " + address.getHostAddress()
-                    + " is in use by the machine with hardware address " + mac + " on " + link.name()
+                    + " is in use by the machine with MAC address " + mac + " on " + link.name()
                     + "; remove it there or choose another address",
                     Map.of("address", address.getHostAddress(), "mac", mac, "interface", link.name()));
         }

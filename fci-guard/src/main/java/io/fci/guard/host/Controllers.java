@@ -58,7 +58,7 @@ final class Controllers {
             Files.writeString(control, "+" + controller);
         } catch (IOException e) {
             if (!leave(from)) {
-                throw refused(what, from + " does not pass on the " + controller + " controller: " + e.getMessage());
+                throw refused(what, from + " does not delegate the " + controller + " controller: " + e.getMessage());
             }
             Files.writeString(control, "+" + controller);
         }
@@ -92,6 +92,6 @@ final class Controllers {
     }
 
     private static RefusedException refused(String what, String why) {
-        return RefusedException.lacking("cannot keep " + what + ": " + why, "limit", what);
+        return RefusedException.lacking("cannot enforce " + what + ": " + why, "limit", what);
     }
 }

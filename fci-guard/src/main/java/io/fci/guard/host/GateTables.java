@@ -45,8 +45,8 @@ final class GateTables {
         covered.addAll(leftBehind);
         load();
         links.links().stream().filter(Link::speaksArp).filter(link -> !ORDINARY.test(link.name()))
-                .forEach(link -> concerns.add("the kernel gate does not see frames on interface '" + link.name()
-                        + "': its name is not one that nft can be told"));
+                .forEach(link -> concerns.add("the kernel gate cannot filter frames on interface '" + link.name()
+                        + "': nft does not accept its name"));
     }
 
     private void load() throws IOException {
@@ -60,8 +60,8 @@ final class GateTables {
         } catch (IOException e) {
             // Kernels before 5.16, or built without it.
             frames = false;
-            var concern = "the kernel gate does not see frames (" + e.getMessage()
-                    + "): a node whose guard is frozen still answers for its addresses on the wire";
+            var concern = "the kernel gate cannot filter frames (" + e.getMessage()
+                    + "): if the guard hangs, the node still answers ARP and NDP for its virtual IPs";
             concerns.add(concern);
             log.warn("Kernel gate cannot filter frames, so a frozen node still answers ARP and NDP",
                     "error", e.getMessage());
@@ -77,8 +77,8 @@ final class GateTables {
             }
             nft.load(GateRules.filter(covered, GateTimes.NONE));
             times = GateTimes.NONE;
-            concerns.add("the kernel gate is renewed by changes of the rule set (" + e.getMessage()
-                    + "): programs that list a very large one may not come to an end");
+            concerns.add("the kernel gate is renewed by rule set updates (" + e.getMessage()
+                    + "): listing a very large rule set may never finish");
         }
     }
 
@@ -177,7 +177,7 @@ final class GateTables {
     synchronized void restore() throws IOException {
         long now = BootClock.now();
         if (restored != Long.MIN_VALUE && now - restored < RESTORE_NANOS) {
-            throw new IOException("the tables of the gate went away again within a second");
+            throw new IOException("the gate's tables were removed again within a second");
         }
         restored = now;
         load();

@@ -227,7 +227,7 @@ final class KernelAddresses implements Addresses {
     }
 
     private static IOException wentAway(Target target) {
-        return new IOException("interface " + target.link() + " went away");
+        return new IOException("interface " + target.link() + " disappeared");
     }
 
     @Override

@@ -34,8 +34,8 @@ public record KernelMachine(Processes processes, Processes daemon, Processes und
         } catch (IOException e) {
             return in(cgroup, units, run, files, netlink, log, Optional.empty(), new NoGate(),
                     List.of("no kernel gate: " + e.getMessage()
-                            + "; a node whose guard is frozen past its lease answers"
-                            + " under its addresses until the kernel removes them, seconds later"));
+                            + "; if the guard hangs past its lease, the node answers"
+                            + " on its virtual IPs until the kernel removes them, seconds later"));
         }
         return in(cgroup, units, run, files, netlink, log, Optional.of(tables), new KernelGate(tables, log),
                 tables.concerns());

@@ -55,11 +55,11 @@ final class KernelTunnels implements Tunnels {
                 throw e;
             }
             throw new RefusedException(HandsReason.NO_INTERFACE, "address " + local.getHostAddress()
-                    + ", which the tunnel begins at, is not on this node", Map.of("address", local.getHostAddress()));
+                    + ", the tunnel's local endpoint, is not on this node", Map.of("address", local.getHostAddress()));
         }
         try {
             var link = netlink.links().stream().filter(l -> l.name().equals(tunnel.name())).findFirst()
-                    .orElseThrow(() -> new IOException("device " + tunnel.name() + " was made and is not there"));
+                    .orElseThrow(() -> new IOException("device " + tunnel.name() + " vanished after its creation"));
             netlink.up(link.index(), MTU);
             return new Open(tunnel, link);
         } catch (IOException | RuntimeException e) {

@@ -27,7 +27,7 @@ record NftCommand(Path program) {
                 to.write(script.getBytes(StandardCharsets.UTF_8));
             }
             if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException(program + " did not end within " + PATIENCE_SECONDS + " s");
+                throw new IOException(program + " did not finish within " + PATIENCE_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
                 throw new IOException(program + ": " + new String(process.getInputStream().readNBytes(WORDS),

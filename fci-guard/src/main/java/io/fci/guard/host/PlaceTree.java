@@ -84,7 +84,7 @@ abstract class PlaceTree implements Processes {
             if (dot > 0 && name.substring(dot + 1).matches("[0-9]{1,19}")) {
                 open.add(new GroupEpoch(name.substring(0, dot), Long.parseLong(name.substring(dot + 1))));
             } else {
-                throw new IOException("'" + root.resolve(name) + "' is not of a group; remove it");
+                throw new IOException("'" + root.resolve(name) + "' does not belong to a group; remove it");
             }
         }
         return open;
@@ -201,7 +201,7 @@ abstract class PlaceTree implements Processes {
         try {
             Files.deleteIfExists(place(of));
         } catch (DirectoryNotEmptyException e) {
-            throw new IOException(of + " still has places of resources", e);
+            throw new IOException(of + " still has resource cgroups", e);
         }
     }
 

@@ -71,7 +71,7 @@ final class SessionProcesses extends PlaceTree {
 
     @Override
     void requireLimit(Path place, String what, String file) throws RefusedException {
-        throw RefusedException.lacking("cannot keep " + what + ": it runs without control groups", "limit", what);
+        throw RefusedException.lacking("cannot enforce " + what + ": it runs without control groups", "limit", what);
     }
 
     @Override

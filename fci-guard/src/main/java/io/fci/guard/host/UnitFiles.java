@@ -33,13 +33,13 @@ public record UnitFiles(Path root) {
     public void require(String name) throws IOException, RefusedException {
         var file = find(name).orElseThrow(() -> lacking(name, "has no unit " + name));
         if (Files.size(file) == 0) {
-            throw lacking(name, "has " + name + " masked, so that nobody can start it; allow it with: systemctl unmask "
+            throw lacking(name, "has " + name + " masked, so it cannot be started; allow it with: systemctl unmask "
                     + name);
         }
         var unit = resolveAlias(name);
         for (var enabled : wantedIn(List.of(CONFIGURED, CONFIGURED_UNTIL_BOOT))) {
             var other = enabled.getFileName().toString();
-            var remedy = ", whoever owns the group; on every node: systemctl disable --now "
+            var remedy = ", regardless of which node owns the group; on every node: systemctl disable --now "
                     + (enabled.startsWith(root.resolve(CONFIGURED_UNTIL_BOOT)) ? "--runtime " : "") + other;
             if (other.equals(name) || other.equals(unit)) {
                 throw lacking(name, "has " + other + " enabled: systemd would start it at boot" + remedy);

@@ -35,7 +35,7 @@ record UnitSlice(Path path) {
 
     static RefusedException none() {
         return RefusedException.lacking(
-                "cannot run units of systemd: it runs as none itself (fci.service), so nobody could end them in time",
+                "cannot run systemd units: FCI is not running as fci.service, so it could not stop them in time",
                 "service", "fci.service");
     }
 }

@@ -32,11 +32,11 @@ sealed interface Adoption {
         }
         return switch (readiness) {
             case STOPPING -> refused("the guard is stopping", request);
-            case TEARING_DOWN -> refused("the last one is still being torn down", request);
+            case TEARING_DOWN -> refused("the previous incarnation is still being torn down", request);
             case READY -> holder.mayAdopt(request.incarnation())
                     ? new Begins()
                     : refused("incarnation " + holder.incarnation() + " is "
-                            + (holder.renewing() ? "alive" : "over already"), request);
+                            + (holder.renewing() ? "alive" : "already ended"), request);
         };
     }
 

@@ -37,6 +37,6 @@ final class Attendance {
     }
 
     String words() {
-        return why + ", and no other took over within " + GRACE_NANOS / 1_000_000_000L + " s";
+        return why + ", and no new daemon took over within " + GRACE_NANOS / 1_000_000_000L + " s";
     }
 }

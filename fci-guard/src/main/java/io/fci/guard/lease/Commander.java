@@ -87,7 +87,7 @@ final class Commander {
         if (daemon.isEmpty() || now - daemon.get().heardNanos() < SILENCE_NANOS) {
             return false;
         }
-        effects.add(new Effect.HangUp(daemon.get(), "silent for " + SILENCE_NANOS / 1_000_000_000L + " s"));
+        effects.add(new Effect.HangUp(daemon.get(), "no response for " + SILENCE_NANOS / 1_000_000_000L + " s"));
         daemon = Optional.empty();
         return true;
     }

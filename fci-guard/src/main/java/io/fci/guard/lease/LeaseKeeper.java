@@ -95,9 +95,9 @@ public final class LeaseKeeper {
     public List<Effect> judge(long now) {
         begin(now);
         if (lease.isOverdue(now)) {
-            lose(now, "the lease ended: no majority acknowledged it in time", holder().deadline().orElse(now));
+            lose(now, "the lease expired: no quorum acknowledged a renewal in time", holder().deadline().orElse(now));
         } else if (asksInVain(now)) {
-            lose(now, "no majority answers on the lease plane");
+            lose(now, "no quorum answers lease requests");
         }
         return effects;
     }
@@ -179,7 +179,7 @@ public final class LeaseKeeper {
 
     private void watchDaemon(long now) {
         if (commander.fellSilent(now)) {
-            leave(now, "the daemon was silent for " + Commander.SILENCE_NANOS / 1_000_000_000L + " s");
+            leave(now, "the daemon did not respond for " + Commander.SILENCE_NANOS / 1_000_000_000L + " s");
             effects.add(Effect.Plain.REPLACE_DAEMON);
         }
         if (attendance.isOver(now)) {
@@ -251,8 +251,8 @@ public final class LeaseKeeper {
         }
         var stoodStill = lease.stoodStillNanos(now, from, answer);
         if (stoodStill.isPresent()) {
-            lose(now, "this machine's clock stood still for " + stoodStill.getAsLong() / 1_000_000
-                    + " ms while that of " + from + " went on");
+            lose(now, "this machine's clock stalled for " + stoodStill.getAsLong() / 1_000_000
+                    + " ms while that of " + from + " kept running");
             return;
         }
         boolean first = !lease.isHeld();
@@ -292,7 +292,7 @@ public final class LeaseKeeper {
         begin(now);
         if (commander.is(daemon)) {
             commander.disconnected();
-            leave(now, "the daemon's connection ended (" + why + ")");
+            leave(now, "the daemon's connection closed (" + why + ")");
         }
         return effects;
     }
@@ -371,7 +371,7 @@ public final class LeaseKeeper {
         begin(now);
         if (!ending) {
             ending = true;
-            lose(now, "the launcher ended, so nobody would end the groups if this guard hung");
+            lose(now, "the launcher exited, so nothing would stop the groups if the guard hung");
             effects.add(Effect.Plain.UNWATCHED);
         }
         return effects;
@@ -436,7 +436,7 @@ public final class LeaseKeeper {
             boolean over = standing.incarnation() > holder().incarnation()
                     || standing.incarnation() == holder().incarnation() && standing.over();
             if (standing.node().equals(self) && over) {
-                lose(now, "the log says that incarnation " + holder().incarnation() + " is over");
+                lose(now, "the cluster has ended incarnation " + holder().incarnation());
             }
         }
     }

@@ -179,7 +179,7 @@ public final class RouteNetlink implements AutoCloseable {
         netlink.begin(NEW_LINK, Netlink.REQUEST_ACK).put((byte) 0).put((byte) 0).putShort((short) 0).putInt(linkIndex)
                 .putInt(UP).putInt(UP);
         netlink.attribute(4, ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(mtu).array());
-        netlink.acknowledged("taking interface " + linkIndex + " into service");
+        netlink.acknowledged("bringing up interface " + linkIndex);
     }
 
     /// Sends what comes from one IPv6 address and goes to a network over a link; nothing else goes that way. It goes with
@@ -216,7 +216,7 @@ public final class RouteNetlink implements AutoCloseable {
         if (!ipv4) {
             netlink.attribute(23, number(seconds));
         }
-        netlink.acknowledged("a way from " + address.getHostAddress() + " to its neighbours");
+        netlink.acknowledged("a route from " + address.getHostAddress() + " to its neighbours");
     }
 
     private static byte[] number(int value) {

@@ -48,7 +48,7 @@ public final class TcpSockets implements AutoCloseable {
             netlink.begin(DESTROY, Netlink.REQUEST_ACK).put(identity.family()).put((byte) TCP).putShort((short) 0)
                     .putInt(WITH_A_PEER).put(identity.id());
             try {
-                netlink.acknowledged("ending the connections of " + address.getHostAddress());
+                netlink.acknowledged("closing the connections of " + address.getHostAddress());
                 destroyed++;
             } catch (SystemCallException e) {
                 // It ended by itself meanwhile.
@@ -85,7 +85,7 @@ public final class TcpSockets implements AutoCloseable {
         // The kernel tells of this port only.
         var body = ByteBuffer.allocate(4 + ID_LENGTH + 8).putShort(4, (short) port).order(ByteOrder.nativeOrder())
                 .putInt(4 + ID_LENGTH, LISTENING);
-        netlink.dump("reading who listens on this machine", OF_ANY_FAMILY, body.array(), OF_ANY_FAMILY,
+        netlink.dump("reading the listening sockets of this machine", OF_ANY_FAMILY, body.array(), OF_ANY_FAMILY,
                 (message, at) -> {
                     byte[] bound = new byte[message.get(at + 16) == INET ? 4 : 16];
                     message.get(at + 24, bound);

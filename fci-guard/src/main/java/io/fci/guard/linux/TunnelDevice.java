@@ -87,7 +87,7 @@ public record TunnelDevice(Descriptor device, String name, Descriptor wire) impl
         request.set(JAVA_SHORT, NAME_BYTES, TUN_WITHOUT_HEADER);
         try {
             if ((int) IOCTL.invokeExact(Libc.captured(), device.number(), SET_INTERFACE, request) != 0) {
-                throw Libc.failed("making a tunnel");
+                throw Libc.failed("creating a tunnel");
             }
         } catch (SystemCallException e) {
             throw e;

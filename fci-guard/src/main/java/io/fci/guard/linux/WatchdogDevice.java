@@ -51,14 +51,14 @@ public final class WatchdogDevice {
             try {
                 control(GET_SUPPORT, information);
             } catch (SystemCallException e) {
-                throw new IOException("it is no watchdog: " + e.getMessage(), e);
+                throw new IOException("it is not a watchdog: " + e.getMessage(), e);
             }
             identity = information.getString(8);
             require(information.get(JAVA_INT, 0), CAN_MAGIC_CLOSE,
-                    "cannot be told that it is closed on purpose (magic close), so that ending this node would"
+                    "does not support magic close, so stopping this node would"
                             + " restart its machine");
             require(information.get(JAVA_INT, 0), CAN_SET_TIMEOUT, "has a timeout that cannot be set");
-            require(information.get(JAVA_INT, 0), CAN_KEEP_ALIVE, "cannot be petted");
+            require(information.get(JAVA_INT, 0), CAN_KEEP_ALIVE, "does not support keepalives");
             var timeout = arena.allocateFrom(JAVA_INT, wantedSeconds);
             control(SET_TIMEOUT, timeout);
             // Some round it, or know one timeout only.
@@ -136,7 +136,7 @@ public final class WatchdogDevice {
         descriptor.close();
         if (!stops) {
             throw new IOException("the watchdog '" + identity + "' cannot be stopped: this machine restarts in " + left
-                    + " s unless this node is started again before");
+                    + " s unless this node is started again first");
         }
     }
 

@@ -75,7 +75,7 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
         }
         if (renewMillis > MOST_RENEW) {
             return Optional.of(tooMuch("renew", renewMillis, MOST_RENEW,
-                    "an acceptor that stood still waits two of that for a node that it has not heard"));
+                    "a stalled acceptor waits two renewal intervals for a silent node"));
         }
         if (leaseMillis < LEAST_LEASE) {
             return Optional.of(tooLittle("lease", leaseMillis, LEAST_LEASE, "the kernel's gate closes 20 ms early"));
@@ -86,23 +86,23 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
         }
         if (reactionMillis < LEAST_REACTION) {
             return Optional.of(tooLittle("reaction", reactionMillis, LEAST_REACTION,
-                    "the launcher acts in steps of 10 ms, and what it kills needs time to die"));
+                    "the launcher acts in steps of 10 ms, and killed processes need time to exit"));
         }
         if (leaseMillis + (long) reactionMillis > MOST_TOGETHER) {
             return Optional.of(tooMuch("lease and reaction together", leaseMillis + (long) reactionMillis,
-                    MOST_TOGETHER, "an acceptor that never heard a node waits no longer for it"));
+                    MOST_TOGETHER, "the longest wait of an acceptor for an unknown node"));
         }
         return Optional.empty();
     }
 
     private static String tooLittle(String what, long is, long least, String why) {
         return what + " is " + is + " ms and must be at least " + least + " ms (" + why + "): " + (least - is)
-                + " ms too little";
+                + " ms too short";
     }
 
     private static String tooMuch(String what, long is, long most, String why) {
         return what + " is " + is + " ms and must be at most " + most + " ms (" + why + "): " + (is - most)
-                + " ms too much";
+                + " ms too long";
     }
 
     /// H: a renewal is sent this often.

@@ -53,7 +53,7 @@ public final class Carrier {
     }
 
     private static void broken(Throwable e) {
-        System.out.println("the tunnel is broken: " + e);
+        System.out.println("Tunnel failed: error=" + e);
         System.exit(1);
     }
 
@@ -89,7 +89,7 @@ public final class Carrier {
     /// Whoever sent it sends it again: there may be no way to one host, or no room at this moment. Said once of each cause.
     private void lost(SystemCallException e) {
         if (said.add(e.errno())) {
-            System.out.println("packets are lost: " + e.getMessage());
+            System.out.println("Tunnel is dropping packets: error=" + e.getMessage());
         }
     }
 }

@@ -41,9 +41,9 @@ class ClusterKeyTest {
 
     @Test
     void eachFaultIsOneSentence() throws Exception {
-        refused(file(HEX, "rw-r-----"), "can be read or changed by others than its owner; chmod 600 it");
-        refused(file(HEX, "rw----r--"), "can be read or changed by others");
-        refused(file(HEX.substring(2), "rw-------"), "has 31 bytes, and 32 are the least");
+        refused(file(HEX, "rw-r-----"), "is accessible to users other than its owner; chmod 600 it");
+        refused(file(HEX, "rw----r--"), "is accessible to users other");
+        refused(file(HEX.substring(2), "rw-------"), "has 31 bytes, but at least 32 are required");
         refused(file("", "rw-------"), "has 0 bytes");
         refused(file("not a key", "rw-------"), "is not one line of hexadecimal digits or base64");
         refused(file(HEX + "\n" + HEX, "rw-------"), "is not one line");

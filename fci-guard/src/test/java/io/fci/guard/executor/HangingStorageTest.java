@@ -97,7 +97,7 @@ class HangingStorageTest {
         var many = IntStream.range(0, MANY).mapToObj(i -> start("r" + i, storage.resolve("p" + i))).toList();
         assertThat(start("true", Path.of("/bin/true")).get(60, TimeUnit.SECONDS))
                 .isInstanceOf(HandsAnswer.Spawned.class);
-        assertThat(sentence(first)).isEqualTo("this node gets no answer when it looks for " + storage.resolve("first"));
+        assertThat(sentence(first)).isEqualTo("this node timed out checking for " + storage.resolve("first"));
         for (var each : many) {
             assertThat(sentence(each)).startsWith("this node ");
         }

@@ -219,7 +219,7 @@ class TeardownWorkerTest {
                 _ -> fenced.completeExceptionally(new AssertionError("verified")),
                 fenced::complete);
         teardown.begin(new TeardownWorker.Loss(3, "a test", BootClock.now(), 50_000_000));
-        assertThat(fenced.get(10, TimeUnit.SECONDS)).contains("incarnation 3 (a test) is not gone after 50 ms",
+        assertThat(fenced.get(10, TimeUnit.SECONDS)).contains("incarnation 3 (a test) was not torn down within 50 ms",
                 "orders.7/web is busy");
     }
 

@@ -80,6 +80,6 @@ class TermsTest {
     void whatCannotBeKeptIsNotPromised() throws Exception {
         assertThat(((HandsAnswer.Refused) start(new HandsRequest.Terms(List.of(), Map.of(), OptionalInt.empty(), 1, 0),
                 "exit")).sentence())
-                .isEqualTo("this node cannot keep memory_max: it runs without control groups");
+                .isEqualTo("this node cannot enforce memory_max: it runs without control groups");
     }
 }

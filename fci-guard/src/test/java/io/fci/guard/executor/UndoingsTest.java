@@ -100,7 +100,7 @@ class UndoingsTest {
     @Test
     void whatWasDoneIsThereUntilItIsTakenBack() throws Exception {
         start("disk", "touch $WORK", "rm $WORK");
-        assertThat(said("disk")).isEqualTo(new HandsAnswer.Said(true, "its program has done its work"));
+        assertThat(said("disk")).isEqualTo(new HandsAnswer.Said(true, "its program has completed"));
         assertThat(work).exists();
         assertThat(events).isEmpty();
 
@@ -118,7 +118,7 @@ class UndoingsTest {
         assertThat(said("disk").well()).isTrue();
         assertThat(ask(new HandsRequest.Kill(ORDERS, "disk"))).isEqualTo(DONE);
         assertThat(ask(new HandsRequest.Close(ORDERS))).isInstanceOfSatisfying(HandsAnswer.Refused.class,
-                refused -> assertThat(refused.sentence()).contains("what resource 'disk' did is not taken back"));
+                refused -> assertThat(refused.sentence()).contains("resource 'disk' is not cleaned up"));
         assertThat(undo("disk")).isInstanceOf(HandsAnswer.Examined.class);
         end("disk");
     }
@@ -129,7 +129,7 @@ class UndoingsTest {
         assertThat(said("disk").well()).isTrue();
         assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(32, 0, false, "target is busy\n"));
         assertThat(hands.undoAll()).isEqualTo(
-                "group 'orders' epoch 7: what resource 'disk' did is not taken back: /bin/sh exits with 32: target is busy");
+                "group 'orders' epoch 7: resource 'disk' is not cleaned up: /bin/sh exited with 32: target is busy");
         Files.delete(work);
         assertThat(hands.undoAll()).isEmpty();
         end("disk");
@@ -169,7 +169,7 @@ class UndoingsTest {
         start("disk", "touch $WORK; exit 3", "rm $WORK");
         // It may end while it is asked, or before.
         assertThat(ask(new HandsRequest.Listen(ORDERS, "disk", 10_000))).satisfiesAnyOf(
-                answer -> assertThat(answer).isEqualTo(new HandsAnswer.Said(false, "it has ended")),
+                answer -> assertThat(answer).isEqualTo(new HandsAnswer.Said(false, "it has exited")),
                 answer -> assertThat(answer).isInstanceOfSatisfying(HandsAnswer.Refused.class,
                         refused -> assertThat(refused.reason()).isEqualTo(HandsReason.NOT_RUNNING)));
         assertThat(events.poll(10, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.Exited.class,

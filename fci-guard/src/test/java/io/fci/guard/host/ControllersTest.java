@@ -58,7 +58,7 @@ class ControllersTest {
     void aControllerThatIsNotThereIsNamed() {
         assertThatThrownBy(() -> Controllers.limit(unit.resolve("n1/orders.7/web"), "memory_max", "nothing.max", 1))
                 .isInstanceOf(RefusedException.class).hasMessage(
-                        "this node cannot keep memory_max: its control groups have no nothing controller");
+                        "this node cannot enforce memory_max: its control groups have no nothing controller");
     }
 
     /// As under systemd, where this process and the groups are in one unit.

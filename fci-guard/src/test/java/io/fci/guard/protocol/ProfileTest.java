@@ -23,7 +23,7 @@ class ProfileTest {
         if (broken.isPresent()) {
             assertThat(broken.get())
                     .matches("[a-z ]+ is \\d+ ms and must be at (least|most) \\d+ ms \\(.*\\): \\d+ ms too"
-                            + " (little|much)");
+                            + " (short|long)");
             assertThatThrownBy(() -> new Profile("own", renew, lease, reaction)).hasMessage(broken.get());
         } else {
             holds(new Profile("own", renew, lease, reaction));
@@ -36,7 +36,7 @@ class ProfileTest {
             @ForAll @IntRange(min = 0, max = 3_999) int lease) {
         var broken = Profile.broken(renew, lease, 100);
         Assume.that(broken.isPresent());
-        int more = Integer.parseInt(broken.get().replaceAll(".*: (\\d+) ms too little", "$1"));
+        int more = Integer.parseInt(broken.get().replaceAll(".*: (\\d+) ms too short", "$1"));
         int enough = lease + more;
         assertThat(Profile.broken(renew, enough - 1, 100)).isPresent();
         assertThat(Profile.broken(renew, enough, 100).map(next -> next.startsWith("lease is " + enough + " ms")

@@ -46,7 +46,7 @@ public final class CleanupRecords {
         }
 
         public String describe() {
-            return "what resource '" + resource() + "' did is not taken back";
+            return "resource '" + resource() + "' is not cleaned up";
         }
     }
 

@@ -89,7 +89,7 @@ public final class Deeds {
     }
 
     private static String isStillHere(InetAddress address) {
-        return "address " + address.getHostAddress() + " is still here";
+        return "address " + address.getHostAddress() + " is still present";
     }
 
     public static RefusedException notStopped(GroupEpoch of, String what, String resource) {
@@ -195,7 +195,7 @@ public final class Deeds {
             addresses.remove(address);
             if (addresses.has(address)) {
                 throw new RefusedException(HandsReason.NOT_STOPPED, "address " + address.getHostAddress()
-                        + " is still here although it was removed", Map.of("what", resource));
+                        + " is still present after its removal", Map.of("what", resource));
             }
         } catch (IOException | RefusedException e) {
             open.addresses().put(address, put);
@@ -271,7 +271,7 @@ public final class Deeds {
             return "processes are still running";
         }
         if (!places.open().isEmpty()) {
-            return places.open().getFirst() + " has a place again";
+            return places.open().getFirst() + " has a cgroup again";
         }
         var marked = addresses.marked();
         return marked.isEmpty() ? "" : isStillHere(marked.getFirst());

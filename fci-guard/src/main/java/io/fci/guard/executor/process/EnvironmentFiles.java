@@ -56,7 +56,7 @@ public final class EnvironmentFiles {
         try {
             // Nothing else ends by itself.
             if (!Files.isRegularFile(file) || Files.size(file) > MOST_BYTES) {
-                throw refused(file, "has an environment file " + file + " that is no file of at most 1 MiB");
+                throw refused(file, "has an environment file " + file + " that is not a regular file of at most 1 MiB");
             }
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         } catch (IOException e) {

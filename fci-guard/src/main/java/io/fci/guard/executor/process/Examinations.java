@@ -132,7 +132,7 @@ public final class Examinations {
         var program = request.program();
         if (!open.mains().containsKey(program.resource())) {
             throw new RefusedException(HandsReason.NOT_RUNNING, "resource '" + program.resource()
-                    + "' has no main process to look at", Map.of("resource", program.resource()));
+                    + "' has no main process to check", Map.of("resource", program.resource()));
         }
         run(of, request, new Place() {
             @Override
@@ -172,7 +172,7 @@ public final class Examinations {
                 hands.execute(() -> run.answer(ending));
             } catch (RejectedExecutionException e) {
                 chores.after(0, "cleaning up a health check of " + of, run::drop);
-                reply.accept(new HandsAnswer.Refused(HandsReason.BUSY, "the guard has no time for a health check",
+                reply.accept(new HandsAnswer.Refused(HandsReason.BUSY, "the guard is too busy to run a health check",
                         Map.of()));
             }
         });

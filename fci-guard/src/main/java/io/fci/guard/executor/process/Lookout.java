@@ -140,10 +140,10 @@ public final class Lookout {
 
     private static RefusedException silent(Looking looking) {
         var name = looking.at().get();
-        return RefusedException.lacking("gets no answer when it looks for " + name, "silent", name);
+        return RefusedException.lacking("timed out checking for " + name, "silent", name);
     }
 
     private static RefusedException busy() {
-        return new RefusedException(HandsReason.BUSY, "this node waits for too many files that do not answer");
+        return new RefusedException(HandsReason.BUSY, "too many file checks are hanging on this node");
     }
 }

@@ -190,7 +190,7 @@ public final class ProcessHands {
 
     private static RefusedException notKilled(GroupEpoch of, String resource) {
         return new RefusedException(HandsReason.NOT_STOPPED, "processes of resource '" + resource + "' of " + of
-                + " are still there 5 s after they were killed", Map.of("what", resource));
+                + " are still running 5 s after they were killed", Map.of("what", resource));
     }
 
     public boolean lackedMemory(GroupEpoch of, String resource) {

@@ -151,16 +151,16 @@ final class Background implements Service {
 
     private synchronized HandsAnswer said() {
         if (ended) {
-            return new HandsAnswer.Said(false, "it has ended");
+            return new HandsAnswer.Said(false, "it has exited");
         }
         if (ready) {
             return new HandsAnswer.Said(true, main.map(process -> "its main process is " + process.pid())
-                    .orElse("its main process hands over"));
+                    .orElse("its main process is changing"));
         }
         return new HandsAnswer.Said(false, main.isPresent()
                 ? "it has not gone to the background yet"
                 : pidFile.map(file -> file + " names none of its processes")
-                        .orElse("it left several processes in the background, and no pid_file says which is the main one"));
+                        .orElse("it left several processes in the background, and no pid_file names the main one"));
     }
 
     @Override

@@ -75,10 +75,10 @@ public final class Completed implements Service {
 
     private synchronized HandsAnswer said() {
         return ended
-                ? new HandsAnswer.Said(false, "it has ended")
+                ? new HandsAnswer.Said(false, "it has exited")
                 : done
-                        ? new HandsAnswer.Said(true, "its program has done its work")
-                        : new HandsAnswer.Said(false, "its program has not done its work yet");
+                        ? new HandsAnswer.Said(true, "its program has completed")
+                        : new HandsAnswer.Said(false, "its program has not completed yet");
     }
 
     @Override

@@ -94,20 +94,20 @@ final class OwnWord {
 
     HandsAnswer.Said said(long now) {
         if (!ready) {
-            return no("it has not said that it is ready (READY=1)");
+            return no("it has not reported readiness (READY=1)");
         }
         if (stops) {
-            return no("it says that it stops");
+            return no("it reports that it is stopping");
         }
         if (ill) {
-            return no("it says that something is wrong with it (WATCHDOG=trigger)");
+            return no("it reported a failure (WATCHDOG=trigger)");
         }
         if (watchdogNanos > 0 && now - lived > watchdogNanos && extension.remainingMillis(now) == 0) {
-            return no("it has not said for " + time(watchdogNanos / 1_000_000) + " that it lives (WATCHDOG=1)");
+            return no("it has sent no keepalive for " + time(watchdogNanos / 1_000_000) + " (WATCHDOG=1)");
         }
         return new HandsAnswer.Said(true, reloads
-                ? "it reloads its configuration" + quoted()
-                : status.isEmpty() ? "it says that it is ready" : "it says '" + status + "'");
+                ? "it is reloading its configuration" + quoted()
+                : status.isEmpty() ? "it reports that it is ready" : "it reports '" + status + "'");
     }
 
     private HandsAnswer.Said no(String why) {
@@ -115,7 +115,7 @@ final class OwnWord {
     }
 
     private String quoted() {
-        return status.isEmpty() ? "" : "; it says '" + status + "'";
+        return status.isEmpty() ? "" : "; it reports '" + status + "'";
     }
 
     private static String time(long millis) {

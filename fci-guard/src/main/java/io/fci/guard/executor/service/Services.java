@@ -195,7 +195,7 @@ public final class Services {
             throws RefusedException {
         if (!(open.mains().get(request.resource()) instanceof Service service)) {
             throw new RefusedException(HandsReason.NOT_RUNNING, "resource '" + request.resource()
-                    + "' has no main process that is asked how it is", Map.of("resource", request.resource()));
+                    + "' has no main process that reports its status", Map.of("resource", request.resource()));
         }
         service.listen(request.limitMillis(), reply);
     }

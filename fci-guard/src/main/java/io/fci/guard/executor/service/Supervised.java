@@ -137,7 +137,7 @@ final class Supervised implements Service {
     }
 
     private synchronized HandsAnswer said() {
-        return ended ? new HandsAnswer.Said(false, "it has ended") : word.said(BootClock.now());
+        return ended ? new HandsAnswer.Said(false, "it has exited") : word.said(BootClock.now());
     }
 
     @Override

@@ -68,8 +68,8 @@ class NeedsTest {
                 "none"));
         assertThat(lack("DEVICE", "/dev/none/orders")).isEqualTo("has no device /dev/none/orders");
         assertThat(lack("DEVICE", "LABEL=nobody-has-it")).isEqualTo("has no device LABEL=nobody-has-it");
-        assertThat(lack("UNIT", "page.service")).startsWith("cannot run units of systemd");
-        assertThat(lack("LIMIT", "memory_max")).isEqualTo("cannot keep memory_max: it runs without control groups");
+        assertThat(lack("UNIT", "page.service")).startsWith("cannot run systemd units");
+        assertThat(lack("LIMIT", "memory_max")).isEqualTo("cannot enforce memory_max: it runs without control groups");
     }
 
     @Test

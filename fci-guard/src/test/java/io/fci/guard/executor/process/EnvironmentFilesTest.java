@@ -72,7 +72,7 @@ class EnvironmentFilesTest {
                 .isInstanceOf(RefusedException.class)
                 .hasMessage("this node has no environment file " + home.resolve("none"));
         assertThatThrownBy(() -> EnvironmentFiles.read(List.of("/dev/zero"))).isInstanceOf(RefusedException.class)
-                .hasMessageContaining("is no file");
+                .hasMessageContaining("is not a regular file");
     }
 
     @Test

@@ -61,8 +61,8 @@ class LookoutTest {
         var two = pipe("two");
         var file = Files.writeString(home.resolve("file"), "here");
         block(one).cancel(true);
-        assertThat(refused(one)).hasMessage("this node gets no answer when it looks for " + one);
-        assertThat(refused(one)).hasMessage("this node gets no answer when it looks for " + one);
+        assertThat(refused(one)).hasMessage("this node timed out checking for " + one);
+        assertThat(refused(one)).hasMessage("this node timed out checking for " + one);
         assertThat(looks).hasValue(1);
         assertThat(read(file)).containsValue("here");
         block(two).cancel(true);

@@ -119,25 +119,25 @@ class ServicesTest {
         parrot(0);
         say("STATUS=Loading 66%");
         until(new HandsAnswer.Said(false,
-                "it has not said that it is ready (READY=1); it says 'Loading 66%'"));
+                "it has not reported readiness (READY=1); it reports 'Loading 66%'"));
         var ready = later(new HandsRequest.Listen(ORDERS, "web", 60_000));
         say("READY=1|STATUS=Serving");
-        assertThat(ready.get(10, TimeUnit.SECONDS)).isEqualTo(new HandsAnswer.Said(true, "it says 'Serving'"));
+        assertThat(ready.get(10, TimeUnit.SECONDS)).isEqualTo(new HandsAnswer.Said(true, "it reports 'Serving'"));
         say("RELOADING=1|STATUS=");
-        until(new HandsAnswer.Said(true, "it reloads its configuration"));
+        until(new HandsAnswer.Said(true, "it is reloading its configuration"));
         say("READY=1|FDSTORE=1");
-        until(new HandsAnswer.Said(true, "it says that it is ready"));
+        until(new HandsAnswer.Said(true, "it reports that it is ready"));
         say("STOPPING=1");
-        until(new HandsAnswer.Said(false, "it says that it stops"));
+        until(new HandsAnswer.Said(false, "it reports that it is stopping"));
     }
 
     @Test
     void oneThatSaysNoMoreThatItLivesIsNotWell() throws Exception {
         parrot(300);
         say("READY=1");
-        until(new HandsAnswer.Said(false, "it has not said for 300 ms that it lives (WATCHDOG=1)"));
+        until(new HandsAnswer.Said(false, "it has sent no keepalive for 300 ms (WATCHDOG=1)"));
         say("EXTEND_TIMEOUT_USEC=3600000000");
-        until(new HandsAnswer.Said(true, "it says that it is ready"));
+        until(new HandsAnswer.Said(true, "it reports that it is ready"));
     }
 
     @Test
@@ -166,7 +166,7 @@ class ServicesTest {
         var environment = Map.of("API_KEY", "xyzzy");
         start(program(0, environment, terms, "/usr/bin/env", "python3", "-c", PARROT, words.toString()));
         say("READY=1|STATUS=trying hunter2 and xyzzy");
-        until(new HandsAnswer.Said(true, "it says 'trying *** and ***'"));
+        until(new HandsAnswer.Said(true, "it reports 'trying *** and ***'"));
         var check = program(0, environment, terms, "/bin/sh", "-c", "echo $DB_PASSWORD $API_KEY $COLOR");
         assertThat(ask(new HandsRequest.Examine(check, 10_000)))
                 .isEqualTo(new HandsAnswer.Examined(0, 0, false, "*** *** red\n"));
@@ -182,7 +182,7 @@ class ServicesTest {
     void aShellSpeaksThroughSystemdNotify() throws Exception {
         needsSystemdNotify();
         start(0, "/bin/sh", "-c", "systemd-notify --ready --status=Hello; exec sleep 1000");
-        assertThat(said(10_000)).isEqualTo(new HandsAnswer.Said(true, "it says 'Hello'"));
+        assertThat(said(10_000)).isEqualTo(new HandsAnswer.Said(true, "it reports 'Hello'"));
     }
 
     @Test
@@ -205,7 +205,7 @@ class ServicesTest {
                 .contains("Ignoring sd_notify messages from outside the resource", "resource=web");
             assertThat(said(0).well()).isFalse();
             say("READY=1");
-            until(new HandsAnswer.Said(true, "it says 'here'"));
+            until(new HandsAnswer.Said(true, "it reports 'here'"));
             ProcessHandle.of(pid).orElseThrow().destroyForcibly();
             assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo(new ToDaemon.Exited("orders", 7, "web", pid, 0, 9));
         } finally {
