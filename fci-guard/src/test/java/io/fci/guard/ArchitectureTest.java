@@ -24,8 +24,8 @@ class ArchitectureTest {
     @Test
     void theLeaseIsPure() {
         noClasses().that().resideInAPackage("..lease..").should().dependOnClassesThat()
-                .resideInAnyPackage("..linux..", "..machine..", "..hands..", "io.fci.guard", "java.nio..", "java.io..",
-                        "java.net..", "java.time..", "java.util.concurrent..")
+                .resideInAnyPackage("..linux..", "..host..", "..executor..", "..log..", "io.fci.guard", "java.nio..",
+                        "java.io..", "java.net..", "java.time..", "java.util.concurrent..")
                 .because("explorers and simulators drive it with their own time and messages").check(GUARD);
         noClasses().that().resideInAPackage("..lease..").should().dependOnClassesThat()
                 .areAssignableTo(Thread.class).because("it has no thread").check(GUARD);
@@ -47,8 +47,8 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.fci.guard.(*)..").should().beFreeOfCycles().check(GUARD);
-        noClasses().that().resideInAPackage("..wire..").should().dependOnClassesThat()
-                .resideInAnyPackage("..lease..", "..linux..", "..machine..", "..hands..", "io.fci.guard")
+        noClasses().that().resideInAPackage("..protocol..").should().dependOnClassesThat()
+                .resideInAnyPackage("..lease..", "..linux..", "..host..", "..executor..", "io.fci.guard")
                 .because("the daemon has the records and nothing else of the guard").check(GUARD);
     }
 }
