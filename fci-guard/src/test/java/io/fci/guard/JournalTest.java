@@ -41,9 +41,9 @@ class JournalTest {
     @Test
     void launcherAndGuardWritePrioritiesToTheJournal() throws IOException, InterruptedException {
         start(stderr(), "log.level=loud\n", javaGuard());
-        assertThat(linesAtExit()).singleElement().asString().startsWith("<3>ERROR fci-guard: Invalid configuration: ");
+        assertThat(linesAtExit()).singleElement().asString().startsWith("<3>fci-guard: Invalid configuration: ");
         start(stderr(), "log.level=error\n", "/bin/sh", "-c", GUARD_FAILS_ONCE, home.resolve("failed").toString());
-        assertThat(linesAtExit()).singleElement().asString().startsWith("<3>ERROR fci-launcher: Guard exited")
+        assertThat(linesAtExit()).singleElement().asString().startsWith("<3>fci-launcher: Guard exited")
                 .endsWith(": status=1 delay_ms=0");
     }
 
@@ -72,7 +72,7 @@ class JournalTest {
             Deadline.until("the process prints", 30_000, () -> Files.readString(output).endsWith("complete\n"));
             assertThat(output).content().contains("PATH=").doesNotContain("JOURNAL_STREAM");
         }
-        Deadline.until("a warning", 30_000, () -> Files.readString(stderr()).contains("<4>WARN fci-guard: "));
+        Deadline.until("a warning", 30_000, () -> Files.readString(stderr()).contains("<4>fci-guard: "));
         assertThat(stderr()).content().doesNotContain("<6>");
     }
 

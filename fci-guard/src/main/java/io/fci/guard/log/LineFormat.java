@@ -12,18 +12,19 @@ import java.util.Locale;
 @FunctionalInterface
 interface LineFormat {
     String NAME = "fci-guard: ";
+    int LEVEL_WIDTH = 6;
 
     String line(LogEntry entry);
 
     /// The journal adds the time itself, and takes the priority from the prefix (sd-daemon(3)).
     static LineFormat journal() {
-        return entry -> "<" + entry.level().priority() + ">" + entry.level() + " " + NAME + entry;
+        return entry -> "<" + entry.level().priority() + ">" + NAME + entry;
     }
 
     static LineFormat timestamped(ZoneId zone) {
         var time = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT).withZone(zone);
-        return entry -> time.format(Instant.ofEpochMilli(entry.epochMillis())) + " " + entry.level() + " " + NAME
-                + entry;
+        return entry -> time.format(Instant.ofEpochMilli(entry.epochMillis())) + " " + entry.level()
+                + " ".repeat(LEVEL_WIDTH - entry.level().name().length()) + NAME + entry;
     }
 
     static LineFormat ofStderr() {

@@ -14,14 +14,14 @@ class LineFormatTest {
     @Test
     void journalLinesStartWithTheSyslogPriority() {
         assertThat(Arrays.stream(Level.values()).map(level -> LineFormat.journal().line(entry(level))))
-                .containsExactly("<3>ERROR fci-guard: Lease ended", "<4>WARN fci-guard: Lease ended",
-                        "<6>INFO fci-guard: Lease ended", "<7>DEBUG fci-guard: Lease ended");
+                .containsExactly("<3>fci-guard: Lease ended", "<4>fci-guard: Lease ended",
+                        "<6>fci-guard: Lease ended", "<7>fci-guard: Lease ended");
     }
 
     @Test
     void otherLinesStartWithTimeAndLevel() {
         assertThat(LineFormat.timestamped(ZoneOffset.ofHours(2)).line(entry(Level.WARN, "incarnation", 12)))
-                .isEqualTo("1970-01-01T02:00:01.007+02:00 WARN fci-guard: Lease ended: incarnation=12");
+                .isEqualTo("1970-01-01T02:00:01.007+02:00 WARN  fci-guard: Lease ended: incarnation=12");
     }
 
     @Test
