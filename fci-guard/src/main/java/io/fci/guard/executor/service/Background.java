@@ -155,7 +155,7 @@ final class Background implements Service {
         }
         if (ready) {
             return new HandsAnswer.Said(true, main.map(process -> "its main process is " + process.pid())
-                    .orElse("its main process is changing"));
+                    .orElse("a new main process is taking over"));
         }
         return new HandsAnswer.Said(false, main.isPresent()
                 ? "it has not gone to the background yet"
