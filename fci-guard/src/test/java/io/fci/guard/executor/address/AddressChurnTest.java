@@ -1,5 +1,6 @@
 package io.fci.guard.executor.address;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.executor.ownership.Chores;
@@ -8,21 +9,25 @@ import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.host.KernelMachine;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Self;
+import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How long the guard itself takes to bring an address online, the first announcement included, and to take it away: without
-/// a question to the wire.
-class AddressTimesTest {
+/// Adds and removes addresses thousands of times, and checks that the kernel holds exactly the expected ones and that the
+/// guard logs no failure. It also prints how long each step takes, the first announcement included, but asserts no time.
+class AddressChurnTest {
     private static final int ROUNDS = 400;
 
     @TempDir
@@ -30,7 +35,7 @@ class AddressTimesTest {
 
     @Test
     @Tag("long")
-    void addingAndRemovingAddressesIsMeasured() throws Exception {
+    void repeatedAddingAndRemovingLeavesNoAddressBehind() throws Exception {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         System.out.print(Shell.run("chrt", "--rr", "1", "unshare", "--net",
                 ProcessHandle.current().info().command().orElseThrow(),
@@ -48,23 +53,33 @@ class AddressTimesTest {
             Shell.run("ip", "link", "set", "one", "up");
             Shell.run("ip", "addr", "add", "10.1.0.1/16", "dev", "one");
             Shell.run("ip", "addr", "add", "fd77::1/64", "dev", "one", "nodad");
+            var logged = new CopyOnWriteArrayList<LogEntry>();
             var machine = KernelMachine.in(Path.of(args[0]), Optional.empty(), Path.of(args[0]).resolveSibling("run"),
-                    1_000_000_000L, System.out::println);
+                    1_000_000_000L, logged::add);
             machine.gate().openUntil(BootClock.now() + 600_000_000_000L);
             Deadline.until("the gate is open", 5_000,
                     () -> Shell.run("nft", "list", "ruleset").split("expires", -1).length == 3);
             var hands = new AddressHands(machine.addresses(),
-                    new Deeds(machine.processes(), machine.addresses(), new Ledger()), new Chores(System.out::println),
-                    60, System.out::println);
+                    new Deeds(machine.processes(), machine.addresses(), new Ledger()), new Chores(logged::add),
+                    60, logged::add);
             measure(hands, "10.1.1.", "the first IPv4 addresses");
             measure(hands, "10.1.1.", "IPv4 addresses");
             measure(hands, "fd77::1:", "IPv6 addresses");
+            assertThat(globalAddresses()).containsExactlyInAnyOrder("10.1.0.1/16", "fd77::1/64");
             for (int i = 0; i < 500; i++) {
                 add(hands, InetAddress.ofLiteral("10.1." + (100 + i / 250) + "." + (1 + i % 250)));
             }
             measure(hands, "10.1.1.", "IPv4 addresses with 500 there");
             measure(hands, "fd77::1:", "IPv6 addresses with 500 there");
+            assertThat(globalAddresses()).hasSize(502)
+                    .noneMatch(address -> address.startsWith("10.1.1.") || address.startsWith("fd77::1:"));
+            assertThat(logged).isEmpty();
             System.exit(0);
+        }
+
+        private static List<String> globalAddresses() throws IOException, InterruptedException {
+            return Shell.run("ip", "-o", "addr", "show", "dev", "one", "scope", "global").lines()
+                    .map(line -> line.split("\\s+", -1)[3]).toList();
         }
 
         private static void measure(AddressHands hands, String network, String what) throws Exception {
