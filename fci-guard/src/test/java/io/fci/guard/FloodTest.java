@@ -1,10 +1,7 @@
 package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fci.guard.linux.Self;
-import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseHealth;
@@ -12,23 +9,16 @@ import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.GuardNode;
-import io.fci.guard.testbed.TestDaemon;
 import io.fci.guard.testbed.ThreeGuards;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.ToLongFunction;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What arrives at the lease port and is no member's, as fast as one sender can, 50,000 a second at most, for some seconds:
 /// no lease is lost, nobody is called silent, everything is counted. Real guards, in the times of a local network with some
 /// patience, or in those of `-Dguard.profile`.
 @Tag("thorough")
-class FloodTest {
+class FloodTest extends ThreeGuardsFixture {
     private static final Profile PROFILE = GuardNode.times("lan");
     // Several leases long.
     private static final int SECONDS = 2;
@@ -81,33 +71,8 @@ class FloodTest {
             print(sent)
             """;
 
-    @TempDir
-    static Path home;
-
-    private static ThreeGuards guards;
-    private static long incarnation;
-
-    private Map<String, TestDaemon> daemons;
-    private Claim orders;
-
-    @BeforeAll
-    static void up() throws Exception {
-        assumeTrue(Self.root(), "needs root (network namespaces, cgroups, addresses)");
-        guards = new ThreeGuards(home, PROFILE);
-    }
-
-    @BeforeEach
-    void newDaemons() throws Exception {
-        incarnation += 10;
-        orders = new Claim(incarnation, "orders", 100 * incarnation);
-        daemons = guards.daemons(incarnation);
-    }
-
-    @AfterAll
-    static void down() throws Exception {
-        if (guards != null) {
-            guards.close();
-        }
+    FloodTest() {
+        super(PROFILE);
     }
 
     @Test

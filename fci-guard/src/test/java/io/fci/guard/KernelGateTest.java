@@ -1,11 +1,9 @@
 package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.linux.PacketSocket;
 import io.fci.guard.linux.RouteNetlink;
-import io.fci.guard.linux.Self;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
@@ -16,25 +14,19 @@ import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.GuardNode;
 import io.fci.guard.testbed.Prober;
 import io.fci.guard.testbed.Shell;
-import io.fci.guard.testbed.TestDaemon;
 import io.fci.guard.testbed.ThreeGuards;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What a client on another machine sees of a node's group addresses when the node's guard cannot act. Real guards, in
 /// the times of a local network with some patience, or in those of `-Dguard.profile`.
 @Tag("thorough")
-class KernelGateTest {
+class KernelGateTest extends ThreeGuardsFixture {
     private static final Profile PROFILE = GuardNode.times("lan");
     private static final String VIP = "10.99.0.50";
     private static final String VIP6 = "fd99::50";
@@ -45,34 +37,15 @@ class KernelGateTest {
     /// On a machine this busy a client waits for the processor: whether the gate held anything back is counted apart.
     private static final int PATIENT_MILLIS = 5_000;
 
-    @TempDir
-    static Path home;
-
-    private static ThreeGuards guards;
-    private static long incarnation;
-
-    private Map<String, TestDaemon> daemons;
-    private Claim orders;
-
-    @BeforeAll
-    static void up() throws Exception {
-        assumeTrue(Self.root(), "needs root (network namespaces, cgroups, addresses)");
-        guards = new ThreeGuards(home, PROFILE);
-    }
-
-    @BeforeEach
-    void newDaemons() throws Exception {
-        incarnation += 10;
-        orders = new Claim(incarnation, "orders", 100 * incarnation);
-        daemons = guards.daemons(incarnation);
+    KernelGateTest() {
+        super(PROFILE);
     }
 
     @AfterAll
-    static void down() throws Exception {
+    void aGracefulStopRemovesTheGate() throws Exception {
         if (guards != null) {
             guards.guard("a").close();
             assertThat(guards.in("a", "nft", "list", "ruleset")).as("after an orderly stop").isBlank();
-            guards.close();
         }
     }
 
@@ -228,7 +201,7 @@ class KernelGateTest {
         }
     }
 
-    private static long heldBack() throws Exception {
+    private long heldBack() throws Exception {
         return Pattern.compile("counter packets (\\d+)").matcher(guards.in("a", "nft", "list", "ruleset")).results()
                 .mapToLong(match -> Long.parseLong(match.group(1))).sum();
     }

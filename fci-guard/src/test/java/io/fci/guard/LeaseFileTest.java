@@ -1,9 +1,7 @@
 package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fci.guard.linux.Self;
 import io.fci.guard.linux.SteeredClock;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
@@ -15,28 +13,22 @@ import io.fci.guard.protocol.ToGuard;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.GuardNode;
 import io.fci.guard.testbed.Shell;
-import io.fci.guard.testbed.TestDaemon;
-import io.fci.guard.testbed.ThreeGuards;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What a service reads of its lease, as an ordinary user's process under a real guard, and as somebody who has the file
 /// open and is never ended.
-class LeaseFileTest {
+class LeaseFileTest extends ThreeGuardsFixture {
     private static final Profile PROFILE = GuardNode.times("lan");
 
     /// Prints the boot-time clock and yes or no whenever that changes.
@@ -55,35 +47,13 @@ class LeaseFileTest {
                 time.sleep(0.001)
             """;
 
-    @TempDir
-    static Path home;
-
-    private static ThreeGuards guards;
-    private static long incarnation;
-
-    private Map<String, TestDaemon> daemons;
-    private Claim orders;
-
-    @BeforeAll
-    static void up() throws Exception {
-        assumeTrue(Self.root(), "needs root (network namespaces, cgroups, addresses)");
-        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
-        guards = new ThreeGuards(home, PROFILE);
+    LeaseFileTest() {
+        super(PROFILE);
     }
 
     @BeforeEach
-    void newDaemons() throws Exception {
-        incarnation += 10;
-        orders = new Claim(incarnation, "orders", 100 * incarnation);
-        daemons = guards.daemons(incarnation);
+    void openOrders() throws Exception {
         assertThat(daemons.get("a").call(new HandsRequest.Open(orders))).isEqualTo(new HandsAnswer.Done());
-    }
-
-    @AfterAll
-    static void down() throws Exception {
-        if (guards != null) {
-            guards.close();
-        }
     }
 
     @Test

@@ -1,9 +1,7 @@
 package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fci.guard.linux.Self;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
@@ -33,47 +31,17 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Real guards under real launchers, in network namespaces, with `-Dguard.profile=lan` in the times of a local network.
 @Tag("thorough")
-class ThreeGuardsTest {
+class ThreeGuardsTest extends ThreeGuardsFixture {
     private static final Profile PROFILE = GuardNode.times("relaxed");
     private static final String VIP = "10.99.0.50";
 
-    @TempDir
-    static Path home;
-
-    private static ThreeGuards guards;
-    private static long incarnation;
-
-    private Map<String, TestDaemon> daemons;
-    private Claim orders;
-
-    @BeforeAll
-    static void up() throws Exception {
-        assumeTrue(Self.root(), "needs root (network namespaces, cgroups, addresses)");
-        guards = new ThreeGuards(home, PROFILE);
-    }
-
-    /// Every test has incarnations and epochs of its own, as every life of a daemon has.
-    @BeforeEach
-    void newDaemons() throws Exception {
-        incarnation += 10;
-        orders = new Claim(incarnation, "orders", 100 * incarnation);
-        daemons = guards.daemons(incarnation);
-    }
-
-    @AfterAll
-    static void down() throws Exception {
-        if (guards != null) {
-            guards.close();
-        }
+    ThreeGuardsTest() {
+        super(PROFILE);
     }
 
     @Test
