@@ -220,7 +220,7 @@ class AddressesIT {
         try {
             lab.fci("online", "late", "--no-wait").orFail();
             eventually("it says who has the address", LIMIT, () -> lab.fci("history", "late").orFail().out(),
-                    history -> history.contains("hardware address " + lab.hardwareAddress("client")));
+                    history -> history.contains(" address " + lab.hardwareAddress("client")));
             lab.onClient("ping", "-c", "1", "-W", "2", address).orFail();
         } finally {
             lab.onClient("ip", "addr", "del", address + "/32", "dev", "eth0").orFail();

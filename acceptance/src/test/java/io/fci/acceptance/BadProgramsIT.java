@@ -172,7 +172,7 @@ class BadProgramsIT {
         create(process("command", shell("for i in $(seq 100); do sleep 1000 & done; echo full; sleep 1000"), "pids_max",
                 30));
         eventually("it is limited, or it is said why not", LIMIT, this::status,
-                said -> said.contains("cannot keep pids_max") || lab.group(NAME).online());
+                said -> said.contains("cannot enforce pids_max") || lab.group(NAME).online());
         assertThat(lab.plan.nodes()).allSatisfy(
                 node -> assertThat(Places.ofGroup(node, NAME)).hasSizeLessThanOrEqualTo(30));
     }

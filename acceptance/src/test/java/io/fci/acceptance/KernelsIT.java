@@ -43,6 +43,6 @@ class KernelsIT {
     @Test
     void aKernelThatIsTooOldIsRefusedInOneSentence() throws IOException {
         assertThat(booted("bullseye").out()).containsPattern(
-                "FCI needs Linux 5\\.14 or newer \\(cgroup\\.kill\\); this machine runs 5\\.10\\..*\n(.*\n)*exit 78\n$");
+                "FCI needs Linux 5\\.14 or newer \\(cgroup\\.kill\\): kernel=5\\.10\\..*\n(.*\n)*exit 78\n$");
     }
 }

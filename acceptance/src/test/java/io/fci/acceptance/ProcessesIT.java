@@ -59,9 +59,9 @@ class ProcessesIT {
         assertThat(lab.group("steward").online()).isFalse();
         write(gate, "");
         lab.online("steward");
-        assertThat(note("steward")).contains("it says 'serves as 65534'");
+        assertThat(note("steward")).contains("it reports 'serves as 65534'");
         hang(main("steward"));
-        assertThat(again("steward", 1)).contains("it has not said for 2 s that it lives");
+        assertThat(again("steward", 1)).contains("it has sent no keepalive for 2 s");
         lab.fci("delete", "steward", "--force").orFail();
     }
 
@@ -264,7 +264,7 @@ class ProcessesIT {
         lab.fci("delete", "poor", "--force").orFail();
         lab.fci("create", "large", "--process", "/bin/sleep 1000", "--memory-max", "64M", "--no-wait").orFail();
         eventually("it is limited, or it is said why not", LIMIT, () -> note("large"),
-                said -> lab.group("large").online() || said.contains("cannot keep memory_max"));
+                said -> lab.group("large").online() || said.contains("cannot enforce memory_max"));
         lab.fci("delete", "large", "--force").orFail();
     }
 
@@ -335,7 +335,7 @@ class ProcessesIT {
         lab.fci("create", "stuck", "--possible", "n1", "--process", program.toString(), "--no-wait").orFail();
         lab.fci("create", "free", "--possible", "n1", "--process", "/bin/sleep 1000").orFail();
         eventually("it is said what does not answer", LIMIT, () -> note("stuck"),
-                said -> said.contains("gets no answer when it looks for " + program));
+                said -> said.contains("timed out checking for " + program));
         lab.fci("delete", "free", "--force").orFail();
         lab.onNode("n1", "kill", server).orFail();
         lab.onNode("n1", "umount", storage.toString()).orFail();

@@ -287,11 +287,11 @@ class NodeFileTest {
             "zone: test | zone is 'test', expected the DNS zone this cluster answers for, like 'fci.example.org'",
             "zone: a b.c | zone is 'a b.c', expected the DNS zone this cluster answers for, like 'fci.example.org'",
             "lease: {renew_ms: 100} | lease does not hold: lease is 300 ms and must be at least 400 ms"
-                    + " (four renewals of 100 ms, of which three may be lost): 100 ms too little",
+                    + " (four renewals of 100 ms, of which three may be lost): 100 ms too short",
             "lease: {lease_ms: 9950} | lease does not hold: lease and reaction together is 10050 ms and must be at most"
-                    + " 10000 ms (an acceptor that never heard a node waits no longer for it): 50 ms too much",
+                    + " 10000 ms (the longest wait of an acceptor for an unknown node): 50 ms too long",
             "lease: {reaction_ms: 49} | lease does not hold: reaction is 49 ms and must be at least 50 ms (the launcher"
-                    + " acts in steps of 10 ms, and what it kills needs time to die): 1 ms too little",
+                    + " acts in steps of 10 ms, and killed processes need time to exit): 1 ms too short",
             "lease: {renew_ms: fast} | lease.renew_ms is 'fast', expected a number from 1 to 60000",
             "lease: {renewal: 5} | unknown key 'lease.renewal'; did you mean 'lease.renew_ms'?",
             "profile: lann | profile is 'lann', expected one of fast, lan, relaxed, safe, wan",
