@@ -51,6 +51,10 @@ public final class GuardSettings {
             settings.put("watchdog.seconds", "" + watchdog.timeoutSeconds());
         });
         settings.put("stop.seconds", "" + config.programs().stopSeconds());
+        // Guards of earlier releases reject unknown keys, so the default is left out.
+        if (config.programs().logLevel() != NodeConfig.LogLevel.INFO) {
+            settings.put("log.level", config.programs().logLevel().name().toLowerCase(Locale.ROOT));
+        }
         return lines(settings);
     }
 

@@ -83,8 +83,14 @@ public record NodeConfig(Identity identity, Directories directories, Network net
     /// @param daemonUid ordinary user the daemon runs as; empty: the guard's own
     /// @param fenceAgents directory of the programs that turn other nodes off; root's, like the programs in it
     /// @param stopSeconds how long the groups may take to stop in order when this node is told to end
-    public record Programs(OptionalInt daemonUid, Path fenceAgents, int stopSeconds) {
-        public static final Programs DEFAULT = new Programs(OptionalInt.empty(), DEBIAN_FENCE_AGENTS, STOP_SECONDS);
+    public record Programs(OptionalInt daemonUid, Path fenceAgents, int stopSeconds, LogLevel logLevel) {
+        public static final Programs DEFAULT = new Programs(OptionalInt.empty(), DEBIAN_FENCE_AGENTS, STOP_SECONDS,
+                LogLevel.INFO);
+    }
+
+    /// The lowest severity that the daemon and the guard log.
+    public enum LogLevel {
+        ERROR, WARN, INFO, DEBUG
     }
 
     /// The same on every node, because a node tells its peers' ports from its own.

@@ -1,5 +1,6 @@
 package io.fci.config;
 
+import io.fci.config.NodeConfig.LogLevel;
 import io.fci.config.NodeConfig.Ports;
 import io.fci.config.NodeConfig.SelfFence;
 import io.fci.config.NodeConfig.Tls;
@@ -30,7 +31,7 @@ public final class NodeFile {
     static final Map<String, List<String>> KEYS = Map.of(
             "", List.of("cluster", "node", "nodes", "data", "run", "ports", "zone", "profile", "lease", "self_fence",
                     "self_fence_confirmed", "tls", "cluster_key", "insecure", "daemon_uid", "demo_loopback", "watchdog",
-                    "fence_agents", "dns_update", "dns_listen", "internal_networks", "stop_time"),
+                    "fence_agents", "dns_update", "dns_listen", "internal_networks", "stop_time", "log_level"),
             "cluster", List.of("name", "id"),
             "ports", List.of("api", "raft", "lease", "dns"),
             "lease", List.of("renew_ms", "lease_ms", "reaction_ms"),
@@ -99,7 +100,7 @@ public final class NodeFile {
                 () -> top.flag("demo_loopback"), () -> zone(top), () -> dnsListen(top), () -> DnsUpdateFile.read(top),
                 () -> profile(top), () -> selfFence(top, hostname), () -> watchdog(top), () -> clusterKey(top),
                 () -> top.flag("insecure"), () -> top.number("daemon_uid", 1, Integer.MAX_VALUE),
-                () -> fenceAgents(top), () -> stopSeconds(top));
+                () -> fenceAgents(top), () -> stopSeconds(top), () -> logLevel(top));
     }
 
     private static Section cluster(Section top) throws NodeFileException {
@@ -123,7 +124,7 @@ public final class NodeFile {
                         top.text("self_fence_confirmed", "this machine's host name"), watchdog(top)),
                 new NodeConfig.Security(tls, clusterKey(top), top.flag("insecure")),
                 new NodeConfig.Programs(top.number("daemon_uid", 1, Integer.MAX_VALUE), fenceAgents(top),
-                        stopSeconds(top)));
+                        stopSeconds(top), logLevel(top)));
     }
 
     private static UUID clusterId(Section cluster) throws NodeFileException {
@@ -294,6 +295,12 @@ public final class NodeFile {
             throw top.wrong("stop_time", text, expected);
         }
         return Integer.parseInt(text.substring(0, text.length() - 1));
+    }
+
+    private static LogLevel logLevel(Section top) throws NodeFileException {
+        var expected = "one of " + words(LogLevel.values());
+        var text = top.text("log_level", expected).orElse("info");
+        return word(text, LogLevel.values()).orElseThrow(() -> top.wrong("log_level", text, expected));
     }
 
     private static Optional<Tls> tls(Section top) throws NodeFileException {

@@ -33,7 +33,7 @@ class GuardSettingsPropertyTest {
                 new NodeConfig.Network(new Ports(7400, 7401, 7402, dnsPort), List.of(), false),
                 NodeConfig.Dns.of("fci.test"), Profile.LAN, NodeConfig.SelfFencing.KILL,
                 new NodeConfig.Security(Optional.empty(), Optional.of(Path.of("/etc/fci/cluster.key")), true),
-                new NodeConfig.Programs(uid, programs.fenceAgents(), programs.stopSeconds()));
+                new NodeConfig.Programs(uid, programs.fenceAgents(), programs.stopSeconds(), programs.logLevel()));
     }
 
     private static Properties loaded(String text) throws IOException {

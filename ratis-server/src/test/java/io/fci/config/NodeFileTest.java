@@ -89,6 +89,24 @@ class NodeFileTest {
                 ":4: the line has a character that looks like a space (U+00A0, no-break space): retype it");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"error", "warn", "debug"})
+    void aLogLevelIsPassedToTheGuard(String level) throws Exception {
+        var config = read(with("log_level: " + level));
+        assertThat(config.programs().logLevel().name()).isEqualToIgnoringCase(level);
+        assertThat(GuardSettings.of(config, List.of("fcid")).lines()).contains("log.level=" + level);
+    }
+
+    @Test
+    void theDefaultLogLevelIsHiddenFromOlderGuards() throws Exception {
+        assertThat(GuardSettings.of(read(with("log_level: info")), List.of("fcid"))).doesNotContain("log.level");
+    }
+
+    @Test
+    void anUnknownLogLevelIsRejected() {
+        refused(with("log_level: trace"), ":11: log_level is 'trace', expected one of error, warn, info, debug");
+    }
+
     @Test
     void defaultsAreTheseAndNoOthers() throws Exception {
         var nodes = new TreeMap<>(Map.of(new NodeName("n1"), InetAddress.ofLiteral("10.77.0.11"), new NodeName("n2"),

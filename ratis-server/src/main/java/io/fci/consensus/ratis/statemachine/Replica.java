@@ -46,6 +46,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What this node has applied: the state machine that Ratis drives.
 ///
@@ -59,6 +61,8 @@ public final class Replica extends BaseStateMachine {
 
         void notLeading();
     }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     private final Applicator rules;
     private final Clock clock;
@@ -312,6 +316,7 @@ public final class Replica extends BaseStateMachine {
         if (!member.getPeerId().equals(leader)) {
             notLeading();
         }
+        LOG.info("Leader changed: leader={} node={}", leader, member.getPeerId());
     }
 
     @Override
