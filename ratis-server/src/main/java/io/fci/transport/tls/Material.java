@@ -1,10 +1,8 @@
 package io.fci.transport.tls;
 
 import io.fci.config.NodeConfig.Tls;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -12,15 +10,10 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -29,17 +22,15 @@ import javax.net.ssl.X509TrustManager;
 /// @param chain its own certificate first, then what leads to an authority
 /// @param authorities whose certificates are believed
 record Material(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
-    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-
     Material {
         chain = List.copyOf(chain);
         authorities = List.copyOf(authorities);
     }
 
     static Material read(Tls files) throws Unusable {
-        var chain = certificates(files.certificate());
+        var chain = PemFile.certificates(files.certificate());
         return new Material(chain, key(files.key(), chain.getFirst().getPublicKey(), files.certificate()),
-                certificates(files.ca()));
+                PemFile.certificates(files.ca()));
     }
 
     X509Certificate own() {
@@ -99,27 +90,10 @@ record Material(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
         }
     }
 
-    private static List<X509Certificate> certificates(Path file) throws Unusable {
-        try {
-            var certificates = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(bytes(file)));
-            if (certificates.isEmpty()) {
-                throw new Unusable("there is no certificate in " + file);
-            }
-            return certificates.stream().map(X509Certificate.class::cast).toList();
-        } catch (CertificateException e) {
-            throw new Unusable(file + " is no PEM file of certificates, or not a whole one", e);
-        }
-    }
-
     private static PrivateKey key(Path file, PublicKey pair, Path certificate) throws Unusable {
-        var pem = KEY.matcher(new String(bytes(file), StandardCharsets.US_ASCII));
-        if (!pem.find()) {
-            throw new Unusable("there is no private key in " + file + "; it must be PEM, PKCS#8 without a password");
-        }
+        var encoded = PemFile.key(file);
         try {
-            var key = KeyFactory.getInstance(pair.getAlgorithm())
-                    .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
+            var key = KeyFactory.getInstance(pair.getAlgorithm()).generatePrivate(encoded);
             if (fit(key, pair)) {
                 return key;
             }
@@ -148,13 +122,5 @@ record Material(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
         verifying.initVerify(pair);
         verifying.update(word);
         return verifying.verify(signing.sign());
-    }
-
-    private static byte[] bytes(Path file) throws Unusable {
-        try {
-            return Files.readAllBytes(file);
-        } catch (IOException e) {
-            throw new Unusable(file + " cannot be read: " + e.getClass().getSimpleName(), e);
-        }
     }
 }

@@ -111,7 +111,7 @@ class CredentialsTest {
 
         put(renewed);
         Files.write(files.certificate(), Arrays.copyOf(Files.readAllBytes(files.certificate()), 300));
-        said(credentials, used, files.certificate() + " is no PEM file of certificates, or not a whole one");
+        said(credentials, used, files.certificate() + " is not a PEM certificate file, or is truncated");
 
         Files.delete(files.certificate());
         said(credentials, used, files.certificate() + " cannot be read");

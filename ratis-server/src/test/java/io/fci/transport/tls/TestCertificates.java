@@ -66,7 +66,7 @@ public final class TestCertificates {
         return directory.resolve(name + "." + kind);
     }
 
-    private static void openssl(String... arguments) throws IOException, InterruptedException {
+    static void openssl(String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("openssl"));
         command.addAll(List.of(arguments));
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
