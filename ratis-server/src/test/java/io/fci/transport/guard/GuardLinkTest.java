@@ -22,12 +22,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,9 +102,14 @@ class GuardLinkTest {
                     assertThat(refused).hasMessage("it is taken");
                     assertThat(refused.facts()).containsEntry("mac", "02:00");
                 });
-        for (var reason : HandsReason.values()) {
-            assertThat(Reason.valueOf(reason.name())).isNotNull();
-        }
+    }
+
+    /// The link converts by name. The enums are separate because only this package may use the guard's protocol.
+    @Test
+    void theDaemonHasEveryReasonOfTheGuardAndThreeOfItsOwn() {
+        var shared = EnumSet.complementOf(EnumSet.of(Reason.ADDRESS_ON_NODE, Reason.TIMEOUT, Reason.UNREACHABLE));
+        assertThat(shared).map(Reason::name)
+                .containsExactlyInAnyOrderElementsOf(Stream.of(HandsReason.values()).map(HandsReason::name).toList());
     }
 
     @Test
