@@ -34,7 +34,7 @@ final class DnsUpdateFile {
     }
 
     private static String zone(Section given) throws NodeFileException {
-        var expected = "the zone that it takes updates for, like 'example.org'";
+        var expected = "the zone to update, like 'example.org'";
         var text = given.requiredText("zone", expected);
         var folded = Names.foldFqdn(text);
         if (!Names.isFqdn(folded) && !Names.isLabel(folded)) {

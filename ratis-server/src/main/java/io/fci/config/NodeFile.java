@@ -185,8 +185,8 @@ public final class NodeFile {
         if (count == 0 || count > 7) {
             throw top.refuse("nodes", why);
         }
-        throw top.refuse("nodes", why + ": a majority of " + count + " is " + (count / 2 + 1)
-                + ", so they survive no more losses than " + (count - 1));
+        throw top.refuse("nodes", why + ": a quorum of " + count + " is " + (count / 2 + 1)
+                + ", so they tolerate no more failures than " + (count - 1));
     }
 
     private static NodeName node(Section top, SortedMap<NodeName, InetAddress> nodes) throws NodeFileException {
@@ -252,7 +252,7 @@ public final class NodeFile {
         int reaction = given.number("reaction_ms", 1, 60_000).orElse(named.reactionMillis());
         var broken = Profile.broken(renew, lease, reaction);
         if (broken.isPresent()) {
-            throw top.refuse("lease", "does not hold: " + broken.get());
+            throw top.refuse("lease", "is invalid: " + broken.get());
         }
         return new Profile(named.name(), renew, lease, reaction);
     }
@@ -313,7 +313,7 @@ public final class NodeFile {
     }
 
     private static List<InetAddress> dnsListen(Section top) throws NodeFileException {
-        var expected = "further addresses of this machine to answer for names on, like [10.78.0.11]";
+        var expected = "additional local addresses on which to serve DNS, like [10.78.0.11]";
         var addresses = new ArrayList<InetAddress>();
         for (var text : top.texts("dns_listen", expected)) {
             addresses.add(NodeFileAddress.unicast(text).orElseThrow(() -> top.wrong("dns_listen", text, expected)));
@@ -322,7 +322,7 @@ public final class NodeFile {
     }
 
     private static List<String> internalNetworks(Section top) throws NodeFileException {
-        var expected = "networks that are for the nodes among themselves, like [10.99.0.0/24]";
+        var expected = "networks reserved for cluster traffic, like [10.99.0.0/24]";
         var networks = top.texts("internal_networks", expected);
         for (var text : networks) {
             if (!Networks.isNetwork(text)) {

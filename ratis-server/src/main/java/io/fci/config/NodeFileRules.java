@@ -35,7 +35,7 @@ final class NodeFileRules {
             throw top.missing("watchdog", "device and timeout, because self_fence is watchdog");
         }
         if (!fences && config.selfFencing().watchdog().isPresent()) {
-            throw top.refuse("watchdog", "is given, but self_fence is not watchdog: nothing would pet it");
+            throw top.refuse("watchdog", "is given, but self_fence is not watchdog: the device would not be used");
         }
     }
 
@@ -47,7 +47,7 @@ final class NodeFileRules {
             }
         }
         if (config.data().equals(config.run())) {
-            throw top.wrong("run", config.run().toString(), "another directory than data");
+            throw top.wrong("run", config.run().toString(), "a different directory from data");
         }
         if (config.run().toString().length() > MAX_RUN_PATH) {
             throw top.wrong("run", config.run().toString(), "a path of at most " + MAX_RUN_PATH + " characters");
@@ -77,7 +77,7 @@ final class NodeFileRules {
             if (!config.security().insecure() && !node.getValue().isLoopbackAddress()) {
                 checkSecrets(top, config, "because node '" + node.getKey() + "' is reached over the network at "
                         + node.getValue().getHostAddress()
-                        + " (or 'insecure: true' on a network where you trust everybody)");
+                        + " (or 'insecure: true' on a network that is fully trusted)");
                 return;
             }
         }

@@ -44,7 +44,7 @@ final class Section {
             return new Section(file, name, mapping);
         }
         throw NodeFileException.at(file, lineOf(node),
-                (name.isEmpty() ? "the node file" : name) + " must be a list of 'key: value' lines");
+                (name.isEmpty() ? "the configuration file" : name) + " must be a list of 'key: value' lines");
     }
 
     /// Reports every key that is not among the known ones and names the nearest of them.

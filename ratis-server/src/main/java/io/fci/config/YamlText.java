@@ -70,7 +70,7 @@ final class YamlText {
     static String text(Path file) throws NodeFileException {
         try {
             if (Files.isDirectory(file)) {
-                throw new NodeFileException(file + ": this is a directory, expected the node file");
+                throw new NodeFileException(file + ": this is a directory, expected a configuration file");
             }
             // The size of a pipe or of a file in /proc is not known before it is read.
             byte[] bytes;
@@ -79,7 +79,7 @@ final class YamlText {
             }
             if (bytes.length > MAX_BYTES) {
                 throw new NodeFileException(file + ": the file is larger than " + MAX_BYTES
-                        + " bytes, so it is not a node file");
+                        + " bytes, so it is not a configuration file");
             }
             return new YamlUnicodeReader(new ByteArrayInputStream(bytes)).readAllAsString();
         } catch (NoSuchFileException e) {

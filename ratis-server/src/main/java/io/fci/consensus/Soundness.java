@@ -24,7 +24,7 @@ public final class Soundness implements AutoCloseable {
     private State seen = State.EMPTY;
 
     public Soundness(Supplier<State> states) {
-        this(states, broken -> LOG.error("the cluster's state is not sound, which is a mistake of this program: {}",
+        this(states, broken -> LOG.error("Cluster state violates an invariant; this is a bug in FCI: violations={}",
                 String.join("; ", broken)));
         loop.start();
     }
@@ -43,7 +43,7 @@ public final class Soundness implements AutoCloseable {
                 look();
             }
         } catch (InterruptedException e) {
-            LOG.debug("the state is not looked at any more");
+            LOG.debug("Stopped checking invariants");
         }
     }
 

@@ -100,7 +100,7 @@ final class AddressAgent implements Agent {
             resumed = false;
         }
         if (probePort.filter(port -> !port.isOpen()).isPresent()) {
-            throw new AgentFailed("nothing answers probes of " + kind.ip() + " any more");
+            throw new AgentFailed("the probe port of " + kind.ip() + " stopped listening");
         }
     }
 
@@ -150,7 +150,7 @@ final class AddressAgent implements Agent {
     @Override
     public Optional<String> mended() {
         var what = care.mended();
-        what.ifPresent(gone -> LOG.warn("{}; it was put back", gone));
+        what.ifPresent(gone -> LOG.warn("Restored a virtual IP: reason={}", gone));
         return what;
     }
 

@@ -47,11 +47,11 @@ final class Connections {
                 hands.tickle(claim, resource, address, peers);
                 long clients = peers.stream().filter(peer -> peer.port() > 0).count();
                 if (clients > 0) {
-                    LOG.info("{} clients of {} are told that their connections are over", clients,
-                            address.getHostAddress());
+                    LOG.info("Resetting client connections: clients={} address={}", clients, address.getHostAddress());
                 }
             } catch (HandsRefused e) {
-                LOG.warn("the clients of {} wait for their own timers: {}", address.getHostAddress(), e.getMessage());
+                LOG.warn("Could not reset client connections; they will time out: address={} error={}",
+                        address.getHostAddress(), e.getMessage());
                 return false;
             }
         }

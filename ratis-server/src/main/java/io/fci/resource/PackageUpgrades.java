@@ -66,7 +66,7 @@ final class PackageUpgrades {
             }
             return locks.lines().anyMatch(lock -> lock.contains(" WRITE ") && inodes.stream().anyMatch(lock::contains));
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("cannot tell whether a package manager is running: {}", e.toString());
+            LOG.warn("Cannot determine whether a package manager is running: error={}", e.toString());
             return false;
         }
     }

@@ -28,7 +28,7 @@ final class ProbePort implements AutoCloseable {
         try {
             return new ProbePort(new ServerSocket(port, BACKLOG, address));
         } catch (IOException e) {
-            throw new AgentFailed("nothing can answer probes on port " + port + " of " + address.getHostAddress() + ": "
+            throw new AgentFailed("cannot listen for probes on port " + port + " of " + address.getHostAddress() + ": "
                     + e.getMessage());
         }
     }
@@ -39,12 +39,12 @@ final class ProbePort implements AutoCloseable {
                 socket.accept().close();
             } catch (SocketException e) {
                 if (!socket.isClosed()) {
-                    LOG.warn("nothing answers probes on {} any more: {}", socket.getLocalSocketAddress(),
-                            e.getMessage());
+                    LOG.warn("Probe port stopped accepting connections: address={} error={}",
+                            socket.getLocalSocketAddress(), e.getMessage());
                     closeSocket();
                 }
             } catch (IOException e) {
-                LOG.debug("a probe ended early: {}", e.getMessage());
+                LOG.debug("Probe connection closed early: error={}", e.getMessage());
             }
         }
     }
@@ -60,7 +60,8 @@ final class ProbePort implements AutoCloseable {
         closeSocket();
         try {
             if (!answering.join(END)) {
-                LOG.warn("{} is still listened on", socket.getLocalSocketAddress());
+                LOG.warn("Probe port is still listening after it was closed: address={}",
+                        socket.getLocalSocketAddress());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -71,7 +72,8 @@ final class ProbePort implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.warn("closing {}: {}", socket.getLocalSocketAddress(), e.getMessage());
+            LOG.warn("Could not close the probe port: address={} error={}", socket.getLocalSocketAddress(),
+                    e.getMessage());
         }
     }
 }

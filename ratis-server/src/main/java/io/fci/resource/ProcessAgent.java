@@ -175,7 +175,7 @@ final class ProcessAgent implements Agent {
         if (ended.isPresent()) {
             var answer = answer(kind.stopCommand(), ended.get(), allowed.toMillis());
             if (!answer.passed()) {
-                throw new AgentFailed("what it did cannot be taken back: " + answer.words());
+                throw new AgentFailed("its cleanup failed: " + answer.words());
             }
         }
     }
@@ -192,7 +192,8 @@ final class ProcessAgent implements Agent {
             if (answer.passed()) {
                 return ProcessStop.WAIT;
             }
-            LOG.warn("{} of {} is told to end by a signal: {}", resource, claim.group(), answer.words());
+            LOG.warn("Stop command failed; sending the stop signal: resource={} group={} error={}", resource,
+                    claim.group(), answer.words());
         }
         try {
             hands.signal(claim, resource, kind.stopSignal());
@@ -202,7 +203,8 @@ final class ProcessAgent implements Agent {
             if (next.isEmpty()) {
                 throw e;
             }
-            LOG.info("{} of {} is killed without being asked: {}", resource, claim.group(), e.getMessage());
+            LOG.info("Could not send the stop signal; killing the resource: resource={} group={} error={}", resource,
+                    claim.group(), e.getMessage());
             return next.get();
         }
     }
@@ -242,7 +244,8 @@ final class ProcessAgent implements Agent {
         try {
             return hands.withoutSecrets(claim, resource, said);
         } catch (HandsRefused e) {
-            LOG.info("what {} of {} answers is not told: {}", resource, claim.group(), e.getMessage());
+            LOG.info("Could not redact secrets; omitting the command output: resource={} group={} error={}", resource,
+                    claim.group(), e.getMessage());
             return "";
         }
     }

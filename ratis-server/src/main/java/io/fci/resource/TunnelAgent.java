@@ -48,7 +48,7 @@ final class TunnelAgent implements Agent {
     public void check() throws AgentFailed, HandsRefused {
         var how = ending.how();
         if (how.isPresent()) {
-            throw new AgentFailed("nothing carries the packets of " + tunnel.address().getHostAddress() + " any more: "
+            throw new AgentFailed("the tunnel of " + tunnel.address().getHostAddress() + " is down: "
                     + how.get());
         }
         try {

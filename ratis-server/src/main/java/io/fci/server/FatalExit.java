@@ -45,7 +45,7 @@ final class FatalExit {
         try {
             OpenSockets.end();
         } catch (IOException e) {
-            within(LINE_MILLIS, () -> LOG.warn("this daemon ends with its sockets open: {}", e.getMessage()));
+            within(LINE_MILLIS, () -> LOG.warn("Could not close sockets before exiting: error={}", e.getMessage()));
         }
         Runtime.getRuntime().halt(why instanceof NodeLife.Superseded ? AGAIN : SOFTWARE);
     }
@@ -61,11 +61,11 @@ final class FatalExit {
 
     private static void say(Throwable why) {
         if (why instanceof NodeLife.Superseded) {
-            LOG.error("{}", why.getMessage());
+            LOG.error("Daemon replaced by a newer one; exiting: reason={}", why.getMessage());
         } else if (why instanceof Fatal.Ended) {
-            LOG.error("this daemon stops: {}", why.getMessage());
+            LOG.error("Daemon exiting: error={}", why.getMessage());
         } else {
-            LOG.error("this daemon stops: {}", why.getMessage(), why);
+            LOG.error("Daemon exiting: error={}", why.getMessage(), why);
         }
     }
 

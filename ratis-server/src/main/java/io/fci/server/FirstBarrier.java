@@ -49,11 +49,11 @@ final class FirstBarrier implements AutoCloseable {
             }
             begin.run();
         } catch (InterruptedException e) {
-            LOG.debug("closed before the first barrier");
+            LOG.debug("Closed before the first barrier entry was applied");
         } catch (CannotStart e) {
             end(e);
         } catch (RuntimeException | Error e) {
-            end(new IllegalStateException("this node cannot begin to take part: " + e, e));
+            end(new IllegalStateException("this node cannot join the cluster: " + e, e));
         }
     }
 
@@ -63,7 +63,7 @@ final class FirstBarrier implements AutoCloseable {
             journal.barrier().get(BARRIER_SECONDS, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("no leader yet: {}", e.getMessage());
+            LOG.debug("No leader yet: error={}", e.getMessage());
             return false;
         }
     }

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /// Hands what the guard reports to those whom it concerns.
 final class GuardNews implements GuardEvents {
     /// Started to run in the background, a program ends as soon as it has started another one.
-    private static final String FOREGROUND = "a program that goes to the background has to be told to stay in the foreground, or needs forking";
+    private static final String FOREGROUND = "a program that daemonises must be configured to stay in the foreground,"
+            + " or needs forking";
 
     /// While its guard speaks, a leader acts only on what it has seen of its followers for seconds.
     private static final long PEERS_NANOS = 250_000_000;
@@ -64,9 +65,9 @@ final class GuardNews implements GuardEvents {
     public void welcome(UUID guard, long holds, Profile profile, boolean realTime, boolean demoLoopback,
             boolean tunnels,
             List<String> concerns, List<String> voters) {
-        LOG.info("connected to the guard, profile {}{}{}", profile.word(),
-                holds == 0 ? "" : ", which went on holding incarnation " + holds,
-                concerns.isEmpty() ? "" : "; " + String.join("; ", concerns));
+        LOG.info("Connected to the guard: profile={}{}{}", profile.word(),
+                holds == 0 ? "" : " held_incarnation=" + holds,
+                concerns.isEmpty() ? "" : " warnings=" + String.join("; ", concerns));
         concerned().life().welcome(guard, holds, profile.word(), tunnels, concerns, voters);
     }
 
@@ -78,17 +79,16 @@ final class GuardNews implements GuardEvents {
 
     @Override
     public void leaseLost(long incarnation, String why) {
-        LOG.warn("incarnation {} is over: {}", incarnation, why);
+        LOG.warn("Lease lost: incarnation={} reason={}", incarnation, why);
         concerned().monitor().leaseLost();
         concerned().life().leaseLost(incarnation);
     }
 
     @Override
     public void tornDown(long incarnation, String why, List<Step> steps) {
-        LOG.warn("everything of incarnation {} is stopped ({}): {}", incarnation, why,
-                steps.stream()
-                        .map(s -> s.what() + " " + s.took().toNanos() / 1_000 + " us")
-                        .collect(Collectors.joining(", ")));
+        LOG.warn("The guard stopped all groups: incarnation={} reason={} steps={}", incarnation, why,
+                steps.stream().map(s -> s.what() + " " + s.took().toNanos() / 1_000 + " us")
+                .collect(Collectors.joining(", ")));
         concerned().monitor().leaseLost();
         concerned().losses().tornDown(incarnation, why);
         concerned().life()
@@ -180,7 +180,7 @@ final class GuardNews implements GuardEvents {
 
     @Override
     public void disconnected(String why) {
-        LOG.warn("the connection to the guard ended: {}", why);
+        LOG.warn("Connection to the guard closed: reason={}", why);
         health = Optional.empty();
         concerned().monitor().leaseLost();
         concerned().life().disconnected();

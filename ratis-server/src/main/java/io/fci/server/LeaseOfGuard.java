@@ -24,7 +24,7 @@ record LeaseOfGuard(Hands hands, GuardNews news) implements OwnLease {
         try {
             return Optional.of(hands.left(new GroupClaim(incarnation, group, epoch)));
         } catch (HandsRefused e) {
-            LOG.debug("epoch {} of {} may not act: {}", epoch, group, e.getMessage());
+            LOG.debug("Lease check failed: epoch={} group={} error={}", epoch, group, e.getMessage());
             return Optional.empty();
         }
     }

@@ -35,7 +35,7 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
                 return Optional.of(whoHas(address, e));
             }
             // This node cannot tell; the one that starts the group asks again.
-            LOG.debug("nobody was asked for {}: {}", address.ip(), e.getMessage());
+            LOG.debug("Could not send an address probe: address={} error={}", address.ip(), e.getMessage());
             return Optional.empty();
         } catch (UnknownHostException e) {
             throw new IllegalStateException("an address of 4 or 16 bytes: " + address.ip(), e);

@@ -301,14 +301,14 @@ class NodeFileTest {
             "data: var/lib | data is 'var/lib', expected an absolute path of letters, digits and . _ - + @ /",
             "run: /run/a b | run is '/run/a b', expected an absolute path of letters, digits and . _ - + @ /",
             "data: /etc/passwd | data is '/etc/passwd', expected a directory",
-            "run: /var/lib/fci/ | run is '/var/lib/fci', expected another directory than data",
+            "run: /var/lib/fci/ | run is '/var/lib/fci', expected a different directory from data",
             "zone: test | zone is 'test', expected the DNS zone this cluster answers for, like 'fci.example.org'",
             "zone: a b.c | zone is 'a b.c', expected the DNS zone this cluster answers for, like 'fci.example.org'",
-            "lease: {renew_ms: 100} | lease does not hold: lease is 300 ms and must be at least 400 ms"
+            "lease: {renew_ms: 100} | lease is invalid: lease is 300 ms and must be at least 400 ms"
                     + " (four renewals of 100 ms, of which three may be lost): 100 ms too short",
-            "lease: {lease_ms: 9950} | lease does not hold: lease and reaction together is 10050 ms and must be at most"
+            "lease: {lease_ms: 9950} | lease is invalid: lease and reaction together is 10050 ms and must be at most"
                     + " 10000 ms (the longest wait of an acceptor for an unknown node): 50 ms too long",
-            "lease: {reaction_ms: 49} | lease does not hold: reaction is 49 ms and must be at least 50 ms (the launcher"
+            "lease: {reaction_ms: 49} | lease is invalid: reaction is 49 ms and must be at least 50 ms (the launcher"
                     + " acts in steps of 10 ms, and killed processes need time to exit): 1 ms too short",
             "lease: {renew_ms: fast} | lease.renew_ms is 'fast', expected a number from 1 to 60000",
             "lease: {renewal: 5} | unknown key 'lease.renewal'; did you mean 'lease.renew_ms'?",
@@ -351,9 +351,9 @@ class NodeFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-            "{n1: 10.0.0.1, n2: 10.0.0.2} | 2: a majority of 2 is 2, so they survive no more losses than 1",
-            "{n1: 10.0.0.1, n2: 10.0.0.2, n3: 10.0.0.3, n4: 10.0.0.4} | 4: a majority of 4 is 3, so they survive no"
-                    + " more losses than 3",
+            "{n1: 10.0.0.1, n2: 10.0.0.2} | 2: a quorum of 2 is 2, so they tolerate no more failures than 1",
+            "{n1: 10.0.0.1, n2: 10.0.0.2, n3: 10.0.0.3, n4: 10.0.0.4} | 4: a quorum of 4 is 3, so they tolerate no"
+                    + " more failures than 3",
             "{} | 0",
             "{n1: 10.0.0.1, n2: 10.0.0.2, n3: 10.0.0.3, n4: 10.0.0.4, n5: 10.0.0.5, n6: 10.0.0.6, n7: 10.0.0.7,"
                     + " n8: 10.0.0.8} | 8",
@@ -387,7 +387,7 @@ class NodeFileTest {
     @Test
     void noEncryptionBeyondLoopbackNeedsTheWordInsecure() throws Exception {
         refused(without("insecure"), ":1: key 'tls' is missing, expected ca, certificate and key, because node 'n1' is"
-                + " reached over the network at 10.77.0.11 (or 'insecure: true' on a network where you trust everybody)");
+                + " reached over the network at 10.77.0.11 (or 'insecure: true' on a network that is fully trusted)");
         var loopback = "nodes: {n1: 127.0.1.1, n2: 127.0.1.2, n3: \"::1\"}\n";
         assertThat(read(without("insecure").replaceFirst("nodes:.*\n", loopback)).security().insecure()).isFalse();
     }
@@ -397,8 +397,8 @@ class NodeFileTest {
         var pem = Files.writeString(dir.resolve("b.pem"), "PEM");
         var tls = without("insecure") + "tls: {ca: %1$s, certificate: %1$s, key: %1$s}\n".formatted(pem);
         refused(tls, ":1: key 'cluster_key' is missing, expected the file of the key that all nodes' guards share,"
-                + " because node 'n1' is reached over the network at 10.77.0.11 (or 'insecure: true' on a network where"
-                + " you trust everybody)");
+                + " because node 'n1' is reached over the network at 10.77.0.11 (or 'insecure: true' on a network that"
+                + " is fully trusted)");
         assertThat(read(tls + "cluster_key: /etc/fci/cluster.key\n").security().clusterKey())
                 .contains(Path.of("/etc/fci/cluster.key"));
     }
@@ -426,7 +426,7 @@ class NodeFileTest {
                 .contains(new NodeConfig.Watchdog(Path.of("/dev/watchdog1"), 4));
         refused(fenced, ":1: key 'watchdog' is missing, expected device and timeout, because self_fence is watchdog");
         refused(GOOD + "watchdog: {device: /dev/watchdog, timeout: 4s}\n",
-                ":11: watchdog is given, but self_fence is not watchdog: nothing would pet it");
+                ":11: watchdog is given, but self_fence is not watchdog: the device would not be used");
         refused(fenced + "watchdog: {device: /dev/watchdog, timeout: 0.5s}\n",
                 ":11: watchdog.timeout is '0.5s', expected whole seconds like '4s'");
         refused(fenced + "watchdog: {timeout: 4s}\n", ":11: key 'watchdog.device' is missing,"
@@ -443,7 +443,7 @@ class NodeFileTest {
     @Test
     void whatIsNoYamlIsRefusedWithItsLine() {
         refused("a: 1\nb: [1,\n", ":3: this is not YAML: expected the node content, but found '<stream end>'");
-        refused("- n1\n", ":1: the node file must be a list of 'key: value' lines");
+        refused("- n1\n", ":1: the configuration file must be a list of 'key: value' lines");
         refused("? [a]\n: b\n", ":1: a key must be a plain word");
         refused("", ": the file is empty; it must name the cluster, the node and its peers");
     }
@@ -452,12 +452,12 @@ class NodeFileTest {
     void whatIsNoFileOfTextIsRefused() throws Exception {
         assertThatThrownBy(() -> NodeFile.read(file, "h")).hasMessage(file + ": there is no such file");
         assertThatThrownBy(() -> NodeFile.read(dir, "h"))
-                .hasMessage(dir + ": this is a directory, expected the node file");
+                .hasMessage(dir + ": this is a directory, expected a configuration file");
         Files.write(file, new byte[]{'f', (byte) 0xfc, 'r'});
         assertThatThrownBy(() -> NodeFile.read(file, "h")).hasMessage(file + ": the file is not UTF-8 text");
         Files.writeString(file, "#".repeat(65_537));
         assertThatThrownBy(() -> NodeFile.read(file, "h"))
-                .hasMessage(file + ": the file is larger than 65536 bytes, so it is not a node file");
+                .hasMessage(file + ": the file is larger than 65536 bytes, so it is not a configuration file");
         assertThatThrownBy(() -> NodeFile.read(Path.of("/dev/zero"), "h")).isInstanceOf(NodeFileException.class);
     }
 

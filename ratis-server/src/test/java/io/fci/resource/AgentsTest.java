@@ -116,7 +116,7 @@ class AgentsTest {
         var web = agent(mount("/bin/exit-32"));
         web.start();
         assertThatThrownBy(web::stop).isInstanceOf(AgentFailed.class)
-                .hasMessage("what it did cannot be taken back: /bin/exit-32 exits with 32");
+                .hasMessage("its cleanup failed: /bin/exit-32 exits with 32");
         assertThat(hands.done()).doesNotContain("kill orders.7 web");
     }
 
@@ -193,7 +193,7 @@ class AgentsTest {
                 .isEqualTo("x:exit-7 start exits with 5 (something that it needs is not installed)");
         assertThat(agent.ended(new Remaining.Main(4711, true, 0, 9))).isEqualTo("process 4711 was killed by signal 9");
         assertThatThrownBy(agent::stop).hasMessage(
-                "what it did cannot be taken back: x:exit-7 stop exits with 7 (not running)");
+                "its cleanup failed: x:exit-7 stop exits with 7 (not running)");
     }
 
     @Test
@@ -503,7 +503,7 @@ class AgentsTest {
         tunnel.start();
         hands.exit("orders", "six", 1);
         assertThatThrownBy(tunnel::check).isInstanceOf(AgentFailed.class)
-                .hasMessageContaining("nothing carries the packets of 2001:db8:77:0:0:5efe:a4d:32 any more: ");
+                .hasMessageContaining("the tunnel of 2001:db8:77:0:0:5efe:a4d:32 is down: ");
     }
 
     @Test

@@ -34,7 +34,7 @@ class FirstBarrierTest {
             throw new IllegalArgumentException("a group that nobody can read");
         }).run();
         assertThat(ended).singleElement().satisfies(why -> assertThat(why)
-                .hasMessageStartingWith("this node cannot begin to take part: ")
+                .hasMessageStartingWith("this node cannot join the cluster: ")
                 .hasMessageContaining("a group that nobody can read"));
     }
 

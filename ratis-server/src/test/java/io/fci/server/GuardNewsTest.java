@@ -13,13 +13,13 @@ class GuardNewsTest {
     void anExitIsToldInTheWordsOfAnOperator() {
         assertThat(told(0, 9)).endsWith(" was killed by signal 9");
         assertThat(told(ToDaemon.Exited.NO_MEMORY, 9))
-                .endsWith(" killed by the kernel, which had no memory left for it");
+                .endsWith(" killed by the kernel's out-of-memory killer");
         assertThat(told(ToDaemon.Exited.UNKNOWN, 0)).isEqualTo("its main process has ended");
     }
 
     @Test
     void aProgramThatGoesToTheBackgroundIsToldToStay() {
-        assertThat(told(0, 0)).endsWith(" exited with status 0; a program that goes to the background has to be told to"
+        assertThat(told(0, 0)).endsWith(" exited with status 0; a program that daemonises must be configured to"
                 + " stay in the foreground, or needs forking");
     }
 

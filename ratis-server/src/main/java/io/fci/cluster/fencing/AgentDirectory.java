@@ -53,7 +53,7 @@ public record AgentDirectory(Path directory, Set<Integer> owners) {
             requireTrusted(program.getParent());
             return named.toAbsolutePath();
         } catch (IOException e) {
-            throw new ProgramFailed("the agent " + agent + " cannot be looked at: " + e.getMessage(), e);
+            throw new ProgramFailed("the agent " + agent + " cannot be inspected: " + e.getMessage(), e);
         }
     }
 
@@ -65,7 +65,7 @@ public record AgentDirectory(Path directory, Set<Integer> owners) {
         var permissions = Files.getPosixFilePermissions(path);
         if (permissions.contains(PosixFilePermission.OTHERS_WRITE)
                 || permissions.contains(PosixFilePermission.GROUP_WRITE)) {
-            throw new ProgramFailed(path + " can be written by others than its owner");
+            throw new ProgramFailed(path + " is writable by users other than its owner");
         }
     }
 

@@ -65,7 +65,7 @@ public final class FenceAgents {
                 .filter(Parameter::isSecret)
                 .findFirst()
                 .map(secret -> "parameter '" + secret.name() + "' of fencing device '" + device.id()
-                        + "' is a secret, and what is stored is in every snapshot; put it into a file on the nodes that run"
+                        + "' is a secret and would be stored in every snapshot; put it in a file on the nodes that run"
                         + " the agent and give file:/path");
     }
 

@@ -90,13 +90,14 @@ public final class Fencer implements AutoCloseable {
             } catch (InterruptedException e) {
                 closed = true;
             } catch (RuntimeException e) {
-                LOG.error("fencing made a mistake and goes on", e);
+                LOG.error("Unexpected error in the fencing loop; continuing", e);
             }
         }
     }
 
     private void turnOff(TurnOff order) {
-        LOG.warn("turning {} off (incarnation {}, attempt {})", order.target(), order.incarnation(), order.attempt());
+        LOG.warn("Powering off node: node={} incarnation={} attempt={}", order.target(), order.incarnation(),
+                order.attempt());
         // Many devices talk to one at a time, and a test can wait.
         testing.forEach((thread, about) -> {
             if (about.equals(order.target())) {
@@ -114,13 +115,12 @@ public final class Fencer implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                LOG.error("turning {} off made a mistake", order.target(), e);
-                failure = Optional.of("this node made a mistake: " + e);
+                LOG.error("Fencing failed with an internal error: node={}", order.target(), e);
+                failure = Optional.of("internal error: " + e);
             }
             var result = new Result(failure, now() - begin);
-            LOG.warn("{} is {} ({} ms)", order.target(),
-                    failure.map(why -> "not confirmed to be off: " + why).orElse("confirmed to be off"),
-                    result.elapsedMillis());
+            LOG.warn("Fencing finished: node={} elapsed_ms={} confirmed_off={}", order.target(), result.elapsedMillis(),
+                    failure.map(why -> "false error=" + why).orElse("true"));
             inbox.add(() -> tell(order, result));
         });
     }
@@ -138,7 +138,8 @@ public final class Fencer implements AutoCloseable {
                                 order.devices().stream().map(Fencing.Device::id).toList(), result.elapsedMillis())));
         journal.propose(Proposal.of(command)).whenComplete((outcome, failed) -> {
             if (failed != null) {
-                LOG.info("what came of fencing {} is not in the log yet: {}", order.target(), failed.getMessage());
+                LOG.info("Could not commit the fencing result yet: node={} error={}", order.target(),
+                        failed.getMessage());
                 Thread.ofVirtual().start(() -> {
                     try {
                         Thread.sleep(LOOK_AGAIN);
@@ -148,7 +149,7 @@ public final class Fencer implements AutoCloseable {
                     }
                 });
             } else if (outcome instanceof Outcome.Refused(var refusal)) {
-                LOG.info("what came of fencing {} changes nothing: {}", order.target(), refusal.message());
+                LOG.info("Fencing result rejected: node={} reason={}", order.target(), refusal.message());
             } else if (result.failure().isEmpty()) {
                 turnOn(order);
             }
@@ -159,7 +160,8 @@ public final class Fencer implements AutoCloseable {
         work("fci-fence-" + order.target() + "-on", () -> {
             try {
                 devices.turnOn(order, machine(order.target())).ifPresent(problem -> {
-                    LOG.error("{}: device {}: {}", order.target(), problem.device().id(), problem.why());
+                    LOG.error("Could not power on the fenced node: node={} device={} error={}", order.target(),
+                            problem.device().id(), problem.why());
                     found(order.target(), problem.device(), Optional.of(problem.why()));
                 });
             } catch (InterruptedException e) {
@@ -178,10 +180,10 @@ public final class Fencer implements AutoCloseable {
                     report(trial, failure);
                 });
             } catch (InterruptedException e) {
-                LOG.info("the test of fencing device {} is made later", trial.device().id());
+                LOG.info("Fencing device test postponed: device={}", trial.device().id());
                 inbox.add(() -> schedule.tested(trial, false, now()));
             } catch (RuntimeException e) {
-                LOG.error("the test of fencing device {} made a mistake", trial.device().id(), e);
+                LOG.error("Fencing device test failed with an internal error: device={}", trial.device().id(), e);
                 inbox.add(() -> schedule.tested(trial, false, now()));
             } finally {
                 testing.remove(Thread.currentThread());
@@ -219,15 +221,16 @@ public final class Fencer implements AutoCloseable {
         if (known.isPresent() && known.get().failure().isPresent() == failure.isPresent()) {
             return;
         }
-        failure.ifPresent(why -> LOG.error("fencing device {} of {} would not work: {}", trial.device().id(),
-                trial.target(), why));
+        failure.ifPresent(why -> LOG.error("Fencing device test failed: device={} node={} error={}",
+                trial.device().id(), trial.target(), why));
         journal.propose(
                 Proposal.of(new Command.FenceTested(trial.target(), trial.generation(), trial.device().id(), self,
                         failure)))
                 .whenComplete((outcome, failed) -> {
                     if (failed != null) {
-                        LOG.info("the test of fencing device {} is told with the next one: {}", trial.device().id(),
-                                failed.getMessage());
+                        LOG.info(
+                                "Could not commit the test result; retrying after the next test: device={} error={}",
+                                trial.device().id(), failed.getMessage());
                     }
                 });
     }

@@ -15,19 +15,19 @@ import java.util.Set;
 /// switches and are none; those are named here.
 final class PowerFencing {
     private static final Map<String, String> OTHERS = Map.of(
-            "fence_aws_vpc_net", "takes a machine's network away and leaves it running",
-            "fence_crosslink", "calls a machine off that does not answer pings",
+            "fence_aws_vpc_net", "disconnects a machine from the network and leaves it running",
+            "fence_crosslink", "reports a machine as off if it does not answer pings",
             "fence_dummy", "is made for tests and turns nothing off",
             "fence_evacuate", "starts the virtual machines of a host elsewhere and leaves the host running",
-            "fence_sbd", "leaves a message on a disk and says off whether or not anybody reads it");
+            "fence_sbd", "leaves a message on a disk and reports off whether or not the machine reads it");
 
     /// Hears from the machine's own crash kernel, after which nothing of before runs there.
     private static final Set<String> TOLD_BY_THE_MACHINE = Set.of("fence_kdump");
 
     /// With them an agent says off of a machine that it has not turned off.
     private static final Map<String, String> LOOSE = Map.of(
-            "missing-as-off", "a plug that is not there is called off",
-            "network-fencing", "a machine without network is called off");
+            "missing-as-off", "a missing plug is reported as off",
+            "network-fencing", "a disconnected machine is reported as off");
 
     private PowerFencing() {}
 

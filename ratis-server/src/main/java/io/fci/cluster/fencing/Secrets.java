@@ -48,11 +48,11 @@ record Secrets(Map<String, String> parameters, List<String> hidden) {
     private static String firstLine(String key, Path file) throws ProgramFailed {
         try {
             if (!Files.isRegularFile(file)) {
-                throw new ProgramFailed("its parameter " + key + " names the file " + file + ", which is not there");
+                throw new ProgramFailed("its parameter " + key + " names the file " + file + ", which does not exist");
             }
             if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
                 throw new ProgramFailed("its parameter " + key + " names the file " + file
-                        + ", which everybody on this node can read; take that right away");
+                        + ", which every user on this node can read; remove that permission");
             }
             if (Files.size(file) > MOST_BYTES) {
                 throw new ProgramFailed("its parameter " + key + " names the file " + file + ", which has more than "

@@ -88,11 +88,11 @@ public final class Followers {
 
     private void tell(Node node, State state, boolean isMute) {
         var words = isMute ? mute(state) : deaf(node);
-        LOG.warn("node {} holds its lease, and {}", node.name(), words);
+        LOG.warn("Node holds its lease but does not take part in replication: node={} reason={}", node.name(), words);
         var report = new Command.ReportGuard(node.name(), node.guard().orElseThrow().guardUuid(), Optional.of(words));
         told = journal.propose(Proposal.of(report)).whenComplete((outcome, failure) -> {
             if (failure != null) {
-                LOG.debug("what is known of node {} is not decided yet: {}", node.name(), failure.getMessage());
+                LOG.debug("Could not commit the follower report: node={} error={}", node.name(), failure.getMessage());
             } else if (isMute) {
                 toldMute.add(node.name());
             }

@@ -49,7 +49,7 @@ public final class LeadershipTransfer {
         var due = handover.due(now);
         if (due.isPresent()) {
             handover = handover.tried(now);
-            LOG.info("this node hands leadership over to {}: {}", due.get().to(), due.get().why());
+            LOG.info("Transferring leadership: to={} reason={}", due.get().to(), due.get().why());
             elections.handOver(due.get().to());
         }
     }

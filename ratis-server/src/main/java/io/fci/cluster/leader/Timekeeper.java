@@ -62,7 +62,7 @@ public final class Timekeeper {
             proposed = journal.propose(Proposal.of(new Command.TimePassed(windows)));
             proposed.whenComplete((outcome, failure) -> {
                 if (failure != null) {
-                    LOG.debug("time did not pass: {}", failure.getMessage());
+                    LOG.debug("Could not advance cluster time: error={}", failure.getMessage());
                 }
             });
         }

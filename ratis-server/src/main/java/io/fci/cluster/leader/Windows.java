@@ -24,7 +24,7 @@ final class Windows {
                     ? window.start() <= minute && minute < window.end()
                     : window.start() <= minute || minute < window.end();
         } catch (DateTimeException e) {
-            LOG.warn("the window {} cannot be looked at on this node: {}", window, e.getMessage());
+            LOG.warn("Could not evaluate the time window on this node: window={} error={}", window, e.getMessage());
             return false;
         }
     }

@@ -171,10 +171,11 @@ public final class Losses implements AutoCloseable {
 
     private void avoid(Deed.Avoid avoid) {
         var subject = avoid.about();
-        LOG.warn("node {} takes no groups for now: {}", subject.node(), avoid.why());
+        LOG.warn("Node temporarily excluded from placement: node={} reason={}", subject.node(), avoid.why());
         journal.propose(Proposal.of(avoid.command())).whenComplete((outcome, failure) -> {
             if (failure != null) {
-                LOG.info("that {} is not heard is not decided yet: {}", subject.node(), failure.getMessage());
+                LOG.info("Could not commit the unreachable-node report: node={} error={}", subject.node(),
+                        failure.getMessage());
             }
             synchronized (doubts) {
                 doubts.answered(subject);
@@ -184,13 +185,13 @@ public final class Losses implements AutoCloseable {
 
     private void propose(Deed.Propose loss) {
         var subject = loss.about();
-        LOG.info("proposing the loss of {} (incarnation {}): {}", subject.node(), subject.incarnation(),
+        LOG.info("Proposing node loss: node={} incarnation={} evidence={}", subject.node(), subject.incarnation(),
                 loss.evidence());
         journal.propose(Proposal.of(loss.command())).whenComplete((outcome, failure) -> {
             if (failure != null) {
-                LOG.info("the loss of {} is not decided yet: {}", subject.node(), failure.getMessage());
+                LOG.info("Could not commit the node loss yet: node={} error={}", subject.node(), failure.getMessage());
             } else if (outcome instanceof Outcome.Refused(var refusal)) {
-                LOG.info("the loss of {} is not accepted: {}", subject.node(), refusal.message());
+                LOG.info("Node loss rejected: node={} reason={}", subject.node(), refusal.message());
             }
             synchronized (doubts) {
                 doubts.answered(subject);

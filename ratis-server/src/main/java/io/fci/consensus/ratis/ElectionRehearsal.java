@@ -63,11 +63,10 @@ final class ElectionRehearsal {
         try {
             delete(scratch);
             rehearsal.play();
-            LOG.info("rehearsed {} entries and {} elections in {} ms; its members r1, r2 and r3 end now",
-                    rehearsal.entries, rehearsal.elections,
-                    (clock.monotonicNanos() - began) / 1_000_000);
+            LOG.info("Raft warm-up finished; stopping its members r1, r2 and r3: entries={} elections={} elapsed_ms={}",
+                    rehearsal.entries, rehearsal.elections, (clock.monotonicNanos() - began) / 1_000_000);
         } catch (IOException | CannotStart | ExecutionException | RuntimeException e) {
-            LOG.info("not rehearsed: {}", Causes.sentence(e));
+            LOG.info("Raft warm-up skipped: error={}", Causes.sentence(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -84,11 +83,11 @@ final class ElectionRehearsal {
                 try {
                     round(leader);
                 } catch (ExecutionException e) {
-                    LOG.debug("somebody else was elected in the middle of a round: {}", Causes.sentence(e));
+                    LOG.debug("Leader changed during a warm-up round: error={}", Causes.sentence(e));
                 }
             }
         } catch (TimeoutException e) {
-            LOG.debug("the time for the rehearsal is over");
+            LOG.debug("Raft warm-up reached its time limit");
         }
     }
 
@@ -108,7 +107,7 @@ final class ElectionRehearsal {
                     NodeConfig.Dns.of("rehearsal.invalid"), Profile.LAN, NodeConfig.SelfFencing.KILL,
                     new NodeConfig.Security(Optional.empty(), Optional.empty(), true), NodeConfig.Programs.DEFAULT);
             var journal = new RaftJournal(config, rules, clock, new Silent(),
-                    why -> LOG.info("in the rehearsal: {}", why.getMessage()), Optional.empty());
+                    why -> LOG.info("Warm-up member failed: error={}", why.getMessage()), Optional.empty());
             journals.add(journal);
             journal.startAnew();
         }
@@ -129,7 +128,7 @@ final class ElectionRehearsal {
             }
             LockSupport.parkNanos(1_000_000);
         }
-        throw new TimeoutException("nobody was elected in time");
+        throw new TimeoutException("no leader was elected in time");
     }
 
     /// Some entries, and somebody else is elected.
@@ -155,7 +154,7 @@ final class ElectionRehearsal {
             try {
                 delete(scratch);
             } catch (IOException e) {
-                LOG.info("what the rehearsal wrote stays in {}: {}", scratch, Causes.sentence(e));
+                LOG.info("Could not remove the warm-up files: directory={} error={}", scratch, Causes.sentence(e));
             }
         });
     }
@@ -174,12 +173,12 @@ final class ElectionRehearsal {
     private static final class Silent implements LeaderDuties {
         @Override
         public void leading(long term) {
-            LOG.debug("a leader of the rehearsal, term {}", term);
+            LOG.debug("Warm-up member became leader: term={}", term);
         }
 
         @Override
         public void notLeading() {
-            LOG.debug("a leader of the rehearsal has handed over");
+            LOG.debug("Warm-up leader stepped down");
         }
     }
 }

@@ -80,7 +80,7 @@ final class ElectionRequests {
                 try {
                     return request.of(present.get());
                 } catch (IOException | RuntimeException e) {
-                    LOG.info("an election could not be asked for: {}", Causes.sentence(e));
+                    LOG.info("Could not request an election: error={}", Causes.sentence(e));
                     throw new CompletionException(e);
                 }
             }, threads);

@@ -69,7 +69,7 @@ final class PeerHelp {
         var report = Proposal.of(new Command.ReportConcerns(config.node(), node.get().life().last(), concerns));
         try (var own = peers.forwarder()) {
             if (!new LastWord(peers.names(), own::ask, clock).decided(report, LAST_WORD)) {
-                LOG.warn("the other nodes could not be told: {}", why);
+                LOG.warn("Could not report a local problem to the other nodes: problem={}", why);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -361,7 +361,7 @@ public final class RaftJournal implements Journal, Elections {
             try {
                 present.close();
             } catch (IOException e) {
-                LOG.warn("closing the Raft log: {}", Causes.sentence(e), e);
+                LOG.warn("Could not close the Raft log: error={}", Causes.sentence(e), e);
             }
         }
         threads.shutdownNow();
@@ -379,7 +379,7 @@ public final class RaftJournal implements Journal, Elections {
         try {
             if (!(watch.awaitTermination(1, TimeUnit.SECONDS) && peerWatch.awaitTermination(1, TimeUnit.SECONDS)
                     && storage.awaitTermination(1, TimeUnit.SECONDS) && diskProbe.awaitEnd(Duration.ofSeconds(1)))) {
-                LOG.warn("the log is closed, and one of its watches has not ended");
+                LOG.warn("A monitoring thread is still running after the Raft log was closed");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -116,7 +116,7 @@ final class RatisServer {
             requirePort(config);
             return start(config, credentials, timing, snapshotEvery, client, replica, firstVote, lock);
         } catch (InterruptedException e) {
-            var stopped = new CannotStart("this node was told to end while it started", e);
+            var stopped = new CannotStart("this node was stopped during startup", e);
             release(lock, stopped);
             throw stopped;
         } catch (CannotStart e) {
@@ -138,7 +138,7 @@ final class RatisServer {
         replica.acknowledgeTo(recovery);
         boolean voter = admission.voter() || firstVote.allowed(admission.copy()
                 ? "the log of this node is a copy"
-                : admission.create() ? "this node has no log" : "this node does not know what it agreed to");
+                : admission.create() ? "this node has no log" : "this node has no record of its vote");
         var group = RaftGroupId.valueOf(config.clusterId());
         var peers = config.nodes().keySet().stream().map(name -> peer(config, name)).toList();
         var self = RaftPeerId.valueOf(config.node().value());
@@ -183,7 +183,7 @@ final class RatisServer {
                 recovery.close();
                 throw new CannotStart("node " + config.node() + " " + missing.get());
             }
-            missing.ifPresent(text -> LOG.warn("Node {} {}", config.node(), text));
+            missing.ifPresent(text -> LOG.warn("Raft log entries are missing: node={} detail={}", config.node(), text));
             return recovery;
         } catch (IOException e) {
             throw cannotStart(config, e, null);
@@ -199,7 +199,7 @@ final class RatisServer {
         if (replica.needsSnapshotCall()) {
             server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(client, server.getId(), group,
                     calls.incrementAndGet(), SNAPSHOT_REQUEST_MILLIS, 1)).exceptionally(error -> {
-                        LOG.debug("The snapshot request failed and will be repeated: {}", Causes.sentence(error));
+                        LOG.debug("Snapshot request failed; retrying: error={}", Causes.sentence(error));
                         return null;
                     });
         }
@@ -250,7 +250,7 @@ final class RatisServer {
     private static CannotStart cannotListen(NodeConfig config, Exception error) {
         return new CannotStart("cannot listen on " + config.addressesOf(config.node()).raft() + " (Raft): "
                 + Causes.sentence(error) + "; stop what uses the port, or correct the node's address or ports.raft in"
-                + " the node file", error);
+                + " the configuration file", error);
     }
 
     private static void release(DataLock lock, Exception error) {

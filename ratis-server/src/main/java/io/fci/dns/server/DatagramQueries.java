@@ -43,7 +43,7 @@ final class DatagramQueries extends SimpleChannelInboundHandler<DatagramPacket> 
                 .write(new DatagramPacket(Unpooled.wrappedBuffer(answer), packet.sender()))
                 .addListener(sent -> {
                     if (!sent.isSuccess()) {
-                        LOG.debug("DNS answer to {} not sent", packet.sender(), sent.cause());
+                        LOG.debug("Could not send a DNS response: client={}", packet.sender(), sent.cause());
                     }
                 }));
     }
@@ -55,6 +55,6 @@ final class DatagramQueries extends SimpleChannelInboundHandler<DatagramPacket> 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.warn("a DNS query got no answer", cause);
+        LOG.warn("Could not answer a DNS query", cause);
     }
 }

@@ -31,10 +31,10 @@ final class FurtherAddresses {
         bind.apply(where).addListener(bound -> {
             if (bound.isSuccess()) {
                 missing.remove(what);
-                LOG.info("names are answered on {}", what);
+                LOG.info("Serving DNS: address={}", what);
             } else if (!loop.isShuttingDown()) {
                 if (missing.put(what, String.valueOf(bound.cause().getMessage())) == null) {
-                    LOG.warn("names are not answered on {} yet: {}", what, bound.cause().getMessage());
+                    LOG.warn("Cannot serve DNS yet: address={} error={}", what, bound.cause().getMessage());
                 }
                 loop.schedule(() -> listen(protocol, where, bind), AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             }
@@ -43,6 +43,6 @@ final class FurtherAddresses {
 
     List<String> concerns() {
         return missing.entrySet().stream()
-                .map(each -> "names are not answered on " + each.getKey() + ": " + each.getValue()).toList();
+                .map(each -> "DNS is not served on " + each.getKey() + ": " + each.getValue()).toList();
     }
 }

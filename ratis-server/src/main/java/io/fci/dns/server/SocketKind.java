@@ -62,7 +62,7 @@ enum SocketKind {
         if (Epoll.isAvailable()) {
             return LINUX;
         }
-        LOG.info("names are answered with Java's sockets, at half the speed: {}",
+        LOG.info("Serving DNS without epoll, at half the throughput: error={}",
                 String.valueOf(Epoll.unavailabilityCause()));
         return JAVA;
     }

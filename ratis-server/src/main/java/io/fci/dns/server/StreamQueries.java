@@ -42,10 +42,10 @@ final class StreamQueries extends SimpleChannelInboundHandler<ByteBuf> {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         switch (cause) {
             // Idle, gone, or not speaking DNS: the client's affair.
-            case ReadTimeoutException timeout -> LOG.debug("idle DNS connection closed");
+            case ReadTimeoutException timeout -> LOG.debug("Closed an idle DNS connection");
             case IOException gone -> LOG.debug("DNS connection lost", gone);
-            case DecoderException frame -> LOG.debug("DNS connection with a frame too long closed", frame);
-            default -> LOG.warn("a DNS query got no answer", cause);
+            case DecoderException frame -> LOG.debug("Closed a DNS connection after an oversized frame", frame);
+            default -> LOG.warn("Could not answer a DNS query", cause);
         }
         context.close();
     }

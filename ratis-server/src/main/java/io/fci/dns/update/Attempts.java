@@ -71,7 +71,7 @@ final class Attempts {
         var before = failures.get(what);
         long pause = before == null ? FIRST_PAUSE : Math.min(LONGEST_PAUSE, 2 * before.pause());
         if (before == null || !before.why().equals(why)) {
-            LOG.warn("{}: {}", otherwise, why);
+            LOG.warn("Dynamic DNS request failed: result={} error={}", otherwise, why);
         }
         failures.put(what, new Failure(why, pause, now() + pause));
     }

@@ -160,12 +160,12 @@ final class NameServer {
         switch (rcode) {
             case Rcode.NOERROR -> {
             }
-            case Rcode.NXRRSET -> throw NotPublished.because("somebody changed it meanwhile");
+            case Rcode.NXRRSET -> throw NotPublished.because("another client changed it concurrently");
             case Rcode.YXRRSET -> throw NotPublished.because("it has records there that this cluster did not make;"
                     + " remove them, or choose another name");
             case Rcode.REFUSED ->
                 throw NotPublished.because("the server refuses the update: the key may not change the zone");
-            case Rcode.NOTAUTH -> throw NotPublished.because("the server is not the zone's");
+            case Rcode.NOTAUTH -> throw NotPublished.because("the server is not authoritative for the zone");
             default -> throw NotPublished.because("the server answers " + Rcode.string(rcode));
         }
     }

@@ -92,7 +92,7 @@ public final class Publishing implements AutoCloseable {
                 Thread.sleep(journal.state().groups().size() / GROUPS_A_MILLI);
             }
         } catch (InterruptedException e) {
-            LOG.debug("no names are published any more");
+            LOG.debug("Stopped publishing DNS names");
         }
     }
 
@@ -149,13 +149,13 @@ public final class Publishing implements AutoCloseable {
     private void publish(String name, WantedRecords what) throws NotPublished, InterruptedException {
         server.publish(name, what);
         done.put(name, new Done(what, now()));
-        LOG.info("{} is at {} ({}), published at {}", name, String.join(", ", what.values()), what.marker().text(),
-                server.where());
+        LOG.info("Published a DNS name: name={} addresses={} server={} marker={}", name,
+                String.join(",", what.values()), server.where(), what.marker().text());
     }
 
     private void remove(Former name, String cluster) throws NotPublished, InterruptedException {
         if (server.remove(name, cluster)) {
-            LOG.info("{} is not published at {} any more", name.name(), server.where());
+            LOG.info("Removed a DNS name: name={} server={}", name.name(), server.where());
         }
         givenUp.removed(name);
     }
@@ -172,7 +172,7 @@ public final class Publishing implements AutoCloseable {
                 .sorted(Comparator.comparingLong(each -> each.getValue().seenMillis())).limit(MOST_AGAIN).toList();
         var unseen = new TreeSet<String>();
         for (var each : due) {
-            var otherwise = each.getKey() + " was not looked at again at the name server " + server.where();
+            var otherwise = each.getKey() + " was not verified at the name server " + server.where();
             if (!attempts.make(otherwise, () -> lookAgain(each.getKey(), each.getValue().what()))) {
                 unseen.add(otherwise);
             }
@@ -184,7 +184,7 @@ public final class Publishing implements AutoCloseable {
         if (server.has(name, what)) {
             done.put(name, new Done(what, now()));
         } else {
-            LOG.warn("{} does not stand at {} any more as it was published; it is published again", name,
+            LOG.warn("Published DNS records were changed; publishing them again: name={} server={}", name,
                     server.where());
             done.remove(name);
             changed.release();

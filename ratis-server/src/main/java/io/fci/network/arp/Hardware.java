@@ -51,7 +51,7 @@ public record Hardware(Map<InetAddress, String> byAddress, Set<String> all) {
                 all.addAll(allIn(kernel));
             }
         } catch (SocketException e) {
-            LOG.debug("this machine has no interfaces: {}", e.getMessage());
+            LOG.debug("Could not list the network interfaces: error={}", e.getMessage());
         }
         return new Hardware(byAddress, all);
     }
@@ -68,7 +68,7 @@ public record Hardware(Map<InetAddress, String> byAddress, Set<String> all) {
                     .filter(its -> its.matches("([0-9a-f]{2}:){5}[0-9a-f]{2}") && !its.equals(NONE))
                     .collect(Collectors.toSet());
         } catch (IOException e) {
-            LOG.debug("the interfaces in {} are not known: {}", kernel, e.toString());
+            LOG.debug("Could not read the network interfaces: path={} error={}", kernel, e.toString());
             return Set.of();
         }
     }

@@ -84,7 +84,7 @@ public final class Rivals implements AutoCloseable {
                 look(journal.state());
             }
         } catch (InterruptedException e) {
-            LOG.debug("nobody asks any more who else has an address");
+            LOG.debug("Stopped checking for address conflicts");
         }
     }
 
@@ -134,14 +134,14 @@ public final class Rivals implements AutoCloseable {
             if (!isFree(each.address())) {
                 free.remove(each);
             } else if (!free.add(each) && tried.putIfAbsent(each, now) == null) {
-                LOG.info("nobody has {} any more: {} of {} is tried again", each.address().ip(), each.resource(),
-                        each.group());
-                var why = Optional.of("nobody else has " + each.address().ip() + " any more")
+                LOG.info("Address conflict cleared; retrying the resource: address={} resource={} group={}",
+                        each.address().ip(), each.resource(), each.group());
+                var why = Optional.of("no other host has " + each.address().ip() + " any more")
                         .filter(_ -> Feature.REASONS_TO_THE_END.isIn(state));
                 journal.propose(Proposal.of(new Command.ClearFailures(each.group(), Optional.of(each.resource()), why)))
                         .exceptionally(error -> {
-                            LOG.info("{} of {} is not tried again: {}", each.resource(), each.group(),
-                                    error.toString());
+                            LOG.info("Could not retry the resource: resource={} group={} error={}", each.resource(),
+                                    each.group(), error.toString());
                             return null;
                         });
             }

@@ -60,7 +60,7 @@ public final class SightService extends SightGrpc.SightImplBase {
             caller.onCompleted();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            caller.onError(Status.UNAVAILABLE.withDescription("this node stops").asRuntimeException());
+            caller.onError(Status.UNAVAILABLE.withDescription("this node is stopping").asRuntimeException());
         } catch (ExecutionException e) {
             caller.onError(Status.INTERNAL.withDescription(String.valueOf(e.getCause())).asRuntimeException());
         }

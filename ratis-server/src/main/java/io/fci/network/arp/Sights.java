@@ -99,7 +99,7 @@ public final class Sights implements AutoCloseable {
                 look(journal.state());
             }
         } catch (InterruptedException e) {
-            LOG.debug("nobody is asked where addresses are any more");
+            LOG.debug("Stopped verifying address announcements");
         }
     }
 
@@ -143,7 +143,8 @@ public final class Sights implements AutoCloseable {
                 answer.getValue().get(2 * Eyes.ANSWER_MILLIS, TimeUnit.MILLISECONDS).forEach((address,
                         seen) -> said.computeIfAbsent(address, _ -> new HashMap<>()).put(answer.getKey(), seen));
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("{} did not say what it sees: {}", answer.getKey(), e.toString());
+                LOG.debug("Peer did not report where it sees the addresses: peer={} error={}", answer.getKey(),
+                        e.toString());
             }
         }
         return said;
@@ -167,7 +168,8 @@ public final class Sights implements AutoCloseable {
             hands.announce(new GroupClaim(each.incarnation(), each.group().value(), each.epoch()),
                     each.resource().value(), InetAddress.ofLiteral(each.address().ip()));
         } catch (HandsRefused e) {
-            LOG.info("{} was not announced again: {}", each.address().ip(), e.getMessage());
+            LOG.info("Could not repeat the address announcement: address={} error={}", each.address().ip(),
+                    e.getMessage());
         }
         open.put(each, new Open(was.sinceNanos(), was.round() + 1,
                 clock.monotonicNanos() + (FIRST_PAUSE_MILLIS << was.round() - 1) * 1_000_000));
@@ -182,7 +184,8 @@ public final class Sights implements AutoCloseable {
         long millis = (clock.monotonicNanos() - was.sinceNanos()) / 1_000_000;
         journal.propose(Proposal.of(new Command.ReportResource(self, each.incarnation(), each.group(), each.epoch(),
                 each.resource(), each.attempt(), seen, millis))).exceptionally(error -> {
-                    LOG.info("who sees {} is not on record: {}", each.address().ip(), error.toString());
+                    LOG.info("Could not commit the address verification result: address={} error={}",
+                            each.address().ip(), error.toString());
                     return null;
                 });
     }

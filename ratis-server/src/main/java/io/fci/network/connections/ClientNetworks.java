@@ -184,7 +184,7 @@ public final class ClientNetworks implements AutoCloseable {
                 }
             } catch (IOException e) {
                 // The interface is down or the guard is unavailable. Both are reported elsewhere.
-                LOG.debug("Could not probe {}: {}", network, e.getMessage());
+                LOG.debug("Could not probe a client network: network={} error={}", network, e.getMessage());
             }
             return detector.verdict();
         };

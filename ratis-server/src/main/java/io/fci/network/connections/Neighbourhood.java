@@ -101,7 +101,7 @@ final class Neighbourhood {
 
     private <T> List<T> unreadable(String table, Exception cause) {
         if (warned.add(table)) {
-            LOG.warn("Cannot read the {}: {}", table, cause.toString());
+            LOG.warn("Cannot read a kernel table: table={} error={}", table, cause.toString());
         }
         return List.of();
     }

@@ -43,7 +43,7 @@ final class ReachabilityClient implements AutoCloseable {
                     views.add(new IsolationDetector.PeerView(Targets.decode(reply.getKnown()), reach(reply)));
                 }
             } catch (ExecutionException | IllegalArgumentException e) {
-                LOG.debug("A peer did not probe {}: {}", network, e.toString());
+                LOG.debug("A peer did not probe a client network: network={} error={}", network, e.toString());
                 // A node of an older release counts as absent from the network.
                 complete &= Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED;
             }

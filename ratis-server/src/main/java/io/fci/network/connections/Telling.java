@@ -177,7 +177,7 @@ public final class Telling implements AutoCloseable {
             return found;
         } catch (IOException e) {
             if (!failed) {
-                LOG.warn("who is connected to the addresses of this node cannot be told: {}", e.getMessage());
+                LOG.warn("Could not report this node's client connections: error={}", e.getMessage());
             }
             failed = true;
             return said.stream().filter(each -> !each.isOnlyMachine()).toList();

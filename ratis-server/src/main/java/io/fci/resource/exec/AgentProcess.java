@@ -48,7 +48,7 @@ public final class AgentProcess {
         var ended = run(call, timeout);
         if (ended.status() != 0 || ended.cut()) {
             throw new ProgramFailed(
-                    "the agent " + call.program().getFileName() + " does not describe itself (exit status "
+                    "the agent " + call.program().getFileName() + " did not return its metadata (exit status "
                             + ended.status() + (ended.cut() ? ", endless output" : "") + ")");
         }
         return ended.output();

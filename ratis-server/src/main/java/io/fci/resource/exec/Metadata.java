@@ -42,10 +42,10 @@ public record Metadata(String version, String description, SequencedMap<String, 
             read = read(reader);
             reader.close();
         } catch (XMLStreamException e) {
-            throw new ProgramFailed("the agent's description of itself is not XML that can be read", e);
+            throw new ProgramFailed("the agent's metadata is not valid XML", e);
         }
         if (read.actions().isEmpty()) {
-            throw new ProgramFailed("the agent's description of itself names no actions");
+            throw new ProgramFailed("the agent's metadata lists no actions");
         }
         return read;
     }

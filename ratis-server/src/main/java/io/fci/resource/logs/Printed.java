@@ -60,7 +60,8 @@ public final class Printed {
         try {
             starts.put(key, file(group, resource).end());
         } catch (IOException e) {
-            LOG.info("what {} of {} prints will not be told: {}", resource, group, e.toString());
+            LOG.info("Resource output will be missing from failure reports: resource={} group={} error={}", resource,
+                    group, e.toString());
             starts.remove(key);
         }
     }
@@ -97,7 +98,8 @@ public final class Printed {
                             ? ": " + shortened(List.of(reason.get()))
                             : "; it printed last: " + shortened(shown.lines().toList());
         } catch (IOException e) {
-            LOG.info("what {} of {} printed last is not known: {}", resource, group, e.toString());
+            LOG.info("Could not read the last output of a resource: resource={} group={} error={}", resource, group,
+                    e.toString());
             return "";
         }
     }
@@ -136,7 +138,8 @@ public final class Printed {
         var part = switch (wanted.from()) {
             case OutputQuery.From.Last(var lines) -> file.last(lines, most, settled);
             case OutputQuery.From.Place(var text) -> file.next(Place.parse(text).orElseThrow(
-                    () -> new IllegalArgumentException("'" + text + "' is no place in an output")), most, settled);
+                    () -> new IllegalArgumentException("'" + text + "' is not a valid output position")),
+                    most, settled);
             case OutputQuery.From.Start() -> {
                 var start = starts.get(new Resource(group, wanted.resource()));
                 yield file.next(start == null ? file.end() : start, most, settled);

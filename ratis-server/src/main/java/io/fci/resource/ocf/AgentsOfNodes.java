@@ -69,7 +69,7 @@ public final class AgentsOfNodes implements AutoCloseable {
                 return new Answer.None<>("on " + node.name() + " " + e.getMessage());
             } catch (StatusRuntimeException e) {
                 return new Answer.None<>(switch (e.getStatus().getCode()) {
-                    case UNIMPLEMENTED -> node.name() + " runs a release that does not tell its OCF agents";
+                    case UNIMPLEMENTED -> node.name() + " runs a release that cannot list its OCF agents";
                     case FAILED_PRECONDITION -> "on " + node.name() + " " + e.getStatus().getDescription();
                     default -> node.name() + " does not answer";
                 });

@@ -83,13 +83,13 @@ public final class InstalledAgents {
             throw new ProgramFailed("the agent is not there");
         }
         if (!room.tryAcquire()) {
-            throw new ProgramFailed(MOST_AT_ONCE + " agents are describing themselves there already; ask again");
+            throw new ProgramFailed(MOST_AT_ONCE + " metadata requests are already running there; try again");
         }
         try {
             var said = AgentProcess.description(new AgentProcess.Call(program(agent), List.of("meta-data"),
                     Map.of("OCF_ROOT", root.toString()), ""), patience);
             if (said.indexOf(REPLACED) >= 0) {
-                throw new ProgramFailed("the agent's description of itself is not UTF-8");
+                throw new ProgramFailed("the agent's metadata is not UTF-8");
             }
             return said;
         } finally {

@@ -50,7 +50,7 @@ public final class OcfAgentsService extends OcfAgentsGrpc.OcfAgentsImplBase {
             caller.onError(Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException());
             return;
         } catch (IOException e) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("the agents cannot be looked at: " + e)
+            caller.onError(Status.FAILED_PRECONDITION.withDescription("the agents cannot be listed: " + e)
                     .asRuntimeException());
             return;
         } catch (InterruptedException e) {

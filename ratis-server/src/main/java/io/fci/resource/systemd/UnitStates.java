@@ -92,7 +92,9 @@ public final class UnitStates implements AutoCloseable {
 
     private void warn(String unit, String why) {
         if (!warned.getAndSet(true)) {
-            LOG.warn("systemd does not say over D-Bus whether {} runs, so only a start will find out: {}", unit, why);
+            LOG.warn(
+                    "Could not query the unit over D-Bus; only a start will show whether it runs: unit={} error={}",
+                    unit, why);
         }
     }
 

@@ -61,10 +61,10 @@ public final class Rehearsal {
         var rehearsal = new Rehearsal(clock, longest);
         try {
             rehearsal.all();
-            LOG.info("rehearsed a group's moves in {} ms", (clock.monotonicNanos() - began) / 1_000_000);
+            LOG.info("JVM warm-up finished: elapsed_ms={}", (clock.monotonicNanos() - began) / 1_000_000);
             return true;
         } catch (TimeoutException e) {
-            LOG.info("the rehearsal of a group's moves was given up: {}", e.getMessage());
+            LOG.info("JVM warm-up abandoned: error={}", e.getMessage());
             return false;
         }
     }
@@ -77,7 +77,7 @@ public final class Rehearsal {
         var machine = new NoMachine();
         try (var monitor = new Monitor(SELF, journal, machine, address -> List.of(new Peer(0, address, 0)),
                 Printed.nowhere(clock), clock,
-                why -> LOG.warn("in the rehearsal", why))) {
+                why -> LOG.warn("Error during JVM warm-up", why))) {
             machine.tell(monitor);
             ALL.forEach(this::up);
             monitor.leaseHeld(incarnation(SELF), Duration.ZERO);
@@ -108,7 +108,7 @@ public final class Rehearsal {
 
     private void decide(Command command) {
         var outcome = journal.propose(Proposal.of(command)).join();
-        LOG.debug("{}: {}", command, outcome);
+        LOG.debug("Applied a warm-up command: command={} outcome={}", command, outcome);
     }
 
     private void await(String what, Predicate<Group> holds) throws TimeoutException {

@@ -158,7 +158,7 @@ public final class GuardLink implements Hands, AutoCloseable {
     public Optional<String> lack(String kind, String name) throws HandsRefused {
         var asked = guard;
         if (asked.isEmpty() || asked.equals(silent)) {
-            throw new HandsRefused(HandsRefused.Reason.UNREACHABLE, "no guard is there that tells what its machine has",
+            throw new HandsRefused(HandsRefused.Reason.UNREACHABLE, "no connected guard can check prerequisites",
                     Map.of());
         }
         try {
@@ -404,7 +404,7 @@ public final class GuardLink implements Hands, AutoCloseable {
             throw new HandsRefused(HandsRefused.Reason.TIMEOUT, "interrupted while waiting for the guard", Map.of());
         } catch (IOException | ExecutionException e) {
             throw new HandsRefused(HandsRefused.Reason.UNREACHABLE, "the connection to the guard at " + socket
-                    + " is not there or has just ended; whatever was asked may have been done", Map.of());
+                    + " is not open or has just closed; the request may have been executed", Map.of());
         } finally {
             pending.remove(id);
         }
@@ -432,7 +432,7 @@ public final class GuardLink implements Hands, AutoCloseable {
     }
 
     private static HandsRefused mismatch() {
-        return new HandsRefused(HandsRefused.Reason.SYSTEM, "the guard answered something else than what was asked",
+        return new HandsRefused(HandsRefused.Reason.SYSTEM, "the guard sent an unexpected response",
                 Map.of());
     }
 

@@ -28,7 +28,7 @@ public record Remaining(List<GroupClaim> open, List<Resource> resources) {
                 case ToDaemon.Exited.UNKNOWN -> "its main process has ended";
                 case ToDaemon.Exited.NOTHING_LEFT -> process + "exited and left none in the background";
                 case ToDaemon.Exited.NO_MEMORY ->
-                    process + "was killed by the kernel, which had no memory left for it";
+                    process + "was killed by the kernel's out-of-memory killer";
                 default -> process + (signal != 0 ? "was killed by signal " + signal : "exited with status " + status);
             };
         }

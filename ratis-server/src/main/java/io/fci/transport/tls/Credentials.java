@@ -129,7 +129,7 @@ public final class Credentials implements AutoCloseable {
     /// something happens.
     public List<String> concerns() {
         var concerns = new ArrayList<>(own());
-        rejected.map(why -> why + "; what was read before stays in use").ifPresent(concerns::add);
+        rejected.map(why -> why + "; the previous certificates stay in use").ifPresent(concerns::add);
         concerns.addAll(doorman.refused(members));
         return concerns;
     }
@@ -142,7 +142,7 @@ public final class Credentials implements AutoCloseable {
         var term = Term.of(present.own());
         term.concern("the certificate of " + self, files.certificate(), now).ifPresent(concerns::add);
         present.authority()
-                .flatMap(authority -> Term.of(authority).concern("the certificate of the authority", files.ca(), now))
+                .flatMap(authority -> Term.of(authority).concern("the CA certificate", files.ca(), now))
                 .ifPresent(concerns::add);
         fault.filter(_ -> term.ended(now).isEmpty()).ifPresent(concerns::add);
         return concerns;
@@ -161,14 +161,14 @@ public final class Credentials implements AutoCloseable {
                     use(present);
                     used = present;
                     fault = Optional.empty();
-                    LOG.info("new certificates are in use; that of this node {}", Term.of(present.own()));
+                    LOG.info("Reloaded the TLS certificates: expires={}", present.own().getNotAfter().toInstant());
                 }
             }
         } catch (Unusable e) {
             wrong = Optional.of(e.getMessage());
         }
         if (wrong.equals(odd) && !wrong.equals(rejected)) {
-            wrong.ifPresent(why -> LOG.warn("new certificates are not used: {}", why));
+            wrong.ifPresent(why -> LOG.warn("New TLS certificates rejected: reason={}", why));
             rejected = wrong;
         }
         odd = wrong;
@@ -177,7 +177,8 @@ public final class Credentials implements AutoCloseable {
 
     private void tell() {
         var present = own();
-        present.stream().filter(concern -> !told.contains(concern)).forEach(concern -> LOG.warn("{}", concern));
+        present.stream().filter(concern -> !told.contains(concern)).forEach(concern -> LOG.warn(
+                "Certificate warning: detail={}", concern));
         told = present;
     }
 
@@ -185,7 +186,7 @@ public final class Credentials implements AutoCloseable {
         try {
             trust.updateTrustCredentials(material.authorities().toArray(X509Certificate[]::new));
         } catch (IOException | GeneralSecurityException e) {
-            throw new Unusable("the authorities in " + files.ca() + " cannot be used", e);
+            throw new Unusable("the CA certificates in " + files.ca() + " cannot be used", e);
         }
         keys.updateIdentityCredentials(material.chain().toArray(X509Certificate[]::new), material.key());
     }
@@ -195,7 +196,7 @@ public final class Credentials implements AutoCloseable {
         return members.wrong(material.own(), self)
                 .or(() -> Term.of(material.own()).ended(clock.wallMillis()))
                 .or(() -> material.doubt()
-                        .map(why -> "is not believed with the authorities in " + files.ca() + ": " + why))
+                        .map(why -> "is not trusted by the CA certificates in " + files.ca() + ": " + why))
                 .map(why -> "the certificate in " + files.certificate() + " " + why);
     }
 

@@ -58,7 +58,7 @@ final class Doorman extends X509ExtendedTrustManager {
             if (chain.length > 0) {
                 refuse(NodeCertificates.nameOf(chain[0]),
                         Term.of(chain[0]).ended(clock.wallMillis())
-                                .orElse("is not believed: " + Material.innermost(e)));
+                                .orElse("is not trusted: " + Material.innermost(e)));
             }
             throw e;
         }
@@ -72,7 +72,7 @@ final class Doorman extends X509ExtendedTrustManager {
         }
         refused.put(name, new Refused(why, clock.monotonicNanos()));
         if (before == null || !before.why().equals(why)) {
-            LOG.warn("a certificate for '{}' is refused: it {}", name, why);
+            LOG.warn("Peer certificate rejected: name={} reason={}", name, why);
         }
     }
 

@@ -57,7 +57,7 @@ public record NodeCertificates(Map<NodeName, InetAddress> nodes) {
         var name = nameOf(certificate);
         return nodes.keySet().stream().filter(node -> node.value().equals(name)).findFirst()
                 .map(node -> wrong(certificate, node))
-                .orElse(Optional.of("is for '" + name + "', which is no node"));
+                .orElse(Optional.of("is for '" + name + "', which is not a node"));
     }
 
     /// The same of a certificate that has to be that of one node.

@@ -26,20 +26,21 @@ record Term(long endMillis) {
     /// @param file where a new one is to be put
     Optional<String> concern(String whose, Path file, long nowMillis) {
         return ended(nowMillis)
-                .map(ended -> whose + " " + ended + ": others refuse new connections; put a new one into " + file)
+                .map(ended -> whose + " " + ended + ": other nodes refuse new connections; install a new one as "
+                        + file)
                 .or(() -> endMillis - nowMillis < WARNING.toMillis()
-                        ? Optional.of(whose + " " + this + "; put a new one into " + file + " before")
+                        ? Optional.of(whose + " " + this + "; install a new one as " + file + " before then")
                         : Optional.empty());
     }
 
     /// Empty: it has not.
     Optional<String> ended(long nowMillis) {
-        return nowMillis > endMillis ? Optional.of("ended on " + time()) : Optional.empty();
+        return nowMillis > endMillis ? Optional.of("expired on " + time()) : Optional.empty();
     }
 
     @Override
     public String toString() {
-        return "ends on " + time();
+        return "expires on " + time();
     }
 
     private String time() {

@@ -77,10 +77,10 @@ class FenceAgentsTest {
                 "device ipmi: off failed: fence_refuser ended with status 1: Unable to connect/login to fencing device with ***");
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> devices().turnOff(order(device), members.n1(), () -> true))
-                .hasMessageContaining("which everybody on this node can read");
+                .hasMessageContaining("which every user on this node can read");
         Files.delete(secret);
         assertThatThrownBy(() -> devices().turnOff(order(device), members.n1(), () -> true))
-                .hasMessageContaining("which is not there");
+                .hasMessageContaining("which does not exist");
     }
 
     @Test
@@ -135,7 +135,7 @@ class FenceAgentsTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThatThrownBy(
                 () -> devices().turnOff(order(AgentScripts.device("fence_open", 1_000)), members.n1(), () -> true))
-                .hasMessageContaining("can be written by others than its owner");
+                .hasMessageContaining("is writable by users other than its owner");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(
                 () -> devices().turnOff(order(AgentScripts.device("fence_open", 1_000)), members.n1(), () -> true))
@@ -233,7 +233,7 @@ class FenceAgentsTest {
         assertThat(devices().test(AgentScripts.device("fence_link", 30_000), members.n1())).isEmpty();
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThat(devices().test(AgentScripts.device("fence_link", 30_000), members.n1()))
-                .hasValueSatisfying(why -> assertThat(why).contains("can be written by others"));
+                .hasValueSatisfying(why -> assertThat(why).contains("is writable by users other"));
     }
 
     /// Messages of a crash kernel come from an address.

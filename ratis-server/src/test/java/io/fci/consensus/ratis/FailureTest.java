@@ -139,7 +139,7 @@ class FailureTest {
 
     private static void refusedWithTheWayOut(Lab lab) {
         assertThatThrownBy(() -> journal(lab.config(N1)).start()).isInstanceOf(CannotStart.class)
-                .hasMessageContaining("have this node get everything from the others");
+                .hasMessageContaining("resynchronise this node from the others");
     }
 
     @Test

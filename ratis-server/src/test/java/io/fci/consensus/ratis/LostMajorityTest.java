@@ -43,8 +43,8 @@ class LostMajorityTest {
             for (var node : List.of(N1, N3)) {
                 Lab.await(node + " says why", () -> lab.node(node).obstacle().isPresent());
                 assertThat(lab.node(node).obstacle().orElseThrow())
-                        .startsWith("most nodes have lost their data and give no vote without it (n1, n2)")
-                        .contains("n3 still has its own");
+                        .startsWith("most nodes have lost their data and cannot vote (n1, n2)")
+                        .contains("n3 still has data");
             }
             lab.killAll();
 

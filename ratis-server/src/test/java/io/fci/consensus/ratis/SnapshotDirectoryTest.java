@@ -62,7 +62,7 @@ class SnapshotDirectoryTest {
         delete(snapshots);
         assertThatThrownBy(() -> lab.start(N1)).isInstanceOf(CannotStart.class)
                 .hasMessageContaining("there is no snapshot in " + snapshots + ", and the log begins with entry ")
-                .hasMessageContaining("have this node get everything from the others");
+                .hasMessageContaining("resynchronise this node from the others");
     }
 
     private static void delete(Path directory) throws IOException {

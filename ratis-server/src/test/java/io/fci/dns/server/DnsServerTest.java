@@ -230,7 +230,7 @@ class DnsServerTest {
                 new DnsAnswers(Lab.ZONE), new SystemClock(), sender -> true)) {
             other.ready();
             await(() -> other.concerns().size() == 1);
-            assertThat(other.concerns().getFirst()).startsWith("names are not answered on 127.77.0.3 port " + port)
+            assertThat(other.concerns().getFirst()).startsWith("DNS is not served on 127.77.0.3 port " + port)
                     .contains("(UDP): ");
             taken.close();
             await(() -> other.concerns().isEmpty());

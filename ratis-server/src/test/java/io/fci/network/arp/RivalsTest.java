@@ -61,6 +61,6 @@ class RivalsTest {
         });
         assertThat(station.journal.state().events().values()).extracting(Event::message).contains(
                 "the failures of orders/ip are forgotten, its budgets are full, and what was given up is tried again:"
-                        + " nobody else has 10.77.0.50 any more");
+                        + " no other host has 10.77.0.50 any more");
     }
 }

@@ -55,12 +55,12 @@ class InstalledAgentsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            head -c 104857600 /dev/zero | does not describe itself (exit status 0, endless output)
-            echo '<a><b></a>'           | is not XML that can be read
-            echo 'usage: start, stop'   | is not XML that can be read
-            echo '<a/>'                 | names no actions
+            head -c 104857600 /dev/zero | did not return its metadata (exit status 0, endless output)
+            echo '<a><b></a>'           | is not valid XML
+            echo 'usage: start, stop'   | is not valid XML
+            echo '<a/>'                 | lists no actions
             printf '<a>\\351</a>'      | is not UTF-8
-            exit 5                      | does not describe itself (exit status 5)
+            exit 5                      | did not return its metadata (exit status 5)
             """)
     void anAgentThatDoesNotSayWhatItIsIsOneClause(String script, String why) throws IOException {
         var scripts = new OcfScripts(root);

@@ -132,7 +132,7 @@ class GuardLinkTest {
         assertThatThrownBy(() -> asked.get(5, TimeUnit.SECONDS)).hasCauseInstanceOf(HandsRefused.class);
         assertThat(events.next()).startsWith("disconnected");
         accept();
-        assertThatThrownBy(() -> link.lack("USER", "web")).hasMessageContaining("no guard is there that tells");
+        assertThatThrownBy(() -> link.lack("USER", "web")).hasMessageContaining("no connected guard can check");
         var next = async(() -> link.hasAddress(ORDERS, "ip", InetAddress.ofLiteral("10.0.0.5")));
         send(new ToDaemon.Reply(request().id(), new HandsAnswer.Checked(true)));
         assertThat(next.get(5, TimeUnit.SECONDS)).isEqualTo(true);

@@ -65,10 +65,10 @@ class CredentialsTest {
         put(authority.issue("long", "n1", "127.0.0.1", Duration.ofDays(32)));
         assertThat(read().concerns()).isEmpty();
         put(authority.issue("short", "n1", "127.0.0.1", Duration.ofDays(10)));
-        assertThat(read().concerns()).singleElement().asString().startsWith("the certificate of n1 ends on 20")
+        assertThat(read().concerns()).singleElement().asString().startsWith("the certificate of n1 expires on 20")
                 .contains(files.certificate().toString());
         put(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
-        assertThat(read().concerns()).singleElement().asString().startsWith("the certificate of n1 ended on 20")
+        assertThat(read().concerns()).singleElement().asString().startsWith("the certificate of n1 expired on 20")
                 .contains("refuse");
     }
 
@@ -102,12 +102,12 @@ class CredentialsTest {
         said(credentials, used, "does not name the address 127.0.0.1 of node n1");
 
         put(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
-        said(credentials, used, "ended on 20");
+        said(credentials, used, "expired on 20");
 
         put(renewed);
         Files.copy(new TestCertificates(directory, "elsewhere").issue("stranger").ca(), files.ca(),
                 StandardCopyOption.REPLACE_EXISTING);
-        said(credentials, used, "is not believed with the authorities in " + files.ca());
+        said(credentials, used, "is not trusted by the CA certificates in " + files.ca());
 
         put(renewed);
         Files.write(files.certificate(), Arrays.copyOf(Files.readAllBytes(files.certificate()), 300));
@@ -127,7 +127,7 @@ class CredentialsTest {
         credentials.look();
         credentials.look();
         assertThat(credentials.concerns()).singleElement().asString().contains(why)
-                .endsWith("; what was read before stays in use");
+                .endsWith("; the previous certificates stay in use");
         assertThat(shown(credentials)).isEqualTo(used);
     }
 

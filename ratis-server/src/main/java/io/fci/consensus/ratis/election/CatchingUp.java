@@ -61,7 +61,7 @@ public final class CatchingUp {
                 if (arrives(barrier)) {
                     return true;
                 }
-                LOG.warn("{} leads and its log does not arrive here: asking it to have another one elected", other);
+                LOG.warn("No log entries arrive from the leader; requesting a new election: leader={}", other);
                 startOver.accept(other);
             }
         }

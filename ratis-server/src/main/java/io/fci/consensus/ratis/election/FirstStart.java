@@ -57,18 +57,17 @@ public final class FirstStart {
                 begin();
                 return true;
             }
-            tell(why + ": it votes once it has heard of all others that they have none either; waiting for "
+            tell(why + ": it votes once all other nodes confirm that they have no log; waiting for "
                     + names(answers.get(Log.NOT_SAID)));
             Thread.sleep(AGAIN_MILLIS);
             answers = asked();
         }
-        LOG.warn("{}, and {} has one: it gives no vote until it has caught up", why, names(answers.get(Log.SOME)));
+        LOG.warn("This node will not vote until it has caught up: nodes_with_log={} reason={}",
+                names(answers.get(Log.SOME)), why);
         if (LostLogs.isMajorityLost(!answers.get(Log.NOT_SAID).isEmpty(), answers.get(Log.SOME).size(),
                 others.size() + 1)) {
-            LOG.error(
-                    "most nodes have lost their data: none will lead until another one is given what {} has; the manual says"
-                            + " how, under troubleshooting",
-                    names(answers.get(Log.SOME)));
+            LOG.error("No leader can be elected because most nodes have lost their data; copy the data of a surviving"
+                    + " node as the troubleshooting page describes: nodes_with_log={}", names(answers.get(Log.SOME)));
         }
         return false;
     }
@@ -96,7 +95,7 @@ public final class FirstStart {
     private void tell(String sentence) {
         if (!sentence.equals(told)) {
             told = sentence;
-            LOG.info("{}", sentence);
+            LOG.info("Cannot vote yet: reason={}", sentence);
         }
     }
 

@@ -55,7 +55,7 @@ public final class LeaderWatch implements Runnable {
         }
         try {
             if (remedy.tried()) {
-                LOG.warn("this node had heard of no leader for {} s; now it does", (now - fedAt) / 1_000_000_000);
+                LOG.warn("Contact with a leader restored: outage_s={}", (now - fedAt) / 1_000_000_000);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

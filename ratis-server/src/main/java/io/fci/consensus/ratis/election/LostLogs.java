@@ -47,10 +47,10 @@ public final class LostLogs implements Runnable {
         others.forEach((node, log) -> (log == Log.SOME ? knowing : empty).add(node));
         (hasLog.getAsBoolean() ? knowing : empty).add(self);
         return isMajorityLost(others.containsValue(Log.NOT_SAID), knowing.size(), others.size() + 1)
-                ? Optional.of("most nodes have lost their data and give no vote without it (" + names(empty)
-                        + "), so none will lead; " + names(knowing)
-                        + " still has its own, and the manual says how to give"
-                        + " it to another node: troubleshooting, \"Most nodes have lost their data\"")
+                ? Optional.of("most nodes have lost their data and cannot vote (" + names(empty)
+                        + "), so no leader can be elected; " + names(knowing)
+                        + " still has data; to copy"
+                        + " it to another node, see troubleshooting, \"Most nodes have lost their data\"")
                 : Optional.empty();
     }
 

@@ -53,12 +53,13 @@ public final class ClusterInitialisation implements LeaderDuties {
         try {
             switch (journal.propose(Proposal.of(new Command.ClusterInit(config.clusterId().toString(), members)))
                     .get(TRY_SECONDS, TimeUnit.SECONDS)) {
-                case Outcome.Accepted accepted -> LOG.info("cluster {} begins with nodes {}", config.clusterId(),
+                case Outcome.Accepted accepted -> LOG.info("Cluster initialised: id={} nodes={}", config.clusterId(),
                         config.nodes().keySet());
-                case Outcome.Refused(var refusal) -> LOG.info("{}", refusal.message());
+                case Outcome.Refused(var refusal) -> LOG.info("Cluster initialisation rejected: reason={}",
+                        refusal.message());
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("the cluster is not initialised yet: {}", Causes.sentence(e));
+            LOG.info("Could not initialise the cluster yet: error={}", Causes.sentence(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("this node is stopping", e);

@@ -51,7 +51,7 @@ public final class Upgrade implements Runnable {
                 Thread.sleep(look() ? AGAIN_MILLIS : PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
-            LOG.debug("this node is stopping");
+            LOG.debug("Stopped checking feature levels");
         }
     }
 
@@ -67,7 +67,7 @@ public final class Upgrade implements Runnable {
         if (common.isPresent() && common.getAsInt() > state.featureLevel()) {
             raise(common.getAsInt());
         } else if (!levels.equals(told)) {
-            LOG.info("the cluster stays at feature level {} until all members know more; they say {}",
+            LOG.info("Feature level unchanged until all members support a higher one: level={} supported={}",
                     state.featureLevel(), levels);
         }
         told = levels;
@@ -84,9 +84,9 @@ public final class Upgrade implements Runnable {
         try {
             var outcome = journal.propose(Proposal.of(new Command.RaiseLevel(level))).get(TRY_SECONDS,
                     TimeUnit.SECONDS);
-            LOG.info("feature level {}: {}", level, outcome);
+            LOG.info("Proposed a new feature level: level={} outcome={}", level, outcome);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("feature level {} is not reached yet: {}", level, Causes.sentence(e));
+            LOG.info("Could not raise the feature level yet: level={} error={}", level, Causes.sentence(e));
         }
     }
 }

@@ -91,7 +91,7 @@ public final class ProposalRoute {
         if (leads.equals(self)) {
             var answer = own.offer(proposal);
             return answer(answer).orElseGet(() -> own.withdraw(answer)
-                    ? new Decision.NotAppended("the log did not take it within " + words(timing.decision()), false)
+                    ? new Decision.NotAppended("the log did not accept it within " + words(timing.decision()), false)
                     : new Decision.Unclear("not decided within " + words(timing.decision())));
         }
         var answer = others.ask(leads, proposal);

@@ -82,7 +82,7 @@ public final class Proposals {
         } catch (InterruptedException e) {
             outcome.completeExceptionally(new MaybeDone("this node is stopping"));
         } catch (RuntimeException e) {
-            LOG.error("a proposal was lost by a mistake of this program", e);
+            LOG.error("Proposal lost because of an internal error", e);
             outcome.completeExceptionally(new MaybeDone("internal error: " + e.getMessage()));
         } finally {
             release(size);

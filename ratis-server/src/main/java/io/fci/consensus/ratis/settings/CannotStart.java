@@ -17,7 +17,7 @@ public final class CannotStart extends Exception {
 
     /// The way out that is left when data is lost or damaged: what the others have.
     public static String getAnew(Path data) {
-        return "have this node get everything from the others: move " + data.resolve("marker") + " and "
+        return "resynchronise this node from the others: move " + data.resolve("marker") + " and "
                 + RatisSettings.raftDirectory(data) + " away, on this node alone and while the others run";
     }
 }

@@ -213,7 +213,7 @@ public final class Replica extends BaseStateMachine {
             SnapshotDirectory.writeThrough(received);
         } catch (IOException e) {
             // Ratis takes it for the end of this attempt; the leader sends it again.
-            throw new UncheckedIOException("the snapshot of the leader cannot be written through", e);
+            throw new UncheckedIOException("the leader's snapshot cannot be flushed to disk", e);
         }
         snapshots().suspend();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -225,7 +225,7 @@ public final class Replica extends BaseStateMachine {
         try {
             var newest = storage.loadLatestSnapshot();
             if (newest == null) {
-                throw new IOException("the snapshot that the leader sent is not there");
+                throw new IOException("the snapshot that the leader sent is missing");
             }
             restore(newest);
         } catch (IOException | RuntimeException e) {

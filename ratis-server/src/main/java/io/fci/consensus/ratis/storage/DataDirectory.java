@@ -20,7 +20,7 @@ public final class DataDirectory {
             Files.createDirectories(data);
         } catch (IOException e) {
             throw new CannotStart("cannot use data directory " + data + ": " + Causes.sentence(e)
-                    + "; correct data in the node file or the directory's rights", e);
+                    + "; correct data in the configuration file or the directory's permissions", e);
         }
         if (!usable(data)) {
             throw new CannotStart("cannot use data directory " + data + ": permission denied; it must be readable and"

@@ -61,11 +61,13 @@ public final class DataMarker {
         var content = found.get();
         if (!content.cluster().equals(cluster)) {
             throw new CannotStart(file.getParent() + " belongs to cluster " + content.cluster()
-                    + ", but the node file says cluster " + cluster + ": correct cluster.id or data in the node file");
+                    + ", but the configuration names cluster " + cluster
+                    + ": correct cluster.id or data in the configuration file");
         }
         if (!content.node().equals(node.value())) {
             throw new CannotStart(file.getParent() + " belongs to node " + content.node()
-                    + ", but the node file says node " + node + ": correct node or data in the node file");
+                    + ", but the configuration names node " + node
+                    + ": correct node or data in the configuration file");
         }
         if (forgotItsVote()) {
             return new StartMode(false, false, false);
@@ -91,7 +93,7 @@ public final class DataMarker {
         }
         // Before that is mended: should this start end before the node has caught up, the next one must not vote either.
         write(false);
-        LOG.warn("the disk was full when this node was to note its vote: it gives none until it has caught up");
+        LOG.warn("The disk was full when this node recorded its vote; it will not vote until it has caught up");
         return true;
     }
 
@@ -103,11 +105,10 @@ public final class DataMarker {
         } catch (IOException e) {
             throw new CannotStart("cannot read " + birthmark.file() + ": " + Causes.sentence(e), e);
         }
-        LOG.warn(
-                "the data in {} is a copy: this node gives no vote until it has from the others what it may lack. If it was only"
-                        + " moved, while this node was stopped, and the others cannot go on without its vote: stop this node, remove {}, and"
-                        + " start it",
-                file.getParent(), birthmark.file());
+        LOG.warn("The data directory is a copy; this node will not vote until it has caught up. If the"
+                + " directory was only moved while the node was stopped, and the cluster needs this vote,"
+                + " stop the node, remove the file and start the node: directory={} file={}", file.getParent(),
+                birthmark.file());
         return true;
     }
 
@@ -134,7 +135,8 @@ public final class DataMarker {
             birthmark.make();
         } catch (IOException e) {
             // What the disk objects is found and told by its own watch.
-            LOG.debug("{} stays as it is: {}", birthmark.file(), Causes.sentence(e));
+            LOG.debug("Could not update the copy-detection file: file={} error={}", birthmark.file(),
+                    Causes.sentence(e));
         }
     }
 
@@ -143,7 +145,8 @@ public final class DataMarker {
         try {
             birthmark.alive(wallMillis);
         } catch (IOException e) {
-            LOG.debug("{} does not say that this node is alive: {}", birthmark.file(), Causes.sentence(e));
+            LOG.debug("Could not record that this node is running: file={} error={}", birthmark.file(),
+                    Causes.sentence(e));
         }
     }
 

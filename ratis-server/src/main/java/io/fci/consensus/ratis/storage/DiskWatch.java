@@ -53,8 +53,8 @@ public final class DiskWatch implements Runnable {
             underWay = null;
             judge(present);
         } else if (looks >= PATIENCE) {
-            fatal.because("the disk of the log stands still: a write to " + directory + " has not ended for "
-                    + PATIENCE * EVERY_MILLIS / 1_000.0 + " s; this node takes part again when it does");
+            fatal.because("the disk of the log is stalled: a write to " + directory + " has not completed for "
+                    + PATIENCE * EVERY_MILLIS / 1_000.0 + " s; this node rejoins when it does");
         }
     }
 
@@ -63,7 +63,7 @@ public final class DiskWatch implements Runnable {
             long left = answer.join();
             if (left < LEAST_BYTES) {
                 fatal.because("the disk of the log is full: " + (left >> 20) + " MiB are left at " + directory
-                        + ", and the replica ends at less than " + (LEAST_BYTES >> 20) + " MiB; it starts again with "
+                        + ", and the replica stops below " + (LEAST_BYTES >> 20) + " MiB; it starts again with "
                         + RatisSettings.LEAST_FREE);
             }
         } catch (CompletionException e) {

@@ -44,13 +44,13 @@ public final class RoomToStart {
                     throw new CannotStart(lacking.get());
                 }
                 if (!said) {
-                    LOG.warn("{}; this daemon waits for it", lacking.get());
+                    LOG.warn("Waiting for the Raft log disk: reason={}", lacking.get());
                     said = true;
                 }
                 TimeUnit.MILLISECONDS.sleep(EVERY_MILLIS);
             }
         } catch (InterruptedException e) {
-            throw new CannotStart("this node was told to end while it waited for its disk", e);
+            throw new CannotStart("this node was stopped while it waited for its disk", e);
         }
     }
 
@@ -71,10 +71,10 @@ public final class RoomToStart {
         try {
             return attempt.get(STILL_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("the disk of the log stands still: a write to {} has not ended for {} s; this daemon waits for it",
-                    data, STILL_SECONDS);
+            LOG.warn("Waiting for a stalled write to the Raft log disk: directory={} stalled_s={}", data,
+                    STILL_SECONDS);
             long usable = attempt.get();
-            LOG.info("the disk of the log answers again");
+            LOG.info("The Raft log disk responds again");
             return usable;
         }
     }

@@ -59,7 +59,7 @@ public final class SnapshotFile {
     private static int verifyDigest(Path file) throws IOException {
         long size = Files.size(file);
         if (size < DIGEST_BYTES) {
-            throw new IOException("snapshot " + file + " is cut off: it has " + size + " bytes");
+            throw new IOException("snapshot " + file + " is truncated: it has " + size + " bytes");
         }
         var digest = StateDigest.newSha256();
         try (var in = Files.newInputStream(file)) {

@@ -114,7 +114,8 @@ public final class SnapshotWriter implements AutoCloseable {
             return publish(finished);
         } catch (IOException | CompletionException e) {
             notBeforeNanos = clock.monotonicNanos() + RETRY_DELAY.toNanos();
-            LOG.error("Cannot write a snapshot; the Raft log grows until a retry succeeds: {}", Causes.sentence(e));
+            LOG.error("Cannot write a snapshot; the Raft log grows until a retry succeeds: error={}",
+                    Causes.sentence(e));
             return -1;
         }
     }
@@ -152,7 +153,7 @@ public final class SnapshotWriter implements AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("The snapshot writer did not stop within {} s", CLOSE_TIMEOUT.toSeconds());
+                LOG.warn("The snapshot writer did not stop in time: timeout_s={}", CLOSE_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

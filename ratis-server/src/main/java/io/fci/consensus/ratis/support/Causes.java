@@ -31,7 +31,7 @@ public final class Causes {
         return switch (root) {
             case AccessDeniedException e -> "permission denied (" + e.getFile() + ")";
             case NoSuchFileException e -> "no such file or directory (" + e.getFile() + ")";
-            case FileAlreadyExistsException e -> "exists and is no directory (" + e.getFile() + ")";
+            case FileAlreadyExistsException e -> "exists and is not a directory (" + e.getFile() + ")";
             default -> root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
         };
     }

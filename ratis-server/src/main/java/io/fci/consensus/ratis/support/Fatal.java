@@ -27,7 +27,7 @@ public final class Fatal {
 
     public void because(Throwable cause) {
         if (done.compareAndSet(false, true)) {
-            LOG.error("this replica cannot go on: {}", cause.getMessage(), cause);
+            LOG.error("The Raft replica cannot continue: error={}", cause.getMessage(), cause);
             hook.accept(cause);
         }
     }

@@ -109,7 +109,8 @@ final class ForwardStream implements StreamObserver<Answered> {
                 return;
             }
         }
-        answer.complete(new Decision.NotAppended("node " + to + " cannot be reached, or has too much to answer", true));
+        answer.complete(new Decision.NotAppended(
+                "node " + to + " cannot be reached, or has too many pending requests", true));
     }
 
     private synchronized void forget(long call, int bytes) {
@@ -122,7 +123,7 @@ final class ForwardStream implements StreamObserver<Answered> {
         switch (answered.getAnswerCase()) {
             case WELCOME -> welcome.complete(true);
             case REPLY -> answer(answered.getReply());
-            case ANSWER_NOT_SET -> end("node " + to + " answers what this node does not understand");
+            case ANSWER_NOT_SET -> end("node " + to + " sent a response that this node cannot decode");
         }
     }
 
@@ -143,7 +144,7 @@ final class ForwardStream implements StreamObserver<Answered> {
                     yield new Decision.Decided(reply.getDecided().getIndex(),
                             OutcomeCodec.decode(reply.getDecided().getOutcome()));
                 } catch (CodecException e) {
-                    yield new Decision.Unclear("node " + to + " answered what this node does not understand: "
+                    yield new Decision.Unclear("node " + to + " sent a response that this node cannot decode: "
                             + e.getMessage());
                 }
             }
@@ -151,7 +152,7 @@ final class ForwardStream implements StreamObserver<Answered> {
                 new Decision.NotAppended(reply.getNotAppended().getWhy(), reply.getNotAppended().getRetry());
             case UNCLEAR -> new Decision.Unclear(reply.getUnclear().getWhy());
             case DECISION_NOT_SET ->
-                new Decision.Unclear("node " + to + " answered what this node does not understand");
+                new Decision.Unclear("node " + to + " sent a response that this node cannot decode");
         };
     }
 
@@ -164,7 +165,7 @@ final class ForwardStream implements StreamObserver<Answered> {
 
     @Override
     public void onCompleted() {
-        end("node " + to + " ended the connection");
+        end("node " + to + " closed the connection");
     }
 
     /// What was sent and not answered may have been done.

@@ -97,7 +97,7 @@ public final class Forwarder implements AutoCloseable {
     public synchronized void leaderLost() {
         var present = link;
         if (present != null && present.idle()) {
-            present.end("no leader is heard");
+            present.end("no leader is reachable");
         }
     }
 

@@ -30,7 +30,7 @@ public final class Admission implements GrpcServices.Customizer, ServerIntercept
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
             ServerCallHandler<Q, A> next) {
         if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
-            return refused(call, "the nodes of a cluster speak to each other here; others call the API");
+            return refused(call, "this port is for traffic between nodes; clients must use the API port");
         }
         // Without TLS there are no names to go by, and the node file says `insecure`.
         var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);

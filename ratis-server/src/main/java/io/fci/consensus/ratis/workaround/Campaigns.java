@@ -76,7 +76,7 @@ public final class Campaigns {
                     if (error == null && reply.isSuccess()) {
                         return true;
                     }
-                    LOG.info("leadership stays here: {}",
+                    LOG.info("Leadership transfer failed: error={}",
                             Causes.sentence(error != null ? error : reply.getException()));
                     return false;
                 })
@@ -110,6 +110,6 @@ public final class Campaigns {
                 .setLeaderLastEntry(last.toProto())
                 .build();
         boolean stands = SafeTransport.of(server).startElection(request).getServerReply().getSuccess();
-        LOG.info("this node {} against {}", stands ? "stands for election" : "may not stand for election", leader);
+        LOG.info("Requested an election on this node: leader={} started={}", leader, stands);
     }
 }

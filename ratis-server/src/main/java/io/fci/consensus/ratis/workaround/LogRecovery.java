@@ -75,7 +75,7 @@ public final class LogRecovery implements AutoCloseable {
         }
         long commitIndex = stranded.stream().mapToLong(Frame::commitIndex).reduce(mark.commitIndex(), Math::max);
         if (mark.entry().compareTo(last) > 0) {
-            LOG.error("The Raft log in {} is damaged: it ends at entry {} but had reached {}", current, last,
+            LOG.error("The Raft log is damaged: directory={} last_entry={} expected_entry={}", current, last,
                     mark.entry());
         }
         if (required.compareTo(last) > 0) {

@@ -58,7 +58,7 @@ final class LogWatermark implements AutoCloseable {
         }
         var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         if (bytes.limit() < CONTENT_BYTES + Integer.BYTES || bytes.getInt(CONTENT_BYTES) != checksum(bytes)) {
-            LOG.warn("{} is damaged; the Raft log is checked without it", file);
+            LOG.warn("The watermark file is damaged; checking the Raft log without it: file={}", file);
             return Mark.UNKNOWN;
         }
         return new Mark(TermIndex.valueOf(bytes.getLong(), bytes.getLong()), bytes.getLong(),

@@ -28,7 +28,7 @@ public final class NoVotes implements GrpcServices.Customizer, ServerInterceptor
             ServerCallHandler<Q, A> next) {
         if (ELECTIONS.contains(call.getMethodDescriptor().getFullMethodName())) {
             call.close(
-                    Status.UNAVAILABLE.withDescription("this node has no log yet: it gives no vote, and does not lead"),
+                    Status.UNAVAILABLE.withDescription("this node has no log yet: it cannot vote or lead"),
                     new Metadata());
             return new ServerCall.Listener<>() {
             };

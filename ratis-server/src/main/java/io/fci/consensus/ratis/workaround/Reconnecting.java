@@ -156,7 +156,7 @@ public final class Reconnecting implements Runnable {
         }
         int now = unanswered.merge(peer, 1, Integer::sum);
         if (now == questions) {
-            LOG.info("{} does not answer on its Raft port; connecting anew until it does: {}", peer,
+            LOG.info("Peer does not respond on its Raft port; reconnecting: peer={} error={}", peer,
                     Causes.sentence(status.asException()));
         }
         if (now % questions == 0) {
@@ -169,7 +169,7 @@ public final class Reconnecting implements Runnable {
     private void isBack(RaftPeerId peer) {
         // Its log may have begun to arrive meanwhile.
         if (needed(peer)) {
-            LOG.info("{} takes connections again", peer);
+            LOG.info("Peer accepts connections again: peer={}", peer);
             unanswered.remove(peer);
             replace(peer,
                     Status.UNAVAILABLE.withDescription("the connection is older than the machine at its other end"));

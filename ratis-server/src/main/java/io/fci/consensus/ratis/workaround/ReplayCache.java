@@ -18,7 +18,7 @@ public final class ReplayCache {
     public static void allowEviction(RaftLog log, long lastClosedIndex) {
         try {
             var limit = (RaftLogIndex) field(field(log, "fileLogWorker"), "safeCacheEvictIndex");
-            limit.updateToMax(lastClosedIndex, change -> LOG.debug("{}", change));
+            limit.updateToMax(lastClosedIndex, change -> LOG.debug("Cache eviction limit updated: change={}", change));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of Ratis is not supported", e);
         }

@@ -113,7 +113,7 @@ final class SegmentRepair {
         Files.createDirectory(backup);
         for (var segment : damaged) {
             Durable.write(backup.resolve(segment.path().getFileName()), out -> Files.copy(segment.path(), out));
-            LOG.warn("Removing unusable data from {}; the original is kept in {}", segment.path(), backup);
+            LOG.warn("Removing unusable data from a log segment: segment={} backup={}", segment.path(), backup);
         }
         Durable.syncDirectory(backup.getParent());
     }

@@ -39,7 +39,7 @@ public final class SnapshotDirectory {
         if (!aside.isEmpty()) {
             Files.move(aside.getLast(), snapshots, StandardCopyOption.ATOMIC_MOVE);
             Durable.syncDirectory(group);
-            LOG.info("{} is back in its place: this node crashed while it took over a snapshot of the leader",
+            LOG.info("Restored the snapshot directory after a crash during snapshot installation: directory={}",
                     snapshots);
         }
     }
@@ -55,7 +55,7 @@ public final class SnapshotDirectory {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("Cannot remove incomplete snapshots from {}: {}", received, Causes.sentence(e));
+            LOG.warn("Cannot remove incomplete snapshots: directory={} error={}", received, Causes.sentence(e));
         }
     }
 

@@ -80,7 +80,8 @@ final class VoteFloor {
             return;
         }
         if (unreported.isEmpty() && best.compareTo(floor) < 0 && best.getIndex() >= commitIndex) {
-            LOG.warn("No node has Raft log entry {}; the cluster continues from entry {}", floor, best);
+            LOG.warn("No node has the lost Raft log entry; continuing from an earlier one: lost_entry={} last_entry={}",
+                    floor, best);
             floor = best;
         }
         if (own.compareTo(floor) >= 0) {

@@ -35,7 +35,7 @@ class DiskWatchTest {
     void aDiskThatStandsStillEndsTheReplicaWithinSecondsAndIsNamed() {
         look(5_000 / DiskWatch.EVERY_MILLIS - 3);
         assertThat(reasons).singleElement().extracting(Throwable::getMessage).asString()
-                .contains("stands still").contains("/var/lib/fci");
+                .contains("is stalled").contains("/var/lib/fci");
     }
 
     @Test
