@@ -139,6 +139,8 @@ class ArchitectureTest {
                 only("io.netty..", "transport transport.tls dns.server api.. consensus.ratis.." + peerServices,
                         "sockets belong to the edges"),
                 only("org.freedesktop..", "resource.systemd", "a node without units does not load D-Bus"),
+                only("org.bouncycastle..", "transport.tls", "a node without TLS does not load it"),
+                only("ch.qos.logback..", "server", "all other code logs through SLF4J"),
                 only("javax.xml..", "resource.exec", "only agents describe themselves in XML"),
                 only("org.snakeyaml..", "config", "only the configuration file is YAML"))
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));

@@ -98,7 +98,7 @@ class BadProgramsIT {
         lab.online(NAME);
         lab.fci("offline", NAME, "--no-wait").orFail();
         eventually("it is said why it is not offline", LIMIT, this::status,
-                said -> said.contains("cannot be taken back: /bin/sh: no answer within 1 s"));
+                said -> said.contains("its cleanup failed: /bin/sh: no answer within 1 s"));
         Files.writeString(gate, "");
         lab.fci("offline", NAME).orFail();
     }

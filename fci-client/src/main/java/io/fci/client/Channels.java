@@ -10,12 +10,13 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLException;
 
 /// One channel per endpoint, and which one calls go to: the same until it fails, because one node answers all. Safe for
 /// use by any thread. A single channel over all endpoints would hide behind its own back-off which node failed.
@@ -89,14 +90,11 @@ final class Channels implements AutoCloseable {
 
     private static SslContext contextOf(Tls tls) {
         try {
-            return GrpcSslContexts.forClient()
-                    .trustManager(tls.ca().toFile())
-                    .keyManager(tls.certificate().toFile(), tls.key().toFile())
-                    .build();
-        } catch (SSLException | IllegalArgumentException e) {
+            return ClientIdentity.addTo(GrpcSslContexts.forClient().trustManager(tls.ca().toFile()), tls).build();
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             var why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
             throw new IllegalArgumentException("the TLS files " + tls.ca() + ", " + tls.certificate() + " and "
-                    + tls.key() + " cannot be used: " + why + "; they must be PEM, the key PKCS#8 without a password",
+                    + tls.key() + " cannot be used: " + why + "; they must be PEM, with an unencrypted key",
                     e);
         }
     }

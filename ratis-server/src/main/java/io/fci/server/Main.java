@@ -83,13 +83,14 @@ public final class Main {
     }
 
     private static void run(NodeConfig config, boolean rehearses) {
+        Logging.start(config.programs().logLevel());
         try {
             var server = new FciServer(config, rehearses);
             Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("shutdown").unstarted(server::close));
             server.start();
         } catch (FciServer.CannotServe e) {
             // Libraries leave threads behind that would keep a half-started process alive.
-            System.err.println("fcid: " + e.getMessage());
+            StartupError.print("fcid: " + e.getMessage());
             Runtime.getRuntime().halt(UNAVAILABLE);
         }
     }
@@ -108,7 +109,7 @@ public final class Main {
     }
 
     private static void leave(int code, String sentence) {
-        System.err.println(sentence.startsWith("usage") ? sentence : "fcid: " + sentence);
+        StartupError.print(sentence.startsWith("usage") ? sentence : "fcid: " + sentence);
         System.exit(code);
     }
 }

@@ -31,12 +31,13 @@ final class Certificates {
         long life = lab.seen().node(node).incarnation();
 
         certify(lab, node, 29 * DAY_SECONDS);
-        warned(lab, node, "the certificate of " + node + " ends on ");
+        warned(lab, node, "the certificate of " + node + " expires on ");
         certify(lab, node, MOMENT_SECONDS);
-        warned(lab, node, "the certificate of " + node + " ended on ");
+        warned(lab, node, "the certificate of " + node + " expired on ");
         endConnections(scene, node);
         lab.await("others say whose certificate they refuse", SOON, seen -> lab.plan.others(node).stream().anyMatch(
-                other -> has(seen.node(other).concerns(), "a certificate for " + node + " is refused: it ended on ")));
+                other -> has(seen.node(other).concerns(),
+                        "a certificate for " + node + " is refused: it expired on ")));
         var refused = lab.fci("move", group, node);
         assertThat(refused.code()).as("a move to a node that would not hear of it: %s", refused.err()).isEqualTo(5);
         assertThat(refused.err()).contains("does not follow the log");

@@ -98,7 +98,7 @@ final class Disks {
             hangs(scene, disks, target, "target", () -> {
                 // It may be told to be no target any more, or that the group went on elsewhere.
                 var moving = CompletableFuture.runAsync(() -> lab.fci("move", group, target));
-                outOfEverything(scene, target, "stands still");
+                outOfEverything(scene, target, "is stalled");
                 moving.join();
                 scene.answeredAfter(next.epoch() - 1);
             });
@@ -115,7 +115,7 @@ final class Disks {
         long frozen = System.nanoTime();
         try {
             meanwhile.run();
-            outOfEverything(scene, node, "stands still");
+            outOfEverything(scene, node, "is stalled");
             scene.figures.put("s until the " + role + " is out", (System.nanoTime() - frozen) / 1e9);
         } finally {
             disks.thaw(node);

@@ -21,7 +21,7 @@ public final class ConnectionOptions {
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "Own certificate.")
     private Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its key, PKCS#8.")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Unencrypted private key in PEM format.")
     private Path key;
 
     @Option(names = "--plaintext", description = "Connect without TLS, even if certificates are installed.")

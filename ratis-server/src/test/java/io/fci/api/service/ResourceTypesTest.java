@@ -123,7 +123,7 @@ class ResourceTypesTest {
         up("n3");
         other.shutdownNow();
         assertThat(stub.listResourceTypes(ListResourceTypesRequest.getDefaultInstance()).getMissingList())
-                .containsExactly("n2 does not answer", "n3 runs a release that does not tell its OCF agents");
+                .containsExactly("n2 does not answer", "n3 runs a release that cannot list its OCF agents");
     }
 
     @Test
@@ -178,7 +178,7 @@ class ResourceTypesTest {
     @Test
     void whatCannotBeDescribedIsSaid() {
         assertThat(refusal("acme:bad")).isEqualTo("FAILED_PRECONDITION: the OCF agent acme:bad does not say what it"
-                + " is: on n2 the agent's description of itself is not XML that can be read");
+                + " is: on n2 the agent's metadata is not valid XML");
         assertThat(refusal("heartbeat:god")).isEqualTo("NOT_FOUND: no node that answers has the OCF agent"
                 + " 'heartbeat:god' (n3 is down); there is heartbeat:good");
         assertThat(refusal("process")).isEqualTo("INVALID_ARGUMENT: 'process' names no OCF agent; give its provider"
