@@ -1,10 +1,8 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
@@ -18,13 +16,7 @@ public final class ClearCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
@@ -38,20 +30,20 @@ public final class ClearCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var handle = client.groups().clear(group, r -> r.setResource(resource)
-                    .setRequestId(waiting.requestId())
-                    .setValidateOnly(waiting.dryRun()));
+                    .setRequestId(options.requestId())
+                    .setValidateOnly(options.dryRun()));
             var done = "the failures of " + ShortNames.of(group) + (resource.isEmpty() ? "" : "/" + resource)
                     + " are forgotten";
             if (handle.isEmpty()) {
-                terminal.line(waiting.dryRun()
+                terminal.line(options.dryRun()
                         ? "It can be done. Nothing was changed."
                         : terminal.mark(true) + done + "; nothing had to start.");
                 return ExitCode.OK.number();
             }
-            var ended = waiting.follow(client, handle.get(), terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(),
+            var ended = options.follow(client, handle.get(), terminal);
+            OperationResult.show(ended, terminal, options.format(),
                     () -> terminal.mark(true) + done + ", and it is online.");
         }
         return ExitCode.OK.number();

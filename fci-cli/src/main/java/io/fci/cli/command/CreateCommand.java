@@ -1,16 +1,14 @@
 package io.fci.cli.command;
 
 import io.fci.cli.file.GroupFile;
-import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.option.LimitOptions;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.option.PlacementOptions;
 import io.fci.cli.option.ProcessOptions;
 import io.fci.cli.option.ReachOptions;
-import io.fci.cli.option.Waiting;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortLived;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
@@ -41,13 +39,7 @@ public final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @ArgGroup(validate = false, order = 1, heading = "%nWhat clients reach it under:%n")
     private ReachOptions reach = new ReachOptions();
@@ -84,14 +76,14 @@ public final class CreateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         var wanted = group();
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var committed = client.groups()
                     .create(GroupSecrets.restored(wanted, client.groups()::get),
-                            r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
-            committed.operation().ifPresent(handle -> waiting.follow(client, handle, terminal, output.format()));
-            var group = waiting.dryRun() ? committed.group() : latest(client.groups(), committed);
+                            r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+            committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
+            var group = options.dryRun() ? committed.group() : latest(client.groups(), committed);
             show(group);
-            return committed.operation().isPresent() && waiting.waits()
+            return committed.operation().isPresent() && options.waits()
                     ? ShortLived.exit(group, terminal)
                     : ExitCode.OK.number();
         }
@@ -128,7 +120,7 @@ public final class CreateCommand implements Callable<Integer> {
     }
 
     private void show(Group group) {
-        switch (output.format()) {
+        switch (options.format()) {
             case JSON -> terminal.line(Json.text(group));
             case NAME -> terminal.line(ShortNames.of(group.getName()));
             case TABLE -> terminal.line(sentence(group));
@@ -137,7 +129,7 @@ public final class CreateCommand implements Callable<Integer> {
 
     private String sentence(Group group) {
         var shown = ShortNames.of(group.getName());
-        if (waiting.dryRun()) {
+        if (options.dryRun()) {
             return shown + " can be created. Nothing was changed.";
         }
         var reach = group.getStatus().hasInstance()

@@ -1,10 +1,8 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.v1.Operation;
@@ -20,13 +18,7 @@ public final class DeleteCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
@@ -40,14 +32,14 @@ public final class DeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var operation = client.groups()
                     .delete(group, r -> r.setForce(force)
-                            .setRequestId(waiting.requestId())
-                            .setValidateOnly(waiting.dryRun()))
-                    .map(handle -> waiting.follow(client, handle, terminal, output.format()))
+                            .setRequestId(options.requestId())
+                            .setValidateOnly(options.dryRun()))
+                    .map(handle -> options.follow(client, handle, terminal))
                     .orElseGet(this::nothingToDo);
-            OperationResult.show(operation, terminal, output.format(), this::sentence);
+            OperationResult.show(operation, terminal, options.format(), this::sentence);
         }
         return ExitCode.OK.number();
     }

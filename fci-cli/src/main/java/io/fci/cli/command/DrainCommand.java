@@ -1,10 +1,8 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
@@ -21,13 +19,7 @@ public final class DrainCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "NODE", description = "The node to empty.")
     private String node;
@@ -54,22 +46,22 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var handle = client.nodes().drain(node, r -> r.setReason(reason)
                     .setTargetNode(target)
                     .setKeepGroups(keepGroups)
                     .setForce(force)
                     .setMaxParallel(parallel)
-                    .setRequestId(waiting.requestId())
-                    .setValidateOnly(waiting.dryRun()));
+                    .setRequestId(options.requestId())
+                    .setValidateOnly(options.dryRun()));
             if (handle.isEmpty()) {
-                terminal.line(waiting.dryRun()
+                terminal.line(options.dryRun()
                         ? "It can be done. Nothing was changed."
                         : terminal.mark(true) + now(client));
                 return ExitCode.OK.number();
             }
-            var ended = waiting.follow(client, handle.get(), terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(), () -> terminal.mark(true) + now(client));
+            var ended = options.follow(client, handle.get(), terminal);
+            OperationResult.show(ended, terminal, options.format(), () -> terminal.mark(true) + now(client));
         }
         return ExitCode.OK.number();
     }

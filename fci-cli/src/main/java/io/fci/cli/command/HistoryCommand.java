@@ -2,7 +2,7 @@ package io.fci.cli.command;
 
 import com.google.protobuf.Timestamp;
 import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.DurationConverter;
 import io.fci.cli.output.DurationText;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Json;
@@ -50,7 +50,7 @@ public final class HistoryCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "GROUP", defaultValue = "", description = "Only this group, or this node as nodes/NODE. Default: everything.")
     private String subject;
 
-    @Option(names = "--since", paramLabel = "TIME", converter = Waiting.Time.class, description = "Not older than this (10m, 2h).")
+    @Option(names = "--since", paramLabel = "TIME", converter = DurationConverter.class, description = "Not older than this (10m, 2h).")
     private Duration since;
 
     @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "info", description = "At least info, warning, error or critical. Default: ${DEFAULT-VALUE}.")

@@ -1,11 +1,9 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.DurationText;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.Output.Format;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
@@ -22,13 +20,7 @@ public final class MoveCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
@@ -48,21 +40,21 @@ public final class MoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var handle = client.groups()
                     .move(group,
                             r -> r.setNode(node)
                                     .setExpectedOwner(from)
                                     .setPreempt(preempt)
-                                    .setRequestId(waiting.requestId())
-                                    .setValidateOnly(waiting.dryRun()));
+                                    .setRequestId(options.requestId())
+                                    .setValidateOnly(options.dryRun()));
             var begun = handle.operation();
-            if (output.format() == Format.TABLE && !handle.ended()) {
-                terminal.line((waiting.dryRun() ? "would move " : "move ") + ShortNames.of(group) + "  "
+            if (options.format() == Format.TABLE && !handle.ended()) {
+                terminal.line((options.dryRun() ? "would move " : "move ") + ShortNames.of(group) + "  "
                         + route(begun));
             }
-            var ended = waiting.follow(client, handle, terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(), () -> sentence(ended));
+            var ended = options.follow(client, handle, terminal);
+            OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
         }
         return ExitCode.OK.number();
     }

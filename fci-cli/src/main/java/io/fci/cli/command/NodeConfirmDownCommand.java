@@ -1,10 +1,8 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.option.TypedName;
-import io.fci.cli.option.Waiting;
 import io.fci.cli.output.ExitCode;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
@@ -24,13 +22,7 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "NODE", description = "The node that was seen to be off.")
     private String node;
@@ -48,7 +40,7 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var seen = client.nodes().get(node);
             var name = ShortNames.of(seen.getName());
             var waits = waiting(client, seen.getName());
@@ -67,10 +59,10 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
                     .setComment(comment)
                     // Of the life that was looked at: one that begins meanwhile is not confirmed.
                     .setIncarnation(seen.getStatus().getIncarnation())
-                    .setRequestId(waiting.requestId())
-                    .setValidateOnly(waiting.dryRun()));
-            handle.ifPresent(h -> waiting.follow(client, h, terminal, output.format()));
-            terminal.line(waiting.dryRun()
+                    .setRequestId(options.requestId())
+                    .setValidateOnly(options.dryRun()));
+            handle.ifPresent(h -> options.follow(client, h, terminal));
+            terminal.line(options.dryRun()
                     ? name + " can be confirmed to be down. Nothing was changed."
                     : terminal.mark(true) + name + " is confirmed to be down"
                             + (waits.isEmpty()

@@ -1,11 +1,9 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.option.TypedName;
-import io.fci.cli.option.Waiting;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
@@ -22,13 +20,7 @@ final class NodeFenceCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "NODE", description = "The node to turn off.")
     private String node;
@@ -46,15 +38,15 @@ final class NodeFenceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
-            if (!yes && !waiting.dryRun()) {
+        try (var client = options.open()) {
+            if (!yes && !options.dryRun()) {
                 ask(client);
             }
             var handle = client.nodes().fence(node, r -> r.setComment(comment)
-                    .setRequestId(waiting.requestId())
-                    .setValidateOnly(waiting.dryRun()));
-            var ended = waiting.follow(client, handle, terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(),
+                    .setRequestId(options.requestId())
+                    .setValidateOnly(options.dryRun()));
+            var ended = options.follow(client, handle, terminal);
+            OperationResult.show(ended, terminal, options.format(),
                     () -> terminal.mark(true) + ShortNames.of(node) + " is confirmed to be off.");
         }
         return ExitCode.OK.number();

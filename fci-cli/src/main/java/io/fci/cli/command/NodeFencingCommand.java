@@ -1,10 +1,9 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.DurationConverter;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Json;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Table;
 import io.fci.cli.output.Tables;
@@ -36,13 +35,7 @@ final class NodeFencingCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "NODE", description = "The node that can be turned off.")
     private String node;
@@ -65,7 +58,7 @@ final class NodeFencingCommand implements Callable<Integer> {
     @Option(names = "--run-on", paramLabel = "NODE", split = ",", description = "Nodes that may run the agent. Default: all others.")
     private List<String> runOn = new ArrayList<>();
 
-    @Option(names = "--agent-timeout", paramLabel = "TIME", defaultValue = "60s", converter = Waiting.Time.class, description = "For one run of the agent. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--agent-timeout", paramLabel = "TIME", defaultValue = "60s", converter = DurationConverter.class, description = "For one run of the agent. Default: ${DEFAULT-VALUE}.")
     private Duration agentTimeout;
 
     @Option(names = "--power-on", description = "Turn the node on again once it was confirmed to be off.")
@@ -83,7 +76,7 @@ final class NodeFencingCommand implements Callable<Integer> {
         if (set.isEmpty() != agent.isEmpty()) {
             throw new IllegalArgumentException("--set DEVICE and --agent NAME belong together; give both");
         }
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var stored = client.nodes().get(node);
             show(set.isEmpty() && remove.isEmpty() ? stored : changed(client, stored));
         }
@@ -116,11 +109,11 @@ final class NodeFencingCommand implements Callable<Integer> {
                 .setName(stored.getName())
                 .setMeta(stored.getMeta())
                 .setSpec(NodeSpec.newBuilder().addAllFencingDevices(devices))
-                .build(), r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
+                .build(), r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
     }
 
     private void show(io.fci.v1.Node shown) {
-        switch (output.format()) {
+        switch (options.format()) {
             case JSON -> terminal.line(Json.text(shown));
             case NAME -> shown.getSpec().getFencingDevicesList().forEach(d -> terminal.line(d.getId()));
             case TABLE -> {
@@ -128,7 +121,7 @@ final class NodeFencingCommand implements Callable<Integer> {
                     terminal.note(ShortNames.of(shown.getName()) + " has no fencing devices");
                 }
                 table(shown).forEach(terminal::line);
-                if (waiting.dryRun()) {
+                if (options.dryRun()) {
                     terminal.note("Nothing was changed.");
                 }
             }

@@ -1,13 +1,13 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.RequestOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci node remove`.
@@ -21,11 +21,8 @@ final class NodeRemoveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "The node.")
     private String node;
 
-    @Option(names = "--dry-run", description = "Check, and change nothing.")
-    private boolean dryRun;
-
-    @Option(names = "--request-id", paramLabel = "UUID", defaultValue = "", description = "Of an earlier call that got no answer: it is done once.")
-    private String requestId;
+    @Mixin
+    private RequestOptions request;
 
     NodeRemoveCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -34,9 +31,10 @@ final class NodeRemoveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (var client = connection.open()) {
-            client.nodes().remove(node, r -> r.setRequestId(requestId).setValidateOnly(dryRun));
+            client.nodes().remove(node, r -> r.setRequestId(request.requestId())
+                    .setValidateOnly(request.dryRun()));
         }
-        terminal.line(dryRun
+        terminal.line(request.dryRun()
                 ? "It can be done. Nothing was changed."
                 : terminal.mark(true) + ShortNames.of(node) + " is no member any more.");
         return ExitCode.OK.number();

@@ -1,10 +1,8 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.v1.Operation;
@@ -19,13 +17,7 @@ public final class OfflineCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
@@ -36,11 +28,11 @@ public final class OfflineCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var handle = client.groups()
-                    .offline(group, r -> r.setRequestId(waiting.requestId()).setValidateOnly(waiting.dryRun()));
-            var ended = waiting.follow(client, handle, terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(), () -> sentence(ended));
+                    .offline(group, r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+            var ended = options.follow(client, handle, terminal);
+            OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
         }
         return ExitCode.OK.number();
     }

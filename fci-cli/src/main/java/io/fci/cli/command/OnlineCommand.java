@@ -1,10 +1,8 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortLived;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
@@ -21,13 +19,7 @@ public final class OnlineCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
@@ -41,14 +33,14 @@ public final class OnlineCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var handle = client.groups()
                     .online(group, r -> r.setNode(node)
-                            .setRequestId(waiting.requestId())
-                            .setValidateOnly(waiting.dryRun()));
-            var ended = waiting.follow(client, handle, terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(), () -> sentence(ended));
-            return waiting.waits() ? ShortLived.exit(client.groups().get(group), terminal) : ExitCode.OK.number();
+                            .setRequestId(options.requestId())
+                            .setValidateOnly(options.dryRun()));
+            var ended = options.follow(client, handle, terminal);
+            OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
+            return options.waits() ? ShortLived.exit(client.groups().get(group), terminal) : ExitCode.OK.number();
         }
     }
 

@@ -1,13 +1,13 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.RequestOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci rename`.
@@ -24,11 +24,8 @@ public final class RenameCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "NAME", description = "What it is called from then on.")
     private String name;
 
-    @Option(names = "--dry-run", description = "Check, and change nothing.")
-    private boolean dryRun;
-
-    @Option(names = "--request-id", paramLabel = "UUID", defaultValue = "", description = "Of an earlier call that got no answer: it is done once.")
-    private String requestId;
+    @Mixin
+    private RequestOptions request;
 
     RenameCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -37,9 +34,10 @@ public final class RenameCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (var client = connection.open()) {
-            client.groups().rename(group, r -> r.setNewName(name).setRequestId(requestId).setValidateOnly(dryRun));
+            client.groups().rename(group, r -> r.setNewName(name)
+                    .setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
         }
-        terminal.line(dryRun
+        terminal.line(request.dryRun()
                 ? "It can be done. Nothing was changed."
                 : terminal.mark(true) + ShortNames.of(group) + " is called " + ShortNames.of(name) + " from now on.");
         return ExitCode.OK.number();

@@ -1,11 +1,9 @@
 package io.fci.cli.command;
 
-import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.option.FullNames;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -24,13 +22,7 @@ public final class ResourceCommand implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     /// Both are needed, but not by what is listed below.
     @Parameters(index = "0", arity = "0..1", paramLabel = "ACT", description = "online, offline, restart or fail.")
@@ -54,22 +46,22 @@ public final class ResourceCommand implements Callable<Integer> {
                     "say what to do: online, offline, restart or fail, each with GROUP/RESOURCE, or types");
         }
         var name = FullNames.resource(spec, resource);
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var resources = client.resources();
             var handle = switch (act) {
-                case ONLINE -> resources.bringOnline(name, waiting.requestId(), waiting.dryRun());
-                case OFFLINE -> resources.takeOffline(name, waiting.requestId(), waiting.dryRun());
-                case RESTART -> resources.restart(name, waiting.requestId(), waiting.dryRun());
-                case FAIL -> resources.fail(name, waiting.requestId(), waiting.dryRun());
+                case ONLINE -> resources.bringOnline(name, options.requestId(), options.dryRun());
+                case OFFLINE -> resources.takeOffline(name, options.requestId(), options.dryRun());
+                case RESTART -> resources.restart(name, options.requestId(), options.dryRun());
+                case FAIL -> resources.fail(name, options.requestId(), options.dryRun());
             };
             if (handle.isEmpty()) {
-                terminal.line(waiting.dryRun()
+                terminal.line(options.dryRun()
                         ? "It can be done. Nothing was changed."
                         : terminal.mark(true) + done());
                 return ExitCode.OK.number();
             }
-            var ended = waiting.follow(client, handle.get(), terminal, output.format());
-            OperationResult.show(ended, terminal, output.format(), () -> terminal.mark(true) + done());
+            var ended = options.follow(client, handle.get(), terminal);
+            OperationResult.show(ended, terminal, options.format(), () -> terminal.mark(true) + done());
         }
         return ExitCode.OK.number();
     }

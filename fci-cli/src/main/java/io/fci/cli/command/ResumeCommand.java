@@ -1,6 +1,7 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.RequestOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
@@ -24,11 +25,8 @@ public final class ResumeCommand implements Callable<Integer> {
     @Option(names = "--failback", description = "Move back at once what the drain moved away.")
     private boolean failback;
 
-    @Option(names = "--dry-run", description = "Check only; change nothing.")
-    private boolean dryRun;
-
-    @Option(names = "--request-id", paramLabel = "ID", defaultValue = "", description = "Do it once, however often this is asked: a repeated id gets the first answer.")
-    private String requestId;
+    @Mixin
+    private RequestOptions request;
 
     ResumeCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -40,12 +38,13 @@ public final class ResumeCommand implements Callable<Integer> {
             var moved = client.nodes().get(node).getStatus().getDrain().getMovedGroupsList().stream()
                     .map(ShortNames::of)
                     .toList();
-            client.nodes().resume(node, r -> r.setFailback(failback).setRequestId(requestId).setValidateOnly(dryRun));
+            client.nodes().resume(node, r -> r.setFailback(failback)
+                    .setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
             var back = failback && !moved.isEmpty()
                     ? " " + String.join(", ", moved) + (moved.size() == 1 ? " comes" : " come")
                             + " back, as far as possible."
                     : "";
-            terminal.line(dryRun
+            terminal.line(request.dryRun()
                     ? "It can be done. Nothing was changed."
                     : terminal.mark(true) + ShortNames.of(node) + " takes groups." + back);
         }

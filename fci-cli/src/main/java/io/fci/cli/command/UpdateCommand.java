@@ -2,12 +2,10 @@ package io.fci.cli.command;
 
 import com.google.protobuf.FieldMask;
 import io.fci.cli.file.GroupFile;
-import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.Waiting;
+import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
-import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
@@ -31,13 +29,7 @@ public final class UpdateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
-    private ConnectionOptions connection;
-
-    @Mixin
-    private Output output;
-
-    @Mixin
-    private Waiting waiting;
+    private OperationOptions options;
 
     @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE", description = "The group, as YAML or JSON.")
     private Path file;
@@ -58,16 +50,16 @@ public final class UpdateCommand implements Callable<Integer> {
         if (!wanted.hasSpec()) {
             throw new IllegalArgumentException(file + " does not say what the group is: it has no spec");
         }
-        try (var client = connection.open()) {
+        try (var client = options.open()) {
             var whole = GroupSecrets.restored(wanted, client.groups()::get);
-            var committed = client.groups().update(whole, r -> r.setRequestId(waiting.requestId())
-                    .setValidateOnly(waiting.dryRun())
+            var committed = client.groups().update(whole, r -> r.setRequestId(options.requestId())
+                    .setValidateOnly(options.dryRun())
                     // All of both, also where the file has no labels any more.
                     .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))
                     .setAllowDisruption(allowDisruption)
                     .setDefer(defer));
-            committed.operation().ifPresent(handle -> waiting.follow(client, handle, terminal, output.format()));
-            show(committed.operation().isPresent() && !waiting.dryRun()
+            committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
+            show(committed.operation().isPresent() && !options.dryRun()
                     ? client.groups().get(committed.group().getName())
                     : committed.group());
         }
@@ -75,7 +67,7 @@ public final class UpdateCommand implements Callable<Integer> {
     }
 
     private void show(Group group) {
-        switch (output.format()) {
+        switch (options.format()) {
             case JSON -> terminal.line(Json.text(group));
             case NAME -> terminal.line(ShortNames.of(group.getName()));
             case TABLE -> terminal.line(sentence(group));
@@ -84,7 +76,7 @@ public final class UpdateCommand implements Callable<Integer> {
 
     private String sentence(Group group) {
         var shown = ShortNames.of(group.getName());
-        if (waiting.dryRun()) {
+        if (options.dryRun()) {
             return shown + " can be changed. Nothing was changed.";
         }
         var waits = group.getStatus().getPendingRestartList();

@@ -3,6 +3,7 @@ package io.fci.cli.option;
 import com.google.protobuf.Duration;
 import io.fci.cli.output.DurationText;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Why and for how long, of maintenance and locks.
@@ -14,22 +15,19 @@ public final class HoldTerms {
     @Option(names = "--for", paramLabel = "TIME", description = "It ends by itself after this long (30m, 2h). Default: never.")
     private String length;
 
-    @Option(names = "--dry-run", description = "Check, and change nothing.")
-    private boolean dryRun;
-
-    @Option(names = "--request-id", paramLabel = "UUID", defaultValue = "", description = "Of an earlier call that got no answer: it is done once.")
-    private String requestId;
+    @Mixin
+    private RequestOptions request;
 
     public String reason() {
         return reason;
     }
 
     public boolean dryRun() {
-        return dryRun;
+        return request.dryRun();
     }
 
     public String requestId() {
-        return requestId;
+        return request.requestId();
     }
 
     public Optional<Duration> duration() {

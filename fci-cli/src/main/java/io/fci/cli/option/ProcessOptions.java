@@ -36,7 +36,7 @@ public final class ProcessOptions {
     @Option(names = "--notify", description = "The processes say themselves when they are ready, by sd_notify as under systemd with Type=notify.")
     private boolean notify;
 
-    @Option(names = "--watchdog", paramLabel = "TIME", converter = Waiting.Time.class, description = "With --notify: they have failed when they do not say WATCHDOG=1 for so long, like 30s.")
+    @Option(names = "--watchdog", paramLabel = "TIME", converter = DurationConverter.class, description = "With --notify: they have failed when they do not say WATCHDOG=1 for so long, like 30s.")
     private Duration watchdog;
 
     @Option(names = "--forking", description = "The processes go to the background, as under systemd with Type=forking.")
@@ -66,10 +66,10 @@ public final class ProcessOptions {
     @Option(names = "--stop-signal", paramLabel = "SIGNAL", description = "Signal that asks the processes to end, like SIGQUIT. Default: SIGTERM.")
     private String stopSignal = "";
 
-    @Option(names = "--start-timeout", paramLabel = "TIME", converter = Waiting.Time.class, description = "How long a start may take, like 15m. Allow for the crash recovery of a database. Default: 60s.")
+    @Option(names = "--start-timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "How long a start may take, like 15m. Allow for the crash recovery of a database. Default: 60s.")
     private Duration startTimeout;
 
-    @Option(names = "--stop-timeout", paramLabel = "TIME", converter = Waiting.Time.class, description = "How long they may take to end before they are killed, like 5m. Default: 60s.")
+    @Option(names = "--stop-timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "How long they may take to end before they are killed, like 5m. Default: 60s.")
     private Duration stopTimeout;
 
     public boolean isGiven() {

@@ -1,6 +1,7 @@
 package io.fci.cli.option;
 
 import io.fci.cli.output.DurationText;
+import io.fci.cli.output.Output;
 import io.fci.cli.output.Output.Format;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.SlowStops;
@@ -11,55 +12,66 @@ import io.fci.v1.Operation;
 import io.fci.v1.Step;
 import java.time.Duration;
 import java.util.Locale;
-import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Options of every command that changes something, and the wait for what it set off: step by step as the cluster tells them.
-public final class Waiting {
-    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = Time.class, description = "How long to wait for the operation (500ms, 30s, 2m). Default: ${DEFAULT-VALUE}. It goes on afterwards.")
+/// Options of every command that can start an operation, and the wait for that operation.
+public final class OperationOptions {
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class, description = "How long to wait for the operation (500ms, 30s, 2m). Default: ${DEFAULT-VALUE}. It goes on afterwards.")
     private Duration timeout;
 
     @Option(names = "--no-wait", description = "Return when it is committed, not when it is done.")
     private boolean noWait;
 
-    @Option(names = "--dry-run", description = "Check, and tell what would be answered; change nothing.")
-    private boolean dryRun;
-
-    @Option(names = "--request-id", paramLabel = "ID", defaultValue = "", description = "Do it once, however often this is asked: a repeated id gets the first answer.")
-    private String requestId;
+    @Mixin
+    private RequestOptions request;
 
     private int shown;
 
+    public FciClient open() {
+        return connection.open();
+    }
+
+    public Format format() {
+        return output.format();
+    }
+
     public boolean dryRun() {
-        return dryRun;
+        return request.dryRun();
     }
 
     public boolean waits() {
-        return !dryRun && !noWait;
+        return !dryRun() && !noWait;
     }
 
     public String requestId() {
-        return requestId;
+        return request.requestId();
     }
 
     /// Waits unless told not to.
     ///
     /// @return the operation as it was last seen
-    public Operation follow(FciClient client, OperationHandle handle, Terminal terminal, Format format) {
+    public Operation follow(FciClient client, OperationHandle handle, Terminal terminal) {
         if (!waits()) {
             return handle.operation();
         }
-        showSteps(handle.operation(), terminal, format);
-        if (format != Format.TABLE || handle.ended()) {
+        showSteps(handle.operation(), terminal);
+        if (format() != Format.TABLE || handle.ended()) {
             return handle.await(timeout);
         }
         try (var _ = SlowStops.of(client, terminal, handle.operation())) {
-            return handle.await(timeout, operation -> showSteps(operation, terminal, format));
+            return handle.await(timeout, operation -> showSteps(operation, terminal));
         }
     }
 
-    private void showSteps(Operation operation, Terminal terminal, Format format) {
-        if (format != Format.TABLE) {
+    private void showSteps(Operation operation, Terminal terminal) {
+        if (format() != Format.TABLE) {
             return;
         }
         for (var step : operation.getStepsList().subList(Math.min(shown, operation.getStepsCount()),
@@ -76,16 +88,5 @@ public final class Waiting {
         var line = "  %s%-10s  %-16s  %-8s  %s".formatted(terminal.mark(!failed), action, step.getTarget(), node,
                 DurationText.exact(step.getElapsed()));
         return failed ? line + "  " + step.getFailure().getMessage() : line;
-    }
-
-    public static final class Time implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String value) {
-            try {
-                return DurationText.parse(value);
-            } catch (IllegalArgumentException e) {
-                throw new picocli.CommandLine.TypeConversionException(e.getMessage());
-            }
-        }
     }
 }
