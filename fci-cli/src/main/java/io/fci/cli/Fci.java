@@ -1,28 +1,8 @@
 package io.fci.cli;
 
-import io.fci.cli.command.ClearCommand;
-import io.fci.cli.command.CreateCommand;
-import io.fci.cli.command.DeleteCommand;
-import io.fci.cli.command.DrainCommand;
-import io.fci.cli.command.ExplainCommand;
-import io.fci.cli.command.GetCommand;
-import io.fci.cli.command.HistoryCommand;
-import io.fci.cli.command.HostsCommand;
-import io.fci.cli.command.LockCommand;
-import io.fci.cli.command.LogsCommand;
-import io.fci.cli.command.MaintenanceCommand;
-import io.fci.cli.command.MoveCommand;
-import io.fci.cli.command.NetworkCommand;
-import io.fci.cli.command.NodeCommand;
-import io.fci.cli.command.OfflineCommand;
-import io.fci.cli.command.OnlineCommand;
-import io.fci.cli.command.RenameCommand;
-import io.fci.cli.command.ResourceCommand;
-import io.fci.cli.command.ResumeCommand;
-import io.fci.cli.command.SimulateCommand;
+import io.fci.cli.command.CompletionCommand;
+import io.fci.cli.command.HelpCommand;
 import io.fci.cli.command.StatusCommand;
-import io.fci.cli.command.UpdateCommand;
-import io.fci.cli.command.ValidateGroupCommand;
 import io.fci.cli.option.ShellWords;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Terminal;
@@ -40,22 +20,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The command itself: what there is to do, and how every failure ends.
-@Command(name = "fci", description = "Looks at a failover cluster and tells it what to do.", synopsisSubcommandLabel = "COMMAND", footerHeading = "%nExit codes:%n", footer = ExitCode.HELP, mixinStandardHelpOptions = true, versionProvider = VersionCommand.class)
+@Command(name = "fci", description = "Manage an FCI high-availability cluster.", synopsisSubcommandLabel = "COMMAND",
+        mixinStandardHelpOptions = true, versionProvider = VersionCommand.class,
+        footer = {"  fci status", "  fci create web --ip 10.77.0.50/24 --unit nginx"})
 public final class Fci implements Runnable {
-    /// In the order of the help.
-    private static final List<Class<?>> COMMANDS = List.of(StatusCommand.class, GetCommand.class, CreateCommand.class,
-            UpdateCommand.class, ValidateGroupCommand.class, MoveCommand.class, OnlineCommand.class,
-            OfflineCommand.class, RenameCommand.class, DeleteCommand.class, DrainCommand.class, ResumeCommand.class,
-            ExplainCommand.class, ResourceCommand.class, SimulateCommand.class, HistoryCommand.class,
-            LogsCommand.class, ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class,
-            LockCommand.Off.class, HostsCommand.class, NetworkCommand.class, NodeCommand.class, VersionCommand.class);
-
     /// Options whose value is a command line.
     private static final Set<String> COMMANDS_OF_OTHERS = Set.of("--process", "--check", "--stop-command");
 
@@ -91,19 +64,8 @@ public final class Fci implements Runnable {
     public static CommandLine line(Terminal terminal, String... args) {
         var line = new CommandLine(new Fci(), new Verbs(terminal));
         meant(args).forEach(line::addSubcommand);
-        line.getSubcommands().values().forEach(
-                command -> command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, Fci::options));
+        HelpLayout.apply(line);
         return line;
-    }
-
-    /// What is said of one command alone comes before what holds for all of them.
-    private static String options(CommandLine.Help help) {
-        var own = help.optionListGroupSections();
-        return own.isEmpty()
-                ? help.optionList()
-                : own + "%nFurther:%n".formatted()
-                        + help.optionListExcludingGroups(help.commandSpec().options().stream()
-                                .filter(option -> option.group() == null && !option.hidden()).toList());
     }
 
     public static int execute(Terminal terminal, String... args) {
@@ -147,11 +109,13 @@ public final class Fci implements Runnable {
         return line.execute(args);
     }
 
-    /// The command that is named, or all, for whoever asks for help or mistypes: to learn the options of all takes a third of a second.
+    /// Only the named command if that is enough, because loading the options of all takes a third of a second.
     private static List<Class<?>> meant(String... args) {
-        return COMMANDS.stream()
-                .filter(type -> args.length > 0 && type.getAnnotation(Command.class).name().equals(args[0]))
-                .findFirst().<List<Class<?>>>map(List::of).orElse(COMMANDS);
+        var all = CommandGroup.allCommands();
+        return all.stream()
+                .filter(type -> args.length > 0 && CommandGroup.nameOf(type).equals(args[0]))
+                .filter(type -> type != HelpCommand.class && type != CompletionCommand.class)
+                .findFirst().<List<Class<?>>>map(List::of).orElse(all);
     }
 
     @Override

@@ -29,28 +29,30 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /// `fci create`: the classic instance in one step, from its addresses to what clients use.
-@Command(name = "create", customSynopsis = {"fci create NAME [OPTION]...", "       fci create -f FILE [OPTION]...",
-        ""}, description = {"Creates a failover cluster instance and brings it online.", "",
-                "  fci create orders --ip 10.77.0.50/24 --name orders.fci.test \\",
-                "    --user nobody --check http:8080/ --process \\",
-                "  '/usr/bin/python3 -m http.server 8080 --directory /usr/share/common-licenses'",
-                ""}, mixinStandardHelpOptions = true, sortOptions = false)
+@Command(name = "create", customSynopsis = {"fci create NAME [OPTION]...", "       fci create -f FILE [OPTION]...", ""},
+        mixinStandardHelpOptions = true, sortOptions = false, description = "Create a group and bring it online.",
+        footer = {
+            "  fci create orders --ip 10.77.0.50/24 --name orders.fci.test \\",
+            "    --user nobody --check http:8080/ --process \\",
+            "    '/usr/bin/python3 -m http.server 8080 --directory /usr/share/doc'",
+            "  fci create web --ip 10.77.0.51/24 --unit nginx",
+            "  fci create -f orders.yaml"})
 public final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private OperationOptions options;
 
-    @ArgGroup(validate = false, order = 1, heading = "%nWhat clients reach it under:%n")
+    @ArgGroup(validate = false, order = 1, heading = "%nVirtual IPs and DNS names:%n")
     private ReachOptions reach = new ReachOptions();
 
-    @ArgGroup(validate = false, order = 2, heading = "%nWhat it runs:%n")
+    @ArgGroup(validate = false, order = 2, heading = "%nServices:%n")
     private ProcessOptions processes = new ProcessOptions();
 
-    @ArgGroup(validate = false, order = 3, heading = "%nHow much each of its processes may take:%n")
+    @ArgGroup(validate = false, order = 3, heading = "%nProcess limits:%n")
     private LimitOptions limits = new LimitOptions();
 
-    @ArgGroup(validate = false, order = 4, heading = "%nWhere it runs:%n")
+    @ArgGroup(validate = false, order = 4, heading = "%nPlacement:%n")
     private PlacementOptions placement = new PlacementOptions();
 
     @CommandLine.Spec
@@ -59,14 +61,16 @@ public final class CreateCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the group.")
     private String name;
 
-    @Option(names = {"-f",
-            "--file"}, paramLabel = "FILE", description = "The group as YAML or JSON, instead of a name and what describes it here; fci validate-group looks at it first.")
+    @Option(names = {"-f", "--file"}, paramLabel = "FILE",
+            description = "Read the group from a YAML or JSON file instead of NAME and options. Use 'fci"
+                    + " validate-group' to check the file first.")
     private Path file;
 
-    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is, for people.")
+    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "",
+            description = "Free-form description of the group.")
     private String description;
 
-    @Option(names = "--offline", description = "Create it, but do not start it.")
+    @Option(names = "--offline", description = "Create the group without starting it.")
     private boolean offline;
 
     CreateCommand(Terminal terminal) {

@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci delete`.
-@Command(name = "delete", description = "Deletes a group that is offline.", mixinStandardHelpOptions = true)
+@Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete an offline group.",
+        footer = {
+            "  fci delete orders",
+            "  fci delete orders --force"})
 public final class DeleteCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -23,7 +26,7 @@ public final class DeleteCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Option(names = "--force", description = "Take it offline first.")
+    @Option(names = "--force", description = "Take the group offline first.")
     private boolean force;
 
     DeleteCommand(Terminal terminal) {

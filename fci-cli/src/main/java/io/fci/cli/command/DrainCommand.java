@@ -14,30 +14,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci drain`.
-@Command(name = "drain", description = "Moves all groups away from a node and keeps new ones out, until fci resume NODE.", mixinStandardHelpOptions = true)
+@Command(name = "drain", mixinStandardHelpOptions = true,
+        description = {
+            "Move all groups off a node and keep new ones away.",
+            "The node stays drained until you run 'fci resume NODE'."},
+        footer = {
+            "  fci drain n1 --comment 'kernel upgrade'",
+            "  fci drain n1 --to n2 --dry-run"})
 public final class DrainCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private OperationOptions options;
 
-    @Parameters(paramLabel = "NODE", description = "The node to empty.")
+    @Parameters(paramLabel = "NODE", description = "Node to drain.")
     private String node;
 
-    @Option(names = {"-c",
-            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "Why; shown wherever the node is.")
+    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
+            description = "Reason for the drain, shown with the node's status.")
     private String reason;
 
-    @Option(names = "--to", paramLabel = "NODE", defaultValue = "", description = "Where its groups go. Default: each where it goes best.")
+    @Option(names = "--to", paramLabel = "NODE", defaultValue = "",
+            description = "Move all groups to this node. Default: the best node for each group.")
     private String target;
 
-    @Option(names = "--keep-groups", description = "Only keep new groups out: what runs there stays.")
+    @Option(names = "--keep-groups", description = "Only keep new groups away; leave running groups on the node.")
     private boolean keepGroups;
 
-    @Option(names = "--force", description = "Stop groups that have nowhere to go; they wait until a node may run them.")
+    @Option(names = "--force",
+            description = "Stop groups that no other node can run. They restart when a node becomes eligible.")
     private boolean force;
 
-    @Option(names = "--parallel", paramLabel = "N", defaultValue = "4", description = "How many groups move at once. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--parallel", paramLabel = "N", defaultValue = "4",
+            description = "Maximum number of concurrent moves. Default: ${DEFAULT-VALUE}.")
     private int parallel;
 
     DrainCommand(Terminal terminal) {

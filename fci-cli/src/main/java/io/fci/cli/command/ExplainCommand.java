@@ -19,7 +19,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci explain`.
-@Command(name = "explain", aliases = "why", description = "Says why a group is as it is, what speaks for and against each node, and what happens next.", mixinStandardHelpOptions = true)
+@Command(name = "explain", aliases = "why", mixinStandardHelpOptions = true,
+        description = {
+            "Explain the state of a group.",
+            "Shows why each node can or cannot run the group, and what FCI will do next."},
+        footer = "  fci explain orders")
 public final class ExplainCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -32,7 +36,8 @@ public final class ExplainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Option(names = "--local", description = "What the asked node knows, at once; works without a majority.")
+    @Option(names = "--local",
+            description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
     ExplainCommand(Terminal terminal) {

@@ -23,8 +23,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci get`: objects as they are.
-@Command(name = "get", description = "Prints groups, nodes or operations.", mixinStandardHelpOptions = true, footer = {
-        "", "  fci get groups", "  fci get node n1 -o json"})
+@Command(name = "get", mixinStandardHelpOptions = true, description = "List groups, nodes or operations.",
+        footer = {
+            "  fci get groups",
+            "  fci get node n1 -o json"})
 public final class GetCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -34,13 +36,15 @@ public final class GetCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(index = "0", paramLabel = "KIND", description = "groups, nodes or operations.")
+    @Parameters(index = "0", paramLabel = "KIND", description = "Type of object: groups, nodes or operations.")
     private String kind;
 
-    @Parameters(index = "1..*", paramLabel = "NAME", description = "Only these; without, all.")
+    @Parameters(index = "1..*", paramLabel = "NAME", description = "Objects to show. Default: all.")
     private List<String> names = List.of();
 
-    @Option(names = "--hide-secrets", description = "With -o json: without the values that are called like secrets, which a backup needs.")
+    @Option(names = "--hide-secrets",
+            description = "With -o json, hide values whose names look like secrets. Do not use this for a backup,"
+                    + " which needs them.")
     private boolean hideSecrets;
 
     @CommandLine.Spec

@@ -31,7 +31,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci history`.
-@Command(name = "history", description = "Tells what happened, oldest first: events as sentences, and each change of owner with its steps and how long they took.", mixinStandardHelpOptions = true)
+@Command(name = "history", mixinStandardHelpOptions = true,
+        description = {
+            "List events, oldest first.",
+            "Each change of owner is shown with its steps and their durations."},
+        footer = {
+            "  fci history orders --since 2h",
+            "  fci history nodes/n1 --severity warning"})
 public final class HistoryCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss.SSS", Locale.ROOT)
             .withZone(ZoneId.systemDefault());
@@ -47,13 +53,16 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(arity = "0..1", paramLabel = "GROUP", defaultValue = "", description = "Only this group, or this node as nodes/NODE. Default: everything.")
+    @Parameters(arity = "0..1", paramLabel = "GROUP", defaultValue = "",
+            description = "Show only this group, or a node given as nodes/NODE. Default: all events.")
     private String subject;
 
-    @Option(names = "--since", paramLabel = "TIME", converter = DurationConverter.class, description = "Not older than this (10m, 2h).")
+    @Option(names = "--since", paramLabel = "TIME", converter = DurationConverter.class,
+            description = "Show only events newer than this, such as 10m or 2h.")
     private Duration since;
 
-    @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "info", description = "At least info, warning, error or critical. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "info",
+            description = "Minimum severity: info, warning, error or critical. Default: ${DEFAULT-VALUE}.")
     private Level severity;
 
     private enum Level {

@@ -14,7 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `fci hosts`: for places without DNS.
-@Command(name = "hosts", description = "Prints the names and addresses of all instances as a block for /etc/hosts. Addresses stay the same wherever an instance runs, so the block changes only with the configuration.", mixinStandardHelpOptions = true)
+@Command(name = "hosts", mixinStandardHelpOptions = true,
+        description = {
+            "Print service names and addresses in /etc/hosts format.",
+            "Virtual IPs move with their groups, so the entries change only when the configuration does."},
+        footer = "  fci hosts >> /etc/hosts")
 public final class HostsCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -27,7 +27,7 @@ public abstract sealed class LockCommand implements Callable<Integer> {
     @Mixin
     private HoldTerms terms;
 
-    @Parameters(paramLabel = "GROUP/RESOURCE", description = "The resource.")
+    @Parameters(paramLabel = "GROUP/RESOURCE", description = "Name of the resource.")
     private String resource;
 
     private LockCommand(Terminal terminal, boolean on) {
@@ -35,14 +35,19 @@ public abstract sealed class LockCommand implements Callable<Integer> {
         this.on = on;
     }
 
-    @Command(name = "lock", description = "Nobody may start, stop, move, change or delete a resource or its group, as during a backup. The cluster still restarts what fails and takes over from a lost node.")
+    @Command(name = "lock",
+            description = {
+                "Protect a resource from operator actions, such as during a backup.",
+                "Operators cannot start, stop, move, change or delete the resource or its group. FCI still"
+                        + " restarts failed resources and fails over when a node is lost."},
+            footer = "  fci lock orders/process --for 2h --comment backup")
     public static final class On extends LockCommand {
         On(Terminal terminal) {
             super(terminal, true);
         }
     }
 
-    @Command(name = "unlock", description = "Ends a lock.")
+    @Command(name = "unlock", description = "Remove the lock from a resource.", footer = "  fci unlock orders/process")
     public static final class Off extends LockCommand {
         Off(Terminal terminal) {
             super(terminal, false);

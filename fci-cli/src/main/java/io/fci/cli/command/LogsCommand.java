@@ -28,7 +28,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// `fci logs`.
-@Command(name = "logs", description = "Shows what the processes of a group printed, on every node where they ran; what was printed last is at the end.", mixinStandardHelpOptions = true)
+@Command(name = "logs", mixinStandardHelpOptions = true,
+        description = {
+            "Show the output of a group's processes.",
+            "Collects output from every node where the processes ran, and prints the newest last."},
+        footer = {
+            "  fci logs orders",
+            "  fci logs orders/process --follow --lines 20"})
 public final class LogsCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT)
             .withZone(ZoneId.systemDefault());
@@ -44,24 +50,24 @@ public final class LogsCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "GROUP[/RESOURCE]", description = "All processes of a group, or one.")
+    @Parameters(paramLabel = "GROUP[/RESOURCE]", description = "A group, or one of its resources.")
     private String name;
 
-    @Option(names = {"-f",
-            "--follow"}, description = "Go on with what is printed from now on, wherever the group is, until interrupted.")
+    @Option(names = {"-f", "--follow"}, description = "Print new output until interrupted, also after the group moves.")
     private boolean follow;
 
-    @Option(names = {"-n",
-            "--lines"}, paramLabel = "LINES", defaultValue = "100", description = "Most lines of each process on each node to begin with. Default: ${DEFAULT-VALUE}.")
+    @Option(names = {"-n", "--lines"}, paramLabel = "LINES", defaultValue = "100",
+            description = "Maximum number of earlier lines per process and node. Default: ${DEFAULT-VALUE}.")
     private int lines;
 
-    @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Only what was printed on this node.")
+    @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Show only output from this node.")
     private String node;
 
-    @Option(names = "--local", description = "Works without a majority.")
+    @Option(names = "--local",
+            description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
-    @Option(names = "--show-secrets", description = "Also the values of the group that are called like secrets.")
+    @Option(names = "--show-secrets", description = "Do not mask configured values whose names look like secrets.")
     private boolean showSecrets;
 
     private String shown = "";

@@ -17,7 +17,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci maintenance`.
-@Command(name = "maintenance", description = "While it lasts, the health of a group, a resource or everything on a node is not looked at: what ends stays ended. A lost node is taken over all the same.", mixinStandardHelpOptions = true)
+@Command(name = "maintenance", mixinStandardHelpOptions = true,
+        description = {
+            "Suspend health monitoring of a group, a resource or a node.",
+            "Resources that exit are not restarted. A node failure still triggers failover."},
+        footer = {
+            "  fci maintenance orders --for 30m --comment 'schema migration'",
+            "  fci maintenance orders --off"})
 public final class MaintenanceCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -33,7 +39,7 @@ public final class MaintenanceCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "GROUP, GROUP/RESOURCE or nodes/NODE.")
     private String name;
 
-    @Option(names = "--off", description = "It is over: everything is checked at once.")
+    @Option(names = "--off", description = "End maintenance and check all affected resources immediately.")
     private boolean off;
 
     MaintenanceCommand(Terminal terminal) {

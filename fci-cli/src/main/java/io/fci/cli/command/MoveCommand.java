@@ -15,7 +15,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci move`.
-@Command(name = "move", description = "Moves a group to another node, once; it leaves no preference behind.", mixinStandardHelpOptions = true)
+@Command(name = "move", mixinStandardHelpOptions = true,
+        description = {
+            "Move a group to another node (a planned switchover).",
+            "The move does not change the group's preferred nodes."},
+        footer = {
+            "  fci move orders",
+            "  fci move orders n2 --from n1"})
 public final class MoveCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -25,13 +31,15 @@ public final class MoveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", defaultValue = "", description = "Where to. Default: the best other node.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", defaultValue = "",
+            description = "Target node. Default: the best other node.")
     private String node;
 
-    @Option(names = "--from", paramLabel = "NODE", defaultValue = "", description = "Only if it is still on this node.")
+    @Option(names = "--from", paramLabel = "NODE", defaultValue = "",
+            description = "Move the group only if this node still owns it.")
     private String from;
 
-    @Option(names = "--preempt", description = "Replace an operation of the group that is running.")
+    @Option(names = "--preempt", description = "Replace an operation that is in progress on the group.")
     private boolean preempt;
 
     MoveCommand(Terminal terminal) {

@@ -5,8 +5,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
 /// `fci network`: what addresses can be put where.
-@Command(name = "network", description = "The networks that nodes are in, as the nodes tell them.", subcommands = {
-        NetworkListCommand.class}, synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true)
+@Command(name = "network", subcommands = {NetworkListCommand.class}, synopsisSubcommandLabel = "COMMAND",
+        mixinStandardHelpOptions = true, description = "Inspect the networks that nodes are connected to.",
+        footer = "  fci network list")
 public final class NetworkCommand implements Runnable {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;

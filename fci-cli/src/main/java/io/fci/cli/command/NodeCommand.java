@@ -5,10 +5,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
 /// `fci node`: what is done with one machine.
-@Command(name = "node", description = "Fencing of a node: its devices, turning it off, and saying that it is off. Removing it.", subcommands = {
-        NodeFencingCommand.class, NodeFenceCommand.class,
-        NodeConfirmDownCommand.class,
-        NodeRemoveCommand.class}, synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true)
+@Command(name = "node",
+        subcommands = {NodeFencingCommand.class, NodeFenceCommand.class, NodeConfirmDownCommand.class, NodeRemoveCommand.class},
+        synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true,
+        description = "Configure fencing (STONITH), fence a node, or confirm that it is down.",
+        footer = {
+            "  fci node fencing n1",
+            "  fci node fence n1"})
 public final class NodeCommand implements Runnable {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;

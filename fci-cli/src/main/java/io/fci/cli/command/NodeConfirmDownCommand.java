@@ -17,21 +17,29 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci node confirm-down`.
-@Command(name = "confirm-down", description = "States that somebody has seen that a lost node is off. Groups that wait for it start elsewhere: if it is not off, two machines run them.", mixinStandardHelpOptions = true)
+@Command(name = "confirm-down", mixinStandardHelpOptions = true,
+        description = {
+            "Declare that a lost node is powered off.",
+            "Groups that are waiting for the node start elsewhere. FCI cannot verify the confirmation: if"
+                    + " the node is still running, the result is split-brain, which can corrupt shared data."},
+        footer = {
+            "  fci node confirm-down n1 --comment 'power cable removed'",
+            "  fci node confirm-down n1 --confirm n1"})
 final class NodeConfirmDownCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private OperationOptions options;
 
-    @Parameters(paramLabel = "NODE", description = "The node that was seen to be off.")
+    @Parameters(paramLabel = "NODE", description = "Node that you have verified to be powered off.")
     private String node;
 
-    @Option(names = "--confirm", paramLabel = "NODE", defaultValue = "", description = "The same name again. Default: it is asked for.")
+    @Option(names = "--confirm", paramLabel = "NODE", defaultValue = "",
+            description = "Repeat the node's name to skip the confirmation prompt.")
     private String confirm;
 
-    @Option(names = {"-c",
-            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "How it was checked; kept.")
+    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
+            description = "How you verified that the node is off. Stored with the confirmation.")
     private String comment;
 
     NodeConfirmDownCommand(Terminal terminal) {

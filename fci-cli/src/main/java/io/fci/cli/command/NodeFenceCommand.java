@@ -15,21 +15,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci node fence`.
-@Command(name = "fence", description = "Turns a node off through its fencing devices, whatever it runs; other nodes take its groups.", mixinStandardHelpOptions = true)
+@Command(name = "fence", mixinStandardHelpOptions = true,
+        description = {
+            "Power off a node through its fencing devices.",
+            "The node is powered off even if it runs groups, which then fail over to other nodes."},
+        footer = "  fci node fence n1 --comment 'node hangs'")
 final class NodeFenceCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private OperationOptions options;
 
-    @Parameters(paramLabel = "NODE", description = "The node to turn off.")
+    @Parameters(paramLabel = "NODE", description = "Node to power off.")
     private String node;
 
-    @Option(names = {"-c",
-            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "Why; kept with the operation.")
+    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
+            description = "Reason for fencing, stored with the operation.")
     private String comment;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
 
     NodeFenceCommand(Terminal terminal) {

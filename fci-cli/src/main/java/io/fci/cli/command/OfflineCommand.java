@@ -12,7 +12,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci offline`.
-@Command(name = "offline", description = "Takes a group offline; it stays offline until it is brought online.", mixinStandardHelpOptions = true)
+@Command(name = "offline", mixinStandardHelpOptions = true, description = "Stop a group and keep it offline.",
+        footer = "  fci offline orders")
 public final class OfflineCommand implements Callable<Integer> {
     private final Terminal terminal;
 

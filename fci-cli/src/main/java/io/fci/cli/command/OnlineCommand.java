@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci online`.
-@Command(name = "online", description = "Brings a group online.", mixinStandardHelpOptions = true)
+@Command(name = "online", mixinStandardHelpOptions = true, description = "Start a group and keep it online.",
+        footer = {
+            "  fci online orders",
+            "  fci online orders --node n2"})
 public final class OnlineCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -24,7 +27,8 @@ public final class OnlineCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Where. Default: the cluster decides.")
+    @Option(names = "--node", paramLabel = "NODE", defaultValue = "",
+            description = "Start the group on this node. Default: the best eligible node.")
     private String node;
 
     OnlineCommand(Terminal terminal) {

@@ -11,17 +11,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci rename`.
-@Command(name = "rename", description = "Gives a group that is offline another name. Everything else of it stays; what it did before stays on record under its former name.", mixinStandardHelpOptions = true)
+@Command(name = "rename", mixinStandardHelpOptions = true,
+        description = {
+            "Rename an offline group.",
+            "The configuration is unchanged. Earlier events remain under the old name."},
+        footer = "  fci rename orders orders-eu")
 public final class RenameCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private ConnectionOptions connection;
 
-    @Parameters(index = "0", paramLabel = "GROUP", description = "What it is called now.")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "Current name of the group.")
     private String group;
 
-    @Parameters(index = "1", paramLabel = "NAME", description = "What it is called from then on.")
+    @Parameters(index = "1", paramLabel = "NAME", description = "New name of the group.")
     private String name;
 
     @Mixin

@@ -23,7 +23,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci resource types`.
-@Command(name = "types", description = "Lists what can be a resource, and which nodes have which OCF agents; or shows what one agent says of itself.", mixinStandardHelpOptions = true)
+@Command(name = "types", mixinStandardHelpOptions = true,
+        description = {
+            "List resource types and OCF agents, or describe one agent.",
+            "The list shows which nodes have each agent."},
+        footer = {
+            "  fci resource types",
+            "  fci resource types heartbeat:pgsql"})
 final class ResourceTypesCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -33,7 +39,8 @@ final class ResourceTypesCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "AGENT", arity = "0..1", defaultValue = "", description = "An OCF agent, like heartbeat:pgsql.")
+    @Parameters(paramLabel = "AGENT", arity = "0..1", defaultValue = "",
+            description = "OCF agent whose parameters and actions to show, such as heartbeat:pgsql.")
     private String agent;
 
     ResourceTypesCommand(Terminal terminal) {

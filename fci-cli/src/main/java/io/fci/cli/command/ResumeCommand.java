@@ -12,17 +12,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci resume`.
-@Command(name = "resume", description = "Lets a drained node take groups again.", mixinStandardHelpOptions = true)
+@Command(name = "resume", mixinStandardHelpOptions = true, description = "Let a drained node run groups again.",
+        footer = {
+            "  fci resume n1",
+            "  fci resume n1 --failback"})
 public final class ResumeCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private ConnectionOptions connection;
 
-    @Parameters(paramLabel = "NODE", description = "The node that was drained.")
+    @Parameters(paramLabel = "NODE", description = "Node to resume.")
     private String node;
 
-    @Option(names = "--failback", description = "Move back at once what the drain moved away.")
+    @Option(names = "--failback", description = "Immediately move back the groups that the drain moved away.")
     private boolean failback;
 
     @Mixin

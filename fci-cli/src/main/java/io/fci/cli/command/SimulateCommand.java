@@ -20,7 +20,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /// `fci simulate`.
-@Command(name = "simulate", description = "Says what the cluster would do if all of this happened together. Changes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "simulate", mixinStandardHelpOptions = true,
+        description = {
+            "Predict the result of failures or drains without changing anything.",
+            "All given incidents are assumed to happen at the same time."},
+        footer = {
+            "  fci simulate --kill n1",
+            "  fci simulate --drain n2 --fail orders/process"})
 public final class SimulateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -33,16 +39,19 @@ public final class SimulateCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = "--kill", paramLabel = "NODE", split = ",", description = "These nodes are lost, with commas between.")
+    @Option(names = "--kill", paramLabel = "NODE", split = ",", description = "Comma-separated nodes that fail.")
     private List<String> lost = new ArrayList<>();
 
-    @Option(names = "--drain", paramLabel = "NODE", split = ",", description = "These are drained.")
+    @Option(names = "--drain", paramLabel = "NODE", split = ",",
+            description = "Comma-separated nodes that are drained.")
     private List<String> drained = new ArrayList<>();
 
-    @Option(names = "--return", paramLabel = "NODE", split = ",", description = "These come back, or are resumed.")
+    @Option(names = "--return", paramLabel = "NODE", split = ",",
+            description = "Comma-separated nodes that rejoin or are resumed.")
     private List<String> returned = new ArrayList<>();
 
-    @Option(names = "--fail", paramLabel = "GROUP/RESOURCE", split = ",", description = "These resources fail, and every restart where they are, too.")
+    @Option(names = "--fail", paramLabel = "GROUP/RESOURCE", split = ",",
+            description = "Comma-separated resources that fail, including every restart on their current node.")
     private List<String> failed = new ArrayList<>();
 
     SimulateCommand(Terminal terminal) {

@@ -26,7 +26,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci status`: one screen. Answers from one node's memory when there is no majority, and says so.
-@Command(name = "status", description = "Shows the cluster on one screen.", mixinStandardHelpOptions = true)
+@Command(name = "status", mixinStandardHelpOptions = true,
+        description = "Show nodes, groups and problems on one screen.",
+        footer = {
+            "  fci status",
+            "  fci status orders --watch"})
 public final class StatusCommand implements Callable<Integer> {
     /// Short, because the next best answer is at hand.
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -45,13 +49,14 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private Output output = new Output();
 
-    @Parameters(arity = "0..*", paramLabel = "GROUP", description = "Only these, with their resources.")
+    @Parameters(arity = "0..*", paramLabel = "GROUP", description = "Show only these groups, with their resources.")
     private List<String> names = List.of();
 
-    @Option(names = {"-w", "--watch"}, description = "Again at each change, until interrupted.")
+    @Option(names = {"-w", "--watch"}, description = "Refresh on every change until interrupted.")
     private boolean watch;
 
-    @Option(names = "--local", description = "What the asked node knows, at once; works without a majority.")
+    @Option(names = "--local",
+            description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
     public StatusCommand(Terminal terminal) {

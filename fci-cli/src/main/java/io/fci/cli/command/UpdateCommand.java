@@ -19,25 +19,31 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `fci update`.
-@Command(name = "update", description = "Makes a group what a file says. What would restart or move it is refused unless you say how.", mixinStandardHelpOptions = true, footer = {
-        "",
-        "  fci get group orders -o json > orders.json    # then edit it",
-        "  fci update -f orders.json --dry-run",
-        "",
-        "A file with the etag of the group as it was read is refused when somebody else has changed the group since."})
+@Command(name = "update", mixinStandardHelpOptions = true,
+        description = {
+            "Update a group from a file.",
+            "A change that restarts or moves the group is rejected unless you pass --allow-disruption or"
+                    + " --defer. If the file contains an etag, the update is also rejected if the group has changed"
+                    + " since it was read."},
+        footer = {
+            "  fci get group orders -o json > orders.json    # then edit the file",
+            "  fci update -f orders.json --dry-run",
+            "  fci update -f orders.json --allow-disruption"})
 public final class UpdateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private OperationOptions options;
 
-    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE", description = "The group, as YAML or JSON.")
+    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE",
+            description = "Group definition in YAML or JSON.")
     private Path file;
 
-    @Option(names = "--allow-disruption", description = "Restart or move now what the change restarts or moves.")
+    @Option(names = "--allow-disruption",
+            description = "Restart resources or move the group now if the change requires it.")
     private boolean allowDisruption;
 
-    @Option(names = "--defer", description = "What would have to be restarted stays as it is until it is started next.")
+    @Option(names = "--defer", description = "Apply changes that need a restart when the resource next starts.")
     private boolean defer;
 
     UpdateCommand(Terminal terminal) {

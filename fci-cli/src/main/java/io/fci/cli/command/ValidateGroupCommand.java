@@ -17,7 +17,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `fci validate-group`.
-@Command(name = "validate-group", description = "Says everything that is wrong with a group before it is created or changed, and where it could run. Changes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "validate-group", mixinStandardHelpOptions = true,
+        description = {
+            "Report all errors in a group file without changing anything.",
+            "Also lists the nodes that could run the group."}, footer = "  fci validate-group -f orders.yaml")
 public final class ValidateGroupCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -27,7 +30,8 @@ public final class ValidateGroupCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE", description = "The group, as YAML or JSON.")
+    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE",
+            description = "Group definition in YAML or JSON.")
     private Path file;
 
     ValidateGroupCommand(Terminal terminal) {

@@ -7,16 +7,21 @@ import picocli.CommandLine.Option;
 
 /// How much each process of a new instance may take.
 public final class LimitOptions {
-    @Option(names = "--limit", paramLabel = "NAME=LIMIT", description = "Limit of each process, as systemd has it: nofile=65536, core=infinity, memlock=64M:1G. May be given again.")
+    @Option(names = "--limit", paramLabel = "NAME=LIMIT",
+            description = "Resource limit (rlimit) in systemd syntax, such as nofile=65536, core=infinity or"
+                    + " memlock=64M:1G. Repeatable.")
     private Map<String, String> limits = new TreeMap<>();
 
-    @Option(names = "--nice", paramLabel = "N", description = "How far they let others go first: -20 to 19. Default: 0.")
+    @Option(names = "--nice", paramLabel = "N",
+            description = "CPU scheduling priority (nice value), from -20 (highest) to 19. Default: 0.")
     private Integer nice;
 
-    @Option(names = "--memory-max", paramLabel = "BYTES", description = "Memory that each of them may have with all that it starts, like 2G.")
+    @Option(names = "--memory-max", paramLabel = "BYTES",
+            description = "Memory limit per resource, including child processes, such as 2G (cgroup memory.max).")
     private String memoryMax = "";
 
-    @Option(names = "--pids-max", paramLabel = "N", description = "How many processes and threads each of them may be.")
+    @Option(names = "--pids-max", paramLabel = "N",
+            description = "Maximum number of processes and threads per resource (cgroup pids.max).")
     private Integer pidsMax;
 
     void addTo(Process.Builder process) {

@@ -14,19 +14,27 @@ import io.fci.client.WaitTimedOutException;
 
 /// What scripts see. Stable: a number is never given another meaning.
 public enum ExitCode {
-    OK(0), OTHER(1), USAGE(2), NOT_FOUND(3), CONFLICT(4), PRECONDITION(5), UNAVAILABLE(6), DENIED(7), WAIT_TIMED_OUT(
-            8), OPERATION_FAILED(9);
-
-    public static final String HELP = """
-            0 done; 1 something else failed; 2 the command or the request is wrong; 3 not found;
-            4 conflict: exists already, changed meanwhile, an operation runs; 5 not possible in this state;
-            6 no node could answer, or no majority; 7 not permitted;
-            8 the wait is over but the operation goes on; 9 the operation failed""";
+    OK(0, "Success"),
+    OTHER(1, "Any other error"),
+    USAGE(2, "Invalid command or request"),
+    NOT_FOUND(3, "Not found"),
+    CONFLICT(4, "Conflict: exists, changed or busy"),
+    PRECONDITION(5, "Not possible in the current state"),
+    UNAVAILABLE(6, "No node reachable, or no quorum"),
+    DENIED(7, "Permission denied"),
+    WAIT_TIMED_OUT(8, "Timed out; the operation continues"),
+    OPERATION_FAILED(9, "The operation failed");
 
     private final int number;
+    private final String meaning;
 
-    ExitCode(int number) {
+    ExitCode(int number, String meaning) {
         this.number = number;
+        this.meaning = meaning;
+    }
+
+    public String meaning() {
+        return meaning;
     }
 
     public int number() {

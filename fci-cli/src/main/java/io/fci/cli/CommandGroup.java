@@ -1,0 +1,70 @@
+package io.fci.cli;
+
+import io.fci.cli.command.ClearCommand;
+import io.fci.cli.command.CompletionCommand;
+import io.fci.cli.command.CreateCommand;
+import io.fci.cli.command.DeleteCommand;
+import io.fci.cli.command.DrainCommand;
+import io.fci.cli.command.ExplainCommand;
+import io.fci.cli.command.GetCommand;
+import io.fci.cli.command.HelpCommand;
+import io.fci.cli.command.HistoryCommand;
+import io.fci.cli.command.HostsCommand;
+import io.fci.cli.command.LockCommand;
+import io.fci.cli.command.LogsCommand;
+import io.fci.cli.command.MaintenanceCommand;
+import io.fci.cli.command.MoveCommand;
+import io.fci.cli.command.NetworkCommand;
+import io.fci.cli.command.NodeCommand;
+import io.fci.cli.command.OfflineCommand;
+import io.fci.cli.command.OnlineCommand;
+import io.fci.cli.command.RenameCommand;
+import io.fci.cli.command.ResourceCommand;
+import io.fci.cli.command.ResumeCommand;
+import io.fci.cli.command.SimulateCommand;
+import io.fci.cli.command.StatusCommand;
+import io.fci.cli.command.UpdateCommand;
+import io.fci.cli.command.ValidateGroupCommand;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/// All top-level commands, grouped by task in the order of `fci --help`.
+enum CommandGroup {
+    INSPECT("Inspect"),
+    DEFINE("Define groups"),
+    CONTROL("Control groups"),
+    NODES("Manage nodes"),
+    OTHER("Other");
+
+    private final String title;
+
+    CommandGroup(String title) {
+        this.title = title;
+    }
+
+    String title() {
+        return title;
+    }
+
+    List<Class<?>> commands() {
+        return switch (this) {
+            case INSPECT -> List.of(StatusCommand.class, GetCommand.class, ExplainCommand.class, HistoryCommand.class,
+                    LogsCommand.class, SimulateCommand.class, NetworkCommand.class, HostsCommand.class);
+            case DEFINE -> List.of(CreateCommand.class, ValidateGroupCommand.class, UpdateCommand.class,
+                    RenameCommand.class, DeleteCommand.class);
+            case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
+                    ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
+            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class);
+            case OTHER -> List.of(HelpCommand.class, CompletionCommand.class, VersionCommand.class);
+        };
+    }
+
+    static List<Class<?>> allCommands() {
+        return Stream.of(values()).flatMap(group -> group.commands().stream()).toList();
+    }
+
+    static String nameOf(Class<?> command) {
+        return command.getAnnotation(Command.class).name();
+    }
+}
