@@ -44,15 +44,27 @@ class ManualTest {
         assertThat(missing).isEmpty();
     }
 
+    /// An option must be in its command's table row, or in a section that applies to that command.
     private static void missing(List<String> missing, String page, CommandSpec command) {
-        if (!page.contains("`" + command.qualifiedName()) && command.subcommands().isEmpty()) {
-            missing.add(command.qualifiedName());
+        var name = command.qualifiedName();
+        var row = page.lines().filter(Pattern.compile("^\\| `" + name + "[ `]").asPredicate())
+                .collect(Collectors.joining());
+        if (row.isEmpty() && command.subcommands().isEmpty()) {
+            missing.add(name);
         }
+        var documented = row + section(page, "Common options")
+                + (name.equals("fci create") ? section(page, "Create a group") : "");
         command.options().stream().filter(option -> !option.hidden()).flatMap(option -> Stream.of(option.names()))
-                .filter(name -> name.startsWith("--") && !WITHOUT_SAYING.contains(name) && !page.contains("`" + name))
-                .forEach(name -> missing.add(command.qualifiedName() + " " + name));
+                .filter(option -> option.startsWith("--") && !WITHOUT_SAYING.contains(option))
+                .filter(option -> !documented.contains("`" + option + "`"))
+                .forEach(option -> missing.add(name + " " + option));
         command.subcommands().values().stream().map(CommandLine::getCommandSpec)
                 .forEach(each -> missing(missing, page, each));
+    }
+
+    private static String section(String page, String heading) {
+        assertThat(page).contains("\n## " + heading + "\n");
+        return page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
     }
 
     @Test

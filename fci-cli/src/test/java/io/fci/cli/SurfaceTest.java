@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -48,8 +49,18 @@ class SurfaceTest {
         compare("messages.txt", lines);
     }
 
+    @Test
+    void everyProtoSourceFileIsChecked() throws IOException, DescriptorValidationException {
+        var root = Manual.ROOT.resolve("proto/src/main/proto");
+        try (var files = Files.walk(root)) {
+            var sources = files.map(file -> root.relativize(file).toString()).filter(name -> name.endsWith(".proto"));
+            assertThat(protoFiles()).filteredOn(file -> file.getPackage().startsWith("fci."))
+                    .extracting(FileDescriptor::getName).containsExactlyInAnyOrderElementsOf(sources.toList());
+        }
+    }
+
     /// Every file that the build compiled; protoc lists each after its imports.
-    private static Collection<FileDescriptor> protoFiles() throws Exception {
+    private static Collection<FileDescriptor> protoFiles() throws IOException, DescriptorValidationException {
         var files = new TreeMap<String, FileDescriptor>();
         try (var in = NodeProto.class.getResourceAsStream("/fci/v1/descriptors.pb")) {
             for (var file : FileDescriptorSet.parseFrom(in).getFileList()) {
