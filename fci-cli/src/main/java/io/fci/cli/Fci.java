@@ -120,14 +120,14 @@ public final class Fci implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "say what to do; fci --help lists it");
+        throw new ParameterException(spec.commandLine(), "missing command; see fci --help");
     }
 
     private static int number(String text) {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new TypeConversionException("'" + text + "' is no whole number, or too big");
+            throw new TypeConversionException("'" + text + "' is not an integer, or is too large");
         }
     }
 
@@ -158,7 +158,7 @@ public final class Fci implements Runnable {
         int first = args.indexOf(unmatched.getUnmatched().getFirst());
         return first >= 2 && COMMANDS_OF_OTHERS.contains(args.get(first - 2))
                 ? Optional
-                        .of(". What has blanks needs quotes: " + args.get(first - 2) + " '" + args.get(first - 1) + " "
+                        .of(". Quote a command that contains spaces: " + args.get(first - 2) + " '" + args.get(first - 1) + " "
                                 + args.get(first) + " ...'")
                 : Optional.empty();
     }
@@ -175,7 +175,7 @@ public final class Fci implements Runnable {
                 yield ExitCode.USAGE;
             }
             default -> {
-                terminal.error("this command made a mistake: " + e);
+                terminal.error("internal error: " + e);
                 if (System.getenv("FCI_DEBUG") != null) {
                     e.printStackTrace(terminal.err());
                 }

@@ -76,7 +76,7 @@ class FciTest {
         assertThat(fci("create", "orders", "--process", "/bin/false")).isEqualTo(9);
         assertThat(err.toString())
                 .isEqualTo("error: orders did not stay online and is failed: process failed on n1: it exited"
-                        + " with status 1; 'fci explain orders' says what comes next\n");
+                        + " with status 1; 'fci explain orders' shows what happens next\n");
         assertThat(fci("online", "orders")).isEqualTo(9);
         assertThat(fci("create", "orders", "--process", "/bin/false", "--no-wait")).isZero();
     }
@@ -190,7 +190,7 @@ class FciTest {
                 starting
                 ready
                 """);
-        assertThat(err.toString()).isEqualTo("n3 is down: what was printed there is not shown\n");
+        assertThat(err.toString()).isEqualTo("n3 is down: its output is not shown\n");
     }
 
     @Test
@@ -215,7 +215,7 @@ class FciTest {
         cluster.silent = List.of("n3 is down");
         assertThat(fci("resource", "types")).isZero();
         assertThat(out.toString()).contains("heartbeat:Dummy  n1,n2  -\n");
-        assertThat(err.toString()).isEqualTo("n3 is down: which OCF agents it has is not known\n");
+        assertThat(err.toString()).isEqualTo("n3 is down: its OCF agents are unknown\n");
         out.getBuffer().setLength(0);
         assertThat(fci("resource", "types", "-o", "name")).isZero();
         assertThat(out.toString()).isEqualTo("process\nheartbeat:pgsql\nheartbeat:Dummy\n");
@@ -248,7 +248,7 @@ class FciTest {
     @Test
     void oneResourceIsActedOnOnlyWhenItIsNamed() {
         assertThat(fci("resource", "restart")).isEqualTo(2);
-        assertThat(err.toString()).startsWith("error: say what to do: online, offline, restart or fail");
+        assertThat(err.toString()).startsWith("error: missing argument: use online, offline, restart or fail");
         assertThat(cluster.asked).isEmpty();
     }
 
@@ -264,9 +264,9 @@ class FciTest {
         assertThat(fci("move", "orders", "--no-wait")).isZero();
         assertThat(out.toString()).isEqualTo("""
                 would move orders  n1 -> n2
-                It can be done. Nothing was changed.
+                The request is valid. Nothing was changed.
                 move orders  n1 -> n2
-                It is committed and goes on.  operation 12
+                The operation is committed and continues in the background.  operation 12
                 """);
     }
 
@@ -278,7 +278,7 @@ class FciTest {
         err.getBuffer().setLength(0);
         cluster.ended = FakeCluster.operation(Operation.State.STATE_RUNNING);
         assertThat(fci("move", "orders", "--timeout", "200ms")).isEqualTo(8);
-        assertThat(err.toString()).isEqualTo("error: operation 12 has not ended within 0.2 s; it goes on\n");
+        assertThat(err.toString()).isEqualTo("error: operation 12 did not finish within 0.2 s; it is still running\n");
     }
 
     @Test
@@ -344,7 +344,7 @@ class FciTest {
                 .of(FakeCluster.refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "alone"));
         assertThat(fci("status")).isEqualTo(6);
         assertThat(out.toString()).startsWith("NO QUORUM  leader n1, revision 47."
-                + " What follows is what n1 knew 42s ago\n").contains("orders  online");
+                + " Showing the last state known to n1 42s ago\n").contains("orders  online");
         assertThat(err.toString()).startsWith("error: ").contains("alone").doesNotContain("\tat ");
         assertThat(fci("status", "--local")).isZero();
     }
@@ -434,16 +434,16 @@ class FciTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
             "create --process /bin/true | give the group a name, or a file with -f",
-            "create t --process /usr/bin/python3 -m http.server | quotes: --process '/usr/bin/python3 -m ...'",
+            "create t --process /usr/bin/python3 -m http.server | contains spaces: --process '/usr/bin/python3 -m ...'",
             "create t --ip 10.77.0.50/24 --check tcp:80 | give a command with --process",
             "create t --notify | give a command with --process",
-            "create t --process /bin/x --watchdog 30s | give --notify, too, or a --check instead",
+            "create t --process /bin/x --watchdog 30s | requires --notify; add it, or use --check instead",
             "create t --process /bin/x --check exec:/bin/'x | (CHECK): the quote ' at position 6",
-            "create t --process /bin/x\\ | write two for one that is meant",
+            "create t --process /bin/x\\ | write two for a literal backslash",
             "create t --process /bin/x --env COLOR | --env 'COLOR' has no value; write KEY=VALUE",
             "create t --process /bin/x --limit nofile | --limit 'nofile' has no value; write NAME=LIMIT",
-            "create t --process /bin/x --nice high | 'high' is no whole number",
-            "create t --process /bin/x --pids-max 99999999999 | is no whole number, or too big"})
+            "create t --process /bin/x --nice high | 'high' is not an integer",
+            "create t --process /bin/x --pids-max 99999999999 | is not an integer, or is too large"})
     void whoDescribesAGroupWronglyIsToldWhatToWrite(String line, String said) {
         assertThat(fci(line.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(said);
@@ -458,7 +458,7 @@ class FciTest {
         assertThat(spec.getDesiredState()).isEqualTo(DesiredState.DESIRED_STATE_OFFLINE);
         assertThat(spec.getPriority()).isEqualTo(700);
         assertThat(fci("create", "-f", file.toString(), "--check", "tcp:80")).isEqualTo(2);
-        assertThat(err.toString()).contains("by a file or by options, not by both");
+        assertThat(err.toString()).contains("with a file or with options, not both");
     }
 
     @Test

@@ -80,7 +80,7 @@ final class AnswerStream<Q extends Message, A extends Message> {
     private Ended<A> silent() {
         call.cancel("silent for too long", null);
         return new Ended<>(new Failure(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_UNSPECIFIED,
-                channel.endpoint() + " said nothing for " + silence.toSeconds() + " s", Map.of(), List.of(), false,
+                channel.endpoint() + " sent no response for " + silence.toSeconds() + " s", Map.of(), List.of(), false,
                 Optional.empty()));
     }
 

@@ -124,8 +124,8 @@ final class Calls {
 
     private static MaybeDoneException maybeDone(Failure failure, String requestId) {
         return new MaybeDoneException(
-                failure.saying(failure.message() + ". It may have been done all the same: look, or"
-                        + " ask again with request id " + requestId + ", which does it once"),
+                failure.saying(failure.message() + ". The request may still have been applied: check, or"
+                        + " retry with request id " + requestId + ", which applies it only once"),
                 requestId);
     }
 
@@ -144,7 +144,7 @@ final class Calls {
         if (size > MOST_BYTES) {
             throw new LimitException(new Failure(Status.Code.RESOURCE_EXHAUSTED,
                     ErrorReason.ERROR_REASON_LIMIT_EXCEEDED,
-                    "the request has " + size + " bytes; the most a node accepts is " + MOST_BYTES
+                    "the request has " + size + " bytes; the maximum is " + MOST_BYTES
                             + ". Shorten its commands, environments or labels",
                     Map.of("limit", Integer.toString(MOST_BYTES)), List.of(), false, Optional.empty()));
         }

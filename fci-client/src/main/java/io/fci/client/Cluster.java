@@ -37,7 +37,7 @@ final class Cluster {
             return Optional.empty();
         }
         var message = endpoint + " belongs to cluster " + actual + ", not to " + id.get()
-                + "; take it out of the endpoints";
+                + "; remove it from the endpoints";
         return Optional.of(new Failure(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_WRONG_CLUSTER, message,
                 Map.of("expected", id.get(), "actual", actual), List.of(), true, Optional.empty()));
     }

@@ -66,7 +66,7 @@ public final class FailoverInstance {
     /// @throws IllegalStateException when no IPv4 address was given yet
     public FailoverInstance tunnel(Ipv6TunnelAddress tunnel) {
         var from = addresses.stream().filter(a -> a.getId().matches("ip(-\\d+)?")).reduce((a, b) -> b)
-                .orElseThrow(() -> new IllegalStateException("a tunnel begins at an IPv4 address; give one before it"));
+                .orElseThrow(() -> new IllegalStateException("a tunnel requires an IPv4 address; add one first"));
         addresses.add(Resource.newBuilder()
                 .setId(numbered("tunnel", addresses))
                 .addDependsOn(on(from.getId()))

@@ -46,7 +46,7 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         var sentence = switch (code) {
             // What gRPC says of a missed deadline is a page about its own inside.
             case DEADLINE_EXCEEDED -> "no answer in time";
-            case UNIMPLEMENTED -> "the node that was asked runs a release that cannot do this (" + text + ")";
+            case UNIMPLEMENTED -> "the contacted node runs a release that does not support this (" + text + ")";
             default -> transportSentence(text, thrown);
         };
         return new Failure(code, ErrorReason.ERROR_REASON_UNSPECIFIED, sentence, Map.of(), List.of(), false,
@@ -142,7 +142,7 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         if (cause == null) {
             // What a listener with TLS does to a caller without, and the other way round.
             return text.startsWith("Network closed")
-                    ? "the connection was closed at once; does one side want TLS?"
+                    ? "the connection was closed immediately; does only one side use TLS?"
                     : text;
         }
         while (cause.getCause() != null && cause.getCause() != cause) {

@@ -137,7 +137,7 @@ public final class FciClient implements AutoCloseable {
 
         public FciClient build() {
             if (endpoints.isEmpty()) {
-                throw new IllegalArgumentException("no endpoint is given; give the host:port of one node or more");
+                throw new IllegalArgumentException("no endpoint is configured; give the host:port of at least one node");
             }
             if (tls.isPresent() == plaintext) {
                 throw new IllegalArgumentException("give either the TLS files or plaintext, not "
@@ -148,7 +148,7 @@ public final class FciClient implements AutoCloseable {
 
         private static Duration positive(String what, Duration value) {
             if (value.isNegative() || value.isZero()) {
-                throw new IllegalArgumentException("the " + what + " is " + value + "; give more than nothing");
+                throw new IllegalArgumentException("the " + what + " is " + value + "; it must be positive");
             }
             return value;
         }

@@ -56,8 +56,8 @@ public final class OperationHandle {
         return switch (latest.getState()) {
             case STATE_SUCCEEDED -> latest;
             case STATE_SUPERSEDED -> throw new OperationFailedException(lastFailure()
-                    .map(why -> why + "; what the cluster does about it goes on")
-                    .orElse("something else was to be done meanwhile, and took the place of this"), latest);
+                    .map(why -> why + "; the cluster continues with recovery")
+                    .orElse("the operation was superseded by a later one"), latest);
             default -> throw new OperationFailedException(
                     name() + " failed: " + latest.getFailure().getMessage(), latest);
         };
@@ -72,8 +72,8 @@ public final class OperationHandle {
             while (!ended()) {
                 var event = watch.next(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
                 if (event.isEmpty()) {
-                    throw new WaitTimedOutException(name() + " has not ended within " + atMost.toMillis() / 1_000.0
-                            + " s; it goes on" + watch.trouble().map(t -> " (" + t.getMessage() + ")").orElse(""),
+                    throw new WaitTimedOutException(name() + " did not finish within " + atMost.toMillis() / 1_000.0
+                            + " s; it is still running" + watch.trouble().map(t -> " (" + t.getMessage() + ")").orElse(""),
                             latest);
                 }
                 take(event.get()).ifPresent(progress);
@@ -89,7 +89,7 @@ public final class OperationHandle {
         }
         boolean forgotten = event instanceof WatchEvent.Synced && !seen && event.revision() >= revision;
         if (forgotten || event instanceof WatchEvent.Deleted) {
-            throw new OperationFailedException(name() + " is not remembered any more, so how it ended is not known",
+            throw new OperationFailedException(name() + " is no longer in the history, so its result is unknown",
                     latest);
         }
         return Optional.empty();

@@ -132,7 +132,7 @@ class CallsTest {
 
             // That the last node certainly did nothing says nothing about the first one.
             assertThat(thrown.requestId()).isEqualTo("mine");
-            assertThat(thrown).hasMessageContaining("may have been done").hasMessageContaining("mine");
+            assertThat(thrown).hasMessageContaining("may still have been applied").hasMessageContaining("mine");
         }
     }
 
@@ -221,7 +221,7 @@ class CallsTest {
             var thrown = catchThrowableOfType(LimitException.class, () -> client.groups().create(large));
 
             assertThat(thrown.reason()).isEqualTo(ErrorReason.ERROR_REASON_LIMIT_EXCEEDED);
-            assertThat(thrown).hasMessageContaining("the most a node accepts is 4194304");
+            assertThat(thrown).hasMessageContaining("the maximum is 4194304");
         }
         assertThat(one.created).isEmpty();
     }

@@ -203,11 +203,11 @@ class WatchTest {
                 .hasMessage("operation 4 failed: it did not start");
         assertThat(catchThrowableOfType(OperationFailedException.class,
                 () -> new OperationHandle(running, 5, client::watch).await(PATIENCE)))
-                .hasMessageContaining("not remembered");
+                .hasMessageContaining("no longer in the history");
         // The node has not got so far yet, so it may still come.
         assertThat(catchThrowableOfType(WaitTimedOutException.class,
                 () -> new OperationHandle(running, 5, client::watch).await(Duration.ofMillis(300))))
-                .hasMessageContaining("goes on");
+                .hasMessageContaining("still running");
     }
 
     private static WatchedObject operation(Operation operation) {

@@ -25,11 +25,11 @@ public final class StartFailed extends Exception {
         var where = "port " + config.ports().api() + " of " + config.address().getHostAddress();
         if (why.contains("in use")) {
             return new StartFailed("the API cannot listen on " + where
-                    + ": another process does (ss -ltnp shows which); stop it or change ports.api on all nodes", e);
+                    + ": another process uses it (ss -ltnp shows which); stop it or change ports.api on all nodes", e);
         }
         if (why.contains("assign")) {
             return new StartFailed("the API cannot listen on " + where + ": this machine does not have the address;"
-                    + " correct the address of node " + config.node() + " in the node file, or add it to an interface",
+                    + " correct the address of node " + config.node() + " in the configuration file, or add it to an interface",
                     e);
         }
         return new StartFailed("the API cannot listen on " + where + ": " + why, e);

@@ -408,7 +408,7 @@ class ApiServerTest {
                     () -> ApiServer.start(config, Optional.empty(), node.journal, AddressProbe.NONE, OwnLease.NONE,
                             FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE,
                             List.of())))
-                    .hasMessageContaining("port " + other.getLocalPort() + " of 127.0.0.1: another process does");
+                    .hasMessageContaining("port " + other.getLocalPort() + " of 127.0.0.1: another process uses it");
         }
     }
 

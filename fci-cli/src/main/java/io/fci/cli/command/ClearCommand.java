@@ -40,10 +40,10 @@ public final class ClearCommand implements Callable<Integer> {
                     .setRequestId(options.requestId())
                     .setValidateOnly(options.dryRun()));
             var done = "the failures of " + ShortNames.of(group) + (resource.isEmpty() ? "" : "/" + resource)
-                    + " are forgotten";
+                    + " are cleared";
             if (handle.isEmpty()) {
                 terminal.line(options.dryRun()
-                        ? "It can be done. Nothing was changed."
+                        ? "The request is valid. Nothing was changed."
                         : terminal.mark(true) + done + "; nothing had to start.");
                 return ExitCode.OK.number();
             }

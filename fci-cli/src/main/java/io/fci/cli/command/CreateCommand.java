@@ -97,7 +97,7 @@ public final class CreateCommand implements Callable<Integer> {
         if (file != null) {
             if (name != null || reach.isGiven() || processes.isGiven()) {
                 throw new ParameterException(spec.commandLine(),
-                        "a group is described by a file or by options, not by both");
+                        "define the group with a file or with options, not both");
             }
             var read = GroupFile.read(file).toBuilder();
             if (offline) {

@@ -65,7 +65,7 @@ public final class DrainCommand implements Callable<Integer> {
                     .setValidateOnly(options.dryRun()));
             if (handle.isEmpty()) {
                 terminal.line(options.dryRun()
-                        ? "It can be done. Nothing was changed."
+                        ? "The request is valid. Nothing was changed."
                         : terminal.mark(true) + now(client));
                 return ExitCode.OK.number();
             }

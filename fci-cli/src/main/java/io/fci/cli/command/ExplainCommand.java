@@ -85,6 +85,6 @@ public final class ExplainCommand implements Callable<Integer> {
         if (candidate.getRank() == 0) {
             return words;
         }
-        return "number " + candidate.getRank() + " to take it" + (words.isEmpty() ? "" : "; " + words);
+        return "failover candidate " + candidate.getRank() + (words.isEmpty() ? "" : "; " + words);
     }
 }

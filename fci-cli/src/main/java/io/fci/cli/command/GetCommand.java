@@ -71,7 +71,7 @@ public final class GetCommand implements Callable<Integer> {
                 print("operations", operations, Operation::getName, () -> Tables.operations(operations));
             }
             default -> throw new CommandLine.ParameterException(spec.commandLine(),
-                    "there is nothing called '" + kind + "'; get groups, nodes or operations");
+                    "unknown object type '" + kind + "'; get groups, nodes or operations");
         }
         return ExitCode.OK.number();
     }

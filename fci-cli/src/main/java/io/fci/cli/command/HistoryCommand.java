@@ -136,7 +136,7 @@ public final class HistoryCommand implements Callable<Integer> {
     /// An empty span of time says nothing about what is remembered.
     private String nothing() {
         if (since == null && severity == Level.INFO) {
-            return "nothing is remembered" + (subject.isEmpty() ? "" : " of " + subject);
+            return "no events are recorded" + (subject.isEmpty() ? "" : " for " + subject);
         }
         return "nothing" + (severity == Level.INFO
                 ? ""

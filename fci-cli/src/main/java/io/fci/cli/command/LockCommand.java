@@ -64,7 +64,7 @@ public abstract sealed class LockCommand implements Callable<Integer> {
             });
         }
         terminal.line(terms.dryRun()
-                ? "It can be done. Nothing was changed."
+                ? "The request is valid. Nothing was changed."
                 : terminal.mark(true) + resource + (on
                         ? " is locked" + terms.until("fci unlock " + resource)
                         : " is not locked."));

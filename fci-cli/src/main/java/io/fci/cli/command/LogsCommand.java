@@ -104,7 +104,7 @@ public final class LogsCommand implements Callable<Integer> {
             case NAME -> part.getLinesList().forEach(terminal::line);
             case TABLE -> {
                 if (!part.getMissing().isEmpty()) {
-                    terminal.note(part.getMissing() + ": what was printed there is not shown");
+                    terminal.note(part.getMissing() + ": its output is not shown");
                     return;
                 }
                 var whose = name.split("/", 2)[0] + "/" + ShortNames.of(part.getResource()) + " on "

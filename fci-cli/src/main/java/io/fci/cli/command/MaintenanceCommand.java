@@ -62,9 +62,9 @@ public final class MaintenanceCommand implements Callable<Integer> {
             });
         }
         terminal.line(terms.dryRun()
-                ? "It can be done. Nothing was changed."
+                ? "The request is valid. Nothing was changed."
                 : terminal.mark(true) + name + (off
-                        ? " is not in maintenance any more: its health is looked at."
+                        ? " is no longer in maintenance; health monitoring has resumed."
                         : " is in maintenance" + terms.until("fci maintenance " + name + " --off")));
         return ExitCode.OK.number();
     }
@@ -78,8 +78,8 @@ public final class MaintenanceCommand implements Callable<Integer> {
                 .filter(resource -> !resource.getEnded().isEmpty())
                 .filter(resource -> !name.contains("/resources/") || resource.getName().equals(name))
                 .map(resource -> "warning: " + ShortNames.of(resource.getName()) + " of "
-                        + resource.getName().split("/")[1] + " ended meanwhile (" + resource.getEnded()
-                        + ") and is started again now; end what you started by hand")
+                        + resource.getName().split("/")[1] + " exited during maintenance (" + resource.getEnded()
+                        + ") and will restart now; stop any copy that you started manually")
                 .toList();
     }
 }

@@ -14,6 +14,6 @@ public final class NetworkCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "say what to do with networks: list");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: list");
     }
 }

@@ -19,6 +19,6 @@ public final class NodeCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "say what to do with the node: fencing, fence or confirm-down; fci node --help explains them");
+                "missing subcommand: fencing, fence or confirm-down; see fci node --help");
     }
 }

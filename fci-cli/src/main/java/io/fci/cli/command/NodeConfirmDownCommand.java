@@ -75,7 +75,7 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
                     : terminal.mark(true) + name + " is confirmed to be down"
                             + (waits.isEmpty()
                                     ? "; nothing waited for it."
-                                    : "; " + String.join(", ", waits) + " moved on."));
+                                    : "; " + String.join(", ", waits) + " failed over."));
         }
         return ExitCode.OK.number();
     }

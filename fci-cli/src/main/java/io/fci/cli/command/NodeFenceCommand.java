@@ -61,6 +61,6 @@ final class NodeFenceCommand implements Callable<Integer> {
         var groups = seen.getStatus().getOwnedGroupsList().stream().map(ShortNames::of).toList();
         terminal.note(ShortNames.of(seen.getName()) + " is " + Words.of(seen.getStatus().getState())
                 + (groups.isEmpty() ? " and runs nothing" : " and runs " + String.join(", ", groups)) + ".");
-        TypedName.require(terminal, ShortNames.of(seen.getName()), "To turn it off, type its name: ", "--yes");
+        TypedName.require(terminal, ShortNames.of(seen.getName()), "To power it off, type its name: ", "--yes");
     }
 }

@@ -85,7 +85,7 @@ final class NodeFencingCommand implements Callable<Integer> {
             throw new IllegalArgumentException("give either --set or --remove, not both");
         }
         if (set.isEmpty() != agent.isEmpty()) {
-            throw new IllegalArgumentException("--set DEVICE and --agent NAME belong together; give both");
+            throw new IllegalArgumentException("--set DEVICE and --agent NAME must be used together");
         }
         try (var client = options.open()) {
             var stored = client.nodes().get(node);

@@ -40,8 +40,8 @@ final class NodeRemoveCommand implements Callable<Integer> {
                     .setValidateOnly(request.dryRun()));
         }
         terminal.line(request.dryRun()
-                ? "It can be done. Nothing was changed."
-                : terminal.mark(true) + ShortNames.of(node) + " is no member any more.");
+                ? "The request is valid. Nothing was changed."
+                : terminal.mark(true) + ShortNames.of(node) + " was removed from the cluster.");
         return ExitCode.OK.number();
     }
 }

@@ -42,8 +42,8 @@ public final class RenameCommand implements Callable<Integer> {
                     .setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
         }
         terminal.line(request.dryRun()
-                ? "It can be done. Nothing was changed."
-                : terminal.mark(true) + ShortNames.of(group) + " is called " + ShortNames.of(name) + " from now on.");
+                ? "The request is valid. Nothing was changed."
+                : terminal.mark(true) + ShortNames.of(group) + " was renamed to " + ShortNames.of(name) + ".");
         return ExitCode.OK.number();
     }
 }

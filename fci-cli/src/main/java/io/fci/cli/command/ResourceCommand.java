@@ -50,7 +50,7 @@ public final class ResourceCommand implements Callable<Integer> {
     public Integer call() {
         if (resource == null) {
             throw new ParameterException(spec.commandLine(),
-                    "say what to do: online, offline, restart or fail, each with GROUP/RESOURCE, or types");
+                    "missing argument: use online, offline, restart or fail, each with GROUP/RESOURCE, or types");
         }
         var name = FullNames.resource(spec, resource);
         try (var client = options.open()) {
@@ -63,7 +63,7 @@ public final class ResourceCommand implements Callable<Integer> {
             };
             if (handle.isEmpty()) {
                 terminal.line(options.dryRun()
-                        ? "It can be done. Nothing was changed."
+                        ? "The request is valid. Nothing was changed."
                         : terminal.mark(true) + done());
                 return ExitCode.OK.number();
             }
@@ -78,7 +78,7 @@ public final class ResourceCommand implements Callable<Integer> {
             case ONLINE -> resource + " is online.";
             case OFFLINE -> resource + " is kept offline, until fci resource online " + resource + ".";
             case RESTART -> resource + " was restarted.";
-            case FAIL -> resource + " was taken for failed, and its policy was followed.";
+            case FAIL -> resource + " was marked as failed, and its failure policy was applied.";
         };
     }
 }

@@ -103,7 +103,7 @@ final class ResourceTypesCommand implements Callable<Integer> {
     private void note(List<String> missing) {
         // Programs have read it already.
         if (output.format() != Output.Format.JSON) {
-            missing.forEach(why -> terminal.note(why + ": which OCF agents it has is not known"));
+            missing.forEach(why -> terminal.note(why + ": its OCF agents are unknown"));
         }
     }
 

@@ -44,12 +44,12 @@ public final class ResumeCommand implements Callable<Integer> {
             client.nodes().resume(node, r -> r.setFailback(failback)
                     .setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
             var back = failback && !moved.isEmpty()
-                    ? " " + String.join(", ", moved) + (moved.size() == 1 ? " comes" : " come")
-                            + " back, as far as possible."
+                    ? " " + String.join(", ", moved) + (moved.size() == 1 ? " moves" : " move")
+                            + " back if possible."
                     : "";
             terminal.line(request.dryRun()
-                    ? "It can be done. Nothing was changed."
-                    : terminal.mark(true) + ShortNames.of(node) + " takes groups." + back);
+                    ? "The request is valid. Nothing was changed."
+                    : terminal.mark(true) + ShortNames.of(node) + " accepts groups again." + back);
         }
         return ExitCode.OK.number();
     }

@@ -62,7 +62,7 @@ public final class SimulateCommand implements Callable<Integer> {
     public Integer call() {
         var incidents = incidents();
         if (incidents.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "say what happens: --kill, --drain, --return or --fail");
+            throw new ParameterException(spec.commandLine(), "specify at least one incident: --kill, --drain, --return or --fail");
         }
         try (var client = connection.open()) {
             var answer = client.simulate(incidents);

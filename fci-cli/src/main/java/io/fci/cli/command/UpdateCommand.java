@@ -54,7 +54,7 @@ public final class UpdateCommand implements Callable<Integer> {
     public Integer call() {
         var wanted = GroupFile.readWithEtag(file);
         if (!wanted.hasSpec()) {
-            throw new IllegalArgumentException(file + " does not say what the group is: it has no spec");
+            throw new IllegalArgumentException(file + " is not a complete group: it has no spec");
         }
         try (var client = options.open()) {
             var whole = GroupSecrets.restored(wanted, client.groups()::get);

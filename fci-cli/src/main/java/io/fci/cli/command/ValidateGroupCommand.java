@@ -54,7 +54,7 @@ public final class ValidateGroupCommand implements Callable<Integer> {
                         + (objection.getField().isEmpty() ? "" : objection.getField() + ": ")
                         + objection.getMessage()));
                 if (right) {
-                    terminal.line(terminal.mark(true) + ShortNames.of(group.getName()) + " is right"
+                    terminal.line(terminal.mark(true) + ShortNames.of(group.getName()) + " is valid"
                             + (answer.getEligibleNodesCount() == 0
                                     ? ", but no node could run it now."
                                     : "; it could run on " + answer.getEligibleNodesList().stream().map(ShortNames::of)

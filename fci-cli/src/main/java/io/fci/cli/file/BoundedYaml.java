@@ -52,7 +52,7 @@ public final class BoundedYaml extends Composer {
             }
             return new YamlUnicodeReader(new ByteArrayInputStream(bytes)).readAllAsString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("is not UTF-8 text; save it as that", e);
+            throw new IllegalArgumentException("is not UTF-8 text; save it as UTF-8", e);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot be read: " + switch (e) {
                 case NoSuchFileException _ -> "no such file";

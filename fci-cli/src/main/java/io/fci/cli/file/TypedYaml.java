@@ -89,7 +89,7 @@ final class TypedYaml {
 
     private Object given(Node node, FieldDescriptor field, String path) {
         if (isNull(node)) {
-            throw wrong(node, path + " has no value; give one, '' for an empty text, or leave it out");
+            throw wrong(node, path + " has no value; give one, '' for an empty string, or leave it out");
         }
         return value(node, field, path);
     }
@@ -160,7 +160,7 @@ final class TypedYaml {
         if (node instanceof MappingNode mapping) {
             return mapping.getValue();
         }
-        throw wrong(node, path + " has to have lines like 'key: value'");
+        throw wrong(node, path + " must be a mapping, with lines like 'key: value'");
     }
 
     private String text(Node node, String path) {

@@ -20,7 +20,7 @@ final class CheckConverter implements ITypeConverter<HealthCheck> {
         var typed = CHECK.matcher(text);
         if (!typed.matches() || typed.group(1).equals("tcp") && typed.group(3) != null) {
             throw new TypeConversionException("'" + text
-                    + "' is no check; write tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE] or exec:COMMAND");
+                    + "' is not a health check; write tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE] or exec:COMMAND");
         }
         return check(typed);
     }

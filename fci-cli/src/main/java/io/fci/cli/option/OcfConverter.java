@@ -18,7 +18,7 @@ final class OcfConverter implements ITypeConverter<Ocf> {
         for (var word : words.subList(1, words.size())) {
             int equals = word.indexOf('=');
             if (equals < 1) {
-                throw new TypeConversionException("'" + word + "' is no parameter of " + ocf.getAgent()
+                throw new TypeConversionException("'" + word + "' is not a valid parameter of " + ocf.getAgent()
                         + "; write NAME=VALUE");
             }
             ocf.putParameters(word.substring(0, equals), word.substring(equals + 1));

@@ -110,12 +110,12 @@ public final class ProcessOptions {
     public List<Resource> resources(LimitOptions limits) {
         if (processes.isEmpty() && units.isEmpty() && isExpected()) {
             throw new IllegalArgumentException(
-                    "nothing is run that could be checked, or say that it is ready; give a command"
+                    "health check and readiness options need a process; give a command"
                             + " with --process '/usr/bin/program ARGUMENT...'");
         }
         if (watchdog != null && !notify) {
             throw new IllegalArgumentException(
-                    "--watchdog is for programs that say that they live; give --notify, too, or a --check instead");
+                    "--watchdog requires --notify; add it, or use --check instead");
         }
         var managed = Stream.concat(units.stream().map(unit -> resource(Resource.newBuilder().setSystemdUnit(
                 SystemdUnit.newBuilder().setUnit(unit)))),

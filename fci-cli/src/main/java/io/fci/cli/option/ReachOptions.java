@@ -33,7 +33,7 @@ public final class ReachOptions {
         addresses.forEach(instance::address);
         if (tunnel != null) {
             if (addresses.stream().allMatch(address -> address.indexOf(':') >= 0)) {
-                throw new IllegalArgumentException("a tunnel begins at an IPv4 address; give one with --ip");
+                throw new IllegalArgumentException("a tunnel requires an IPv4 address; give one with --ip");
             }
             instance.tunnel(tunnel);
         }
@@ -41,7 +41,7 @@ public final class ReachOptions {
             instance.networkName(networkName);
         }
         if (networkName == null && !aliases.isEmpty()) {
-            throw new IllegalArgumentException("an alias is another name for a --name; give one");
+            throw new IllegalArgumentException("--alias requires --name");
         }
         aliases.forEach(instance::alias);
     }

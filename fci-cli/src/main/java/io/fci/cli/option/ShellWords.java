@@ -42,7 +42,7 @@ public final class ShellWords {
                 case '\\' -> {
                     if (at + 1 == line.length()) {
                         throw new IllegalArgumentException(
-                                "the command ends with a backslash; write two for one that is meant");
+                                "the command ends with a backslash; write two for a literal backslash");
                     }
                     begun = true;
                     word.append(line.charAt(at + 1));

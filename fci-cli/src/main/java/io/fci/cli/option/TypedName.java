@@ -9,7 +9,7 @@ public final class TypedName {
     /// @param instead the option that scripts give
     public static void require(Terminal terminal, String name, String question, String instead) {
         var typed = terminal.ask(question).orElseThrow(() -> new IllegalArgumentException(
-                "nobody is at the terminal to be asked; give " + instead));
+                "cannot ask for confirmation without a terminal; pass " + instead));
         if (!typed.strip().equals(name)) {
             throw new IllegalArgumentException("'" + typed.strip() + "' is not '" + name + "'; nothing was done");
         }

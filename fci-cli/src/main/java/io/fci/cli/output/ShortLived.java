@@ -14,7 +14,7 @@ public final class ShortLived {
             default -> {
                 var name = ShortNames.of(group.getName());
                 terminal.error(name + " did not stay online and is " + Words.of(status.getState()) + ": "
-                        + status.getLastChange().getMessage() + "; 'fci explain " + name + "' says what comes next");
+                        + status.getLastChange().getMessage() + "; 'fci explain " + name + "' shows what happens next");
                 yield ExitCode.OPERATION_FAILED.number();
             }
         };

@@ -60,7 +60,7 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
                 ? "%s  %d of %d nodes up, %s, revision %d".formatted(attention().isEmpty() ? "OK" : "DEGRADED", up,
                         nodes.size(), leader, header.getRevision())
                 // Who is up nobody knows.
-                : "NO QUORUM  %s, revision %d. What follows is what %s knew%s".formatted(leader, header.getRevision(),
+                : "NO QUORUM  %s, revision %d. Showing the last state known to %s%s".formatted(leader, header.getRevision(),
                         ShortNames.of(header.getNode()),
                         header.hasStaleness() ? " " + header.getStaleness().getSeconds() + "s ago" : "");
     }
@@ -83,7 +83,7 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
         }
         header.getNoticesList().forEach(notice -> lines.add(notice.getMessage()));
         if (noneToSpare()) {
-            lines.add("if another node is lost, everything stops, because no majority is left");
+            lines.add("if another node is lost, everything stops, because the cluster loses quorum");
         }
         for (var group : groups) {
             attention(group).ifPresent(lines::add);
@@ -145,7 +145,7 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
     /// Nothing follows from it, so somebody has to know.
     private static Optional<String> ended(GroupStatus status) {
         return status.getResourcesList().stream().filter(resource -> !resource.getEnded().isEmpty()).findFirst()
-                .map(resource -> ShortNames.of(resource.getName()) + " has ended: " + resource.getEnded());
+                .map(resource -> ShortNames.of(resource.getName()) + " has exited: " + resource.getEnded());
     }
 
     private static String awaited(GroupStatus status) {

@@ -9,9 +9,9 @@ public final class Takeovers implements ITypeConverter<Takeover> {
     /// When that happens, after "another node takes over".
     static String words(Takeover takeover) {
         return switch (takeover) {
-            case TAKEOVER_LEASE_AND_FENCE -> "when that is confirmed to be off, by fencing or by a person";
-            case TAKEOVER_MANUAL -> "when a person has confirmed that it is off";
-            case TAKEOVER_LEASE, TAKEOVER_UNSPECIFIED, UNRECOGNIZED -> "when its lease is over";
+            case TAKEOVER_LEASE_AND_FENCE -> "when fencing or an operator confirms that the node is off";
+            case TAKEOVER_MANUAL -> "when an operator confirms that the node is off";
+            case TAKEOVER_LEASE, TAKEOVER_UNSPECIFIED, UNRECOGNIZED -> "when its lease has expired";
         };
     }
 

@@ -70,7 +70,7 @@ class NodeCommandTest {
     @Test
     void aNodeIsConfirmedDownOnlyByItsNameTypedAgain() {
         assertThat(fci(NOBODY, "node", "confirm-down", "n2")).isEqualTo(ExitCode.USAGE.number());
-        assertThat(err.toString()).contains("n2 is down: not heard for 512 ms", "give --confirm n2");
+        assertThat(err.toString()).contains("n2 is down: not heard for 512 ms", "pass --confirm n2");
         assertThat(fci(q -> Optional.of("n1"), "node", "confirm-down", "n2")).isEqualTo(ExitCode.USAGE.number());
         assertThat(asked(ConfirmNodeDownRequest.class)).isEmpty();
         assertThat(fci(q -> Optional.of("n2\n"), "node", "confirm-down", "n2", "-c", "rack 7")).isZero();
@@ -100,7 +100,7 @@ class NodeCommandTest {
         assertThat(out.toString()).contains(
                 "orders/app is in maintenance for 2h, or until fci maintenance orders/app --off.",
                 "nodes/n1 is in maintenance, until fci maintenance nodes/n1 --off.",
-                "orders is not in maintenance any more: its health is looked at.",
+                "orders is no longer in maintenance; health monitoring has resumed.",
                 "orders/app is locked, until fci unlock orders/app.", "orders/app is not locked.");
     }
 
@@ -134,7 +134,7 @@ class NodeCommandTest {
         assertThat(out.toString()).contains("up, drained", "new disk (anna)");
         assertThat(fci(NOBODY, "resume", "n4", "--failback")).isZero();
         assertThat(asked(ResumeNodeRequest.class).getFirst().getFailback()).isTrue();
-        assertThat(out.toString()).contains("n4 takes groups. orders comes back, as far as possible.");
+        assertThat(out.toString()).contains("n4 accepts groups again. orders moves back if possible.");
     }
 
     @Test
@@ -148,7 +148,7 @@ class NodeCommandTest {
     void whyAGroupIsWhereItIsIsToldNodeByNode() {
         assertThat(fci(NOBODY, "explain", "orders")).isZero();
         assertThat(out.toString()).contains("orders is online on n1: first start of orders", "n1  owns it, epoch 5",
-                "n2  number 1 to take it", "n3  takes no groups: it is paused by anna: new disk",
+                "n2  failover candidate 1", "n3  takes no groups: it is paused by anna: new disk",
                 "Next: if n1 is lost, n2 takes over.", "You can: fci resume n3");
         out.getBuffer().setLength(0);
         assertThat(fci(NOBODY, "why", "orders", "-o", "name")).isZero();
@@ -158,20 +158,20 @@ class NodeCommandTest {
     @Test
     void failuresAreClearedForAGroupOrForOneResource() {
         assertThat(fci(NOBODY, "clear", "orders")).isZero();
-        assertThat(out.toString()).contains("the failures of orders are forgotten, and it is online.");
+        assertThat(out.toString()).contains("the failures of orders are cleared, and it is online.");
         assertThat(fci(NOBODY, "clear", "orders", "app")).isZero();
         assertThat(asked(ClearGroupFailuresRequest.class).getLast().getResource()).isEqualTo("app");
-        assertThat(out.toString()).contains("the failures of orders/app are forgotten; nothing had to start.");
+        assertThat(out.toString()).contains("the failures of orders/app are cleared; nothing had to start.");
     }
 
     @Test
     void aGroupGetsAnotherNameAndANodeGoes() {
         assertThat(fci(NOBODY, "rename", "orders", "sales")).isZero();
         assertThat(asked(RenameGroupRequest.class).getFirst().getNewName()).isEqualTo("sales");
-        assertThat(out.toString()).contains("orders is called sales from now on.");
+        assertThat(out.toString()).contains("orders was renamed to sales.");
         assertThat(fci(NOBODY, "node", "remove", "n3", "--dry-run")).isZero();
         assertThat(asked(RemoveNodeRequest.class).getFirst().getValidateOnly()).isTrue();
-        assertThat(out.toString()).contains("It can be done. Nothing was changed.");
+        assertThat(out.toString()).contains("The request is valid. Nothing was changed.");
     }
 
     @Test

@@ -196,7 +196,7 @@ class GroupFileTest {
                     .isEqualTo("für alle");
         }
         Files.write(file, text.substring(1).getBytes(StandardCharsets.ISO_8859_1));
-        assertThatThrownBy(() -> GroupFile.read(file)).hasMessageContaining("is not UTF-8 text; save it as that");
+        assertThatThrownBy(() -> GroupFile.read(file)).hasMessageContaining("is not UTF-8 text; save it as UTF-8");
     }
 
     private String refusal(String text) throws IOException {
@@ -242,7 +242,7 @@ class GroupFileTest {
                     "the dependencies form a cycle");
             out.getBuffer().setLength(0);
             assertThat(fci(cluster, out, "validate-group", "-f", file("name: orders").toString())).isZero();
-            assertThat(out.toString()).contains("orders is right; it could run on n1, n2.",
+            assertThat(out.toString()).contains("orders is valid; it could run on n1, n2.",
                     "  not on n3, which has no program /usr/sbin/nginx");
         }
     }
@@ -253,7 +253,7 @@ class GroupFileTest {
             var out = new StringWriter();
             assertThat(fci(cluster, out, "create", "-f", file("name: orders").toString(), "orders")).isEqualTo(2);
             assertThat(fci(cluster, out, "create")).isEqualTo(2);
-            assertThat(out.toString()).contains("by a file or by options", "give the group a name, or a file with -f");
+            assertThat(out.toString()).contains("with a file or with options", "give the group a name, or a file with -f");
         }
     }
 

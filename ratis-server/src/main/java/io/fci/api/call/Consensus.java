@@ -96,11 +96,11 @@ public final class Consensus {
         }
         return until(s -> s.revision() >= least, remaining(LONGEST)).orElseThrow(() -> Statuses.of(
                 ErrorReason.ERROR_REASON_NODE_BEHIND, "node " + node + " has reached revision "
-                        + journal.state().revision() + ", not " + least + "; ask again later or another node"));
+                        + journal.state().revision() + ", not " + least + "; retry later or on another node"));
     }
 
     public State barrier() {
-        return await(journal.barrier(), () -> noMajority("no majority confirmed the read in time"));
+        return await(journal.barrier(), () -> noMajority("no quorum confirmed the read in time"));
     }
 
     /// Waits for a state like this; empty when the time is over. Followed and not polled, so it costs nothing while nothing
@@ -167,22 +167,22 @@ public final class Consensus {
         }
         if (cutOff()) {
             return Statuses.of(ErrorReason.ERROR_REASON_NO_QUORUM, "node " + node
-                    + " cannot reach a majority of the nodes, so nothing was done (" + why
-                    + "); ask another node, or start the nodes that are down");
+                    + " cannot reach a quorum, so nothing was done (" + why
+                    + "); try another node, or start the nodes that are down");
         }
         return Statuses.of(ErrorReason.ERROR_REASON_NO_LEADER, leader()
-                .map(leader -> "node " + leader + " leads, but nothing was decided in time, so nothing was done (" + why
-                        + "); ask again, and look at that node if it lasts")
-                .orElse("no node leads at the moment, so nothing was done (" + why + "); ask again in a second"));
+                .map(leader -> "node " + leader + " is the leader, but the commit timed out, so nothing was done (" + why
+                        + "); retry, and check that node if this persists")
+                .orElse("the cluster has no leader, so nothing was done (" + why + "); retry in a second"));
     }
 
     static StatusRuntimeException unknown(String why) {
         return Statuses.of(ErrorReason.ERROR_REASON_OUTCOME_UNKNOWN,
-                "it is not known whether this was done (" + why + "); ask again with the same request id",
+                "the outcome of the request is unknown (" + why + "); retry with the same request id",
                 "maybe_committed", "true");
     }
 
     public StatusRuntimeException stopping() {
-        return Statuses.of(ErrorReason.ERROR_REASON_NODE_NOT_READY, "node " + node + " is stopping; ask another node");
+        return Statuses.of(ErrorReason.ERROR_REASON_NODE_NOT_READY, "node " + node + " is stopping; try another node");
     }
 }

@@ -57,7 +57,7 @@ public final class Mutations {
 
     private Done propose(Proposal proposal) {
         var outcome = consensus.await(consensus.journal().propose(proposal),
-                () -> Consensus.unknown("no answer came in time"));
+                () -> Consensus.unknown("timed out"));
         return switch (outcome) {
             case Outcome.Refused(var refusal) -> throw Statuses.of(refusal);
             case Outcome.Accepted(var revision, var group, var operation) ->
@@ -96,7 +96,7 @@ public final class Mutations {
                 .setKind(kind)
                 .addTargets(ApiNames.of(group))
                 .setState(Operation.State.STATE_SUCCEEDED)
-                .setMessage(group + " is so already")
+                .setMessage(group + " is already in that state")
                 .build());
     }
 

@@ -26,7 +26,7 @@ public final class PeersOnly implements ServerInterceptor {
         if (session != null && call.getMethodDescriptor().getFullMethodName().startsWith(PRIVATE)
                 && !members.speaks(session)) {
             call.close(Status.PERMISSION_DENIED.withDescription("'" + NodeCertificates.nameOf(session)
-                    + "' is not a node of this cluster; only nodes speak to each other here"), new Metadata());
+                    + "' is not a node of this cluster; this service is for cluster nodes only"), new Metadata());
             return new ServerCall.Listener<>() {
             };
         }

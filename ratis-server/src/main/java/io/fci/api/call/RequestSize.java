@@ -39,7 +39,7 @@ public final class RequestSize implements ServerInterceptor {
                 int needed = size > SMALL_BYTES && call.getMethodDescriptor().getType() == MethodType.UNARY ? size : 0;
                 if (size > MOST) {
                     refuse(Statuses.of(ErrorReason.ERROR_REASON_LIMIT_EXCEEDED, "the request has "
-                            + size + " bytes; the most a node accepts is " + MOST
+                            + size + " bytes; the maximum is " + MOST
                             + ". Shorten its commands, environments or labels", "limit", Integer.toString(MOST)));
                 } else if (pending.tryAcquire(needed)) {
                     reserved += needed;

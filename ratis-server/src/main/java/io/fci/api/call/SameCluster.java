@@ -26,7 +26,7 @@ public final class SameCluster implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         var refusal = Statuses.of(ErrorReason.ERROR_REASON_WRONG_CLUSTER, "this node belongs to cluster " + clusterId
-                + ", not to " + expected + "; take it out of the endpoints", "expected", expected, "actual", clusterId);
+                + ", not to " + expected + "; remove it from the endpoints", "expected", expected, "actual", clusterId);
         var trailers = Status.trailersFromThrowable(refusal);
         call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
         return new ServerCall.Listener<>() {

@@ -61,7 +61,7 @@ public final class Statuses {
 
     private static StatusRuntimeException shortened(ErrorReason reason, String message, Map<String, String> facts,
             Optional<String> field) {
-        LOG.info("a caller is told only the beginning of this: {}", message);
+        LOG.info("Error message truncated for the caller: message={}", message);
         for (int most = LONG;; most /= 2) {
             var cut = new TreeMap<String, String>();
             for (var fact : facts.entrySet()) {

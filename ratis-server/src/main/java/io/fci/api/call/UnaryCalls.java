@@ -22,7 +22,7 @@ public final class UnaryCalls {
     public <A> void unary(StreamObserver<A> caller, Supplier<A> work) {
         if (!room.tryAcquire()) {
             caller.onError(Statuses.of(ErrorReason.ERROR_REASON_LIMIT_EXCEEDED,
-                    "this node is answering " + MOST_AT_ONCE + " calls already; ask again later or another node",
+                    "this node is answering " + MOST_AT_ONCE + " calls already; retry later or on another node",
                     "limit",
                     Integer.toString(MOST_AT_ONCE), "ask_another_node", "true"));
             return;
@@ -49,8 +49,8 @@ public final class UnaryCalls {
     /// Callers get an id to quote, never a stack trace.
     public static StatusRuntimeException bug(RuntimeException e) {
         var id = UUID.randomUUID().toString();
-        LOG.error("a call failed unexpectedly, correlation id {}", id, e);
-        return Statuses.of(ErrorReason.ERROR_REASON_INTERNAL, "this node made a mistake; its log says more under " + id,
+        LOG.error("API call failed unexpectedly: correlation_id={}", id, e);
+        return Statuses.of(ErrorReason.ERROR_REASON_INTERNAL, "internal error; search this node's log for " + id,
                 "correlation_id", id);
     }
 }

@@ -27,10 +27,10 @@ final class AddressLiteral {
             return "names an interface with '%'; leave that out and give the interface by itself";
         }
         if (text.startsWith("[")) {
-            return "is in brackets, which belong to a port; leave them out";
+            return "is in brackets, which are used only with a port; remove them";
         }
         return (text.indexOf(':') >= 0 ? mistake6(text) : mistake4(text))
-                .orElse("is not an IP address with the length of its network; write it like 10.77.0.50/24 or 2001:db8::50/64");
+                .orElse("is not an IP address with a prefix length; write it like 10.77.0.50/24 or 2001:db8::50/64");
     }
 
     private static Optional<String> mistake4(String text) {
@@ -55,7 +55,7 @@ final class AddressLiteral {
 
     private static Optional<String> mistake6(String text) {
         if (text.indexOf("::") != text.lastIndexOf("::") || text.contains(":::")) {
-            return Optional.of("has '::' twice, so nobody knows how long each is");
+            return Optional.of("has '::' twice, which is ambiguous");
         }
         for (var group : text.split(":", -1)) {
             if (!group.matches("[0-9A-Fa-f]{0,4}") && group.indexOf('.') < 0) {

@@ -16,7 +16,7 @@ final class AddressText {
     static Parsed parse(String field, String text, boolean demoLoopback) {
         int slash = text.indexOf('/');
         if (slash < 0) {
-            throw bad(field, text, "has no length of its network; write it like 10.77.0.50/24 or 2001:db8::50/64");
+            throw bad(field, text, "has no prefix length; write it like 10.77.0.50/24 or 2001:db8::50/64");
         }
         var literal = AddressLiteral.plain(text.substring(0, slash));
         var v6 = literal.indexOf(':') >= 0;
@@ -45,7 +45,7 @@ final class AddressText {
             return maskLength(field, text, digits);
         }
         if (!digits.matches("[1-9][0-9]{0,2}") || Integer.parseInt(digits) > bits) {
-            throw bad(field, text, "has a length '" + Names.abbreviate(digits) + "'; give a number from 1 to " + bits);
+            throw bad(field, text, "has the prefix length '" + Names.abbreviate(digits) + "'; give a number from 1 to " + bits);
         }
         return Integer.parseInt(digits);
     }
@@ -60,7 +60,7 @@ final class AddressText {
             }
         }
         throw bad(field, text, "has '" + Names.abbreviate(mask)
-                + "' for the length of its network; give a mask like 255.255.255.0, or its length, 24");
+                + "' as its prefix length; give a mask like 255.255.255.0, or its length, 24");
     }
 
     private static void requireMovable4(String field, String text, byte[] ip, boolean demoLoopback) {
@@ -68,16 +68,16 @@ final class AddressText {
         if (demoLoopback != (first == 127)) {
             throw bad(field, text, demoLoopback
                     ? "is not in 127.0.0.0/8, and this cluster is a demo on one machine; use one like 127.0.1.50/24"
-                    : "is a loopback address, which every machine has; use one of your network");
+                    : "is a loopback address, which every machine has; use an address in your network");
         }
         if (first == 0) {
-            throw bad(field, text, "is in 0.0.0.0/8, which no machine can have; use one of your network");
+            throw bad(field, text, "is in 0.0.0.0/8, which no machine can have; use an address in your network");
         }
         if (first >= 224 && first < 240) {
-            throw bad(field, text, "is a multicast address; use one that belongs to one machine");
+            throw bad(field, text, "is a multicast address; use a unicast address");
         }
         if (first >= 240) {
-            throw bad(field, text, "is a reserved or broadcast address; use one of your network");
+            throw bad(field, text, "is a reserved or broadcast address; use an address in your network");
         }
     }
 
@@ -88,21 +88,21 @@ final class AddressText {
         }
         boolean zerosTo10 = allZero(ip, 0, 10);
         if (zerosTo10 && allZero(ip, 10, 16)) {
-            throw bad(field, text, "is the unspecified address; use one of your network");
+            throw bad(field, text, "is the unspecified address; use an address in your network");
         }
         if (zerosTo10 && allZero(ip, 10, 15) && ip[15] == 1) {
-            throw bad(field, text, "is the loopback address, which every machine has; use one of your network");
+            throw bad(field, text, "is the loopback address, which every machine has; use an address in your network");
         }
         // Mapped, or compatible (deprecated by RFC 4291).
         if (zerosTo10 && ip[10] == ip[11] && (ip[10] == (byte) 0xff || ip[10] == 0)) {
-            throw bad(field, text, "is an IPv4 address in IPv6 clothes; write it as IPv4");
+            throw bad(field, text, "is an IPv4 address embedded in IPv6; write it as IPv4");
         }
         if (ip[0] == (byte) 0xff) {
-            throw bad(field, text, "is a multicast address; use one that belongs to one machine");
+            throw bad(field, text, "is a multicast address; use a unicast address");
         }
         if (ip[0] == (byte) 0xfe && (ip[1] & 0xc0) == 0x80) {
             throw bad(field, text,
-                    "is a link-local address, which means something else on every link; use a global or a"
+                    "is a link-local address, which is valid on one link only; use a global or a"
                             + " unique local one (fd00::/8)");
         }
     }

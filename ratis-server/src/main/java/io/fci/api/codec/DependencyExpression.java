@@ -33,8 +33,8 @@ final class DependencyExpression {
         var clauses = expression.expression();
         if (expression.more) {
             throw expression.wrong(expression.keyword("or")
-                    ? "has an 'or' beside an 'and': put parentheses around the alternatives"
-                    : "goes on where it should end");
+                    ? "mixes 'or' and 'and': put parentheses around the alternatives"
+                    : "has unexpected trailing text");
         }
         return clauses;
     }
@@ -63,11 +63,11 @@ final class DependencyExpression {
             var clause = clause();
             clauses.add(clause);
             if (!enclosed && clause.members().size() > 1) {
-                throw wrong("has an 'or' beside an 'and': put parentheses around the alternatives");
+                throw wrong("mixes 'or' and 'and': put parentheses around the alternatives");
             }
         }
         if (bare && keyword("and")) {
-            throw wrong("has an 'or' beside an 'and': put parentheses around the alternatives");
+            throw wrong("mixes 'or' and 'and': put parentheses around the alternatives");
         }
         return clauses;
     }

@@ -28,7 +28,7 @@ final class FailbackReader {
         boolean window = !policy.getWindowStart().isEmpty() || !policy.getWindowEnd().isEmpty();
         return new Failback(mode, window ? Optional.of(window(field, policy)) : Optional.empty(),
                 policy.hasStableFor()
-                        ? Durations.millis(field + ".stable_for", "time before going back", policy.getStableFor(), 0,
+                        ? Durations.millis(field + ".stable_for", "failback delay", policy.getStableFor(), 0,
                                 30 * DAY)
                         : Failback.NEVER.stableMillis());
     }

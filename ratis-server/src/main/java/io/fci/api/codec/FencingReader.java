@@ -21,7 +21,7 @@ public final class FencingReader {
     public static List<Fencing.Device> devices(String field, List<FencingDevice> given) {
         if (given.size() > MOST_DEVICES) {
             throw Malformed.field(field,
-                    "the node has " + given.size() + " fencing devices, more than any cluster takes");
+                    "the node has " + given.size() + " fencing devices, which exceeds the limit");
         }
         boolean levels = given.stream().anyMatch(d -> d.getLevel() != 0);
         var list = new ArrayList<Fencing.Device>();
@@ -30,7 +30,7 @@ public final class FencingReader {
             var place = field + "[" + i + "]";
             if (levels && device.getLevel() == 0) {
                 throw Malformed.field(place + ".level", "fencing device '" + device.getId()
-                        + "' has no level, and others have; give every device a level, or none");
+                        + "' has no level, but others do; give every device a level, or none");
             }
             list.add(device(place, device, levels ? device.getLevel() : i + 1));
         }

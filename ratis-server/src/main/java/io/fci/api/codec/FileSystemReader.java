@@ -30,7 +30,7 @@ final class FileSystemReader {
     private static String device(String field, String device) {
         if (device.isEmpty() || device.startsWith("-")) {
             throw Malformed.field(field, "device '" + Names.abbreviate(device)
-                    + "' is none; write it as mount takes it, like /dev/vg/orders or UUID=...");
+                    + "' is not valid; write it as for mount(8), like /dev/vg/orders or UUID=...");
         }
         return Texts.line(field, "device", device, MOST_TEXT);
     }
@@ -40,12 +40,12 @@ final class FileSystemReader {
         // Where '..' leads depends on each node's symbolic links.
         if (!given.startsWith("/") || (given + "/").contains("/../")) {
             throw Malformed.field(field, "directory '" + Names.abbreviate(given)
-                    + "' is not absolute and plain; write it from '/', without '..'");
+                    + "' is not a normalized absolute path; start it with '/' and omit '..'");
         }
         String directory = MountOrder.normalize(Texts.line(field, "directory", given, MOST_TEXT));
         if (OF_THE_NODE.matcher(directory).matches()) {
             throw Malformed.field(field, "directory " + directory
-                    + " is the node's own; mount below it, or somewhere else");
+                    + " is a system directory; mount below it, or somewhere else");
         }
         return directory;
     }
@@ -53,7 +53,7 @@ final class FileSystemReader {
     private static String format(String field, String format) {
         if (!FORMAT.matcher(format).matches()) {
             throw Malformed.field(field, "type '" + Names.abbreviate(format)
-                    + "' is no file system; give it as mount takes it, like ext4 or xfs");
+                    + "' is not a file system type; write it as for mount(8), like ext4 or xfs");
         }
         return format;
     }

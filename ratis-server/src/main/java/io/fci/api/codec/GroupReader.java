@@ -89,7 +89,7 @@ public final class GroupReader {
         }
         if (!etag.matches("[0-9]{1,18}")) {
             throw Malformed.field(field, "etag '" + Names.abbreviate(etag)
-                    + "' was not given by this cluster; read the group again, or leave it out");
+                    + "' was not issued by this cluster; read the group again, or leave it out");
         }
         return OptionalLong.of(Long.parseLong(etag));
     }
@@ -106,7 +106,7 @@ public final class GroupReader {
 
     static List<NodeName> nodes(String field, List<String> names) {
         if (names.size() > MOST_NODES) {
-            throw Malformed.field(field, "the list names " + names.size() + " nodes; the most is " + MOST_NODES);
+            throw Malformed.field(field, "the list names " + names.size() + " nodes; the maximum is " + MOST_NODES);
         }
         return names.stream().map(name -> ApiNames.node(field, name)).toList();
     }
@@ -118,7 +118,7 @@ public final class GroupReader {
                                 policy.getMaxFailovers(), 0, MOST_FAILOVERS))
                         : OptionalInt.empty(),
                 policy.hasPeriod()
-                        ? Durations.millis(field + ".period", "period of failovers", policy.getPeriod(), SECOND,
+                        ? Durations.millis(field + ".period", "failover period", policy.getPeriod(), SECOND,
                                 30 * DAY)
                         : FailoverPolicy.DEFAULT.periodMillis());
     }
@@ -126,7 +126,7 @@ public final class GroupReader {
     private List<ResourceSpec> resources(Problems problems, String field, io.fci.v1.GroupSpec spec) {
         if (spec.getResourcesCount() > MOST_RESOURCES) {
             throw Malformed.field(field, "the group has " + spec.getResourcesCount()
-                    + " resources, more than any cluster takes; split it");
+                    + " resources, which exceeds the limit; split it");
         }
         var list = new ArrayList<ResourceSpec>();
         for (int i = 0; i < spec.getResourcesCount(); i++) {

@@ -38,11 +38,11 @@ final class HealthReader {
                     && resource.getKindCase() != Resource.KindCase.SYSTEMD_UNIT
                     && resource.getKindCase() != Resource.KindCase.OCF) {
                 throw Malformed.field(field, "resource '" + resource.getId()
-                        + "' has checks and is no process; the cluster looks after addresses and names by itself");
+                        + "' has checks but is not a process; FCI monitors addresses and names itself");
             }
             if (resource.getChecksCount() > MOST_CHECKS) {
                 throw Malformed.field(field, "resource '" + resource.getId() + "' has " + resource.getChecksCount()
-                        + " checks; the most is " + MOST_CHECKS);
+                        + " checks; the maximum is " + MOST_CHECKS);
             }
             var checks = new ArrayList<HealthCheck>();
             for (int i = 0; i < resource.getChecksCount(); i++) {
@@ -69,11 +69,11 @@ final class HealthReader {
                                 MOST_TIMEOUT)
                         : HealthCheck.TIMEOUT_MILLIS,
                 check.hasFailures()
-                        ? Numbers.within(field + ".failures", "number of failures before the check counts",
+                        ? Numbers.within(field + ".failures", "failure threshold of the check",
                                 check.getFailures(), 1, 1_000)
                         : HealthCheck.FAILURES,
                 check.hasGrace()
-                        ? Durations.millis(field + ".grace", "time of grace", check.getGrace(), 0, DAY)
+                        ? Durations.millis(field + ".grace", "grace period", check.getGrace(), 0, DAY)
                         : 0);
     }
 
@@ -90,7 +90,7 @@ final class HealthReader {
             case EXEC ->
                 new HealthCheck.Exec(ProcessReader.command(field + ".exec.command", check.getExec().getCommandList()));
             case WAY_NOT_SET ->
-                throw Malformed.field(field, "a check does not say what is asked; give tcp, http, grpc or exec");
+                throw Malformed.field(field, "a check has no type; give tcp, http, grpc or exec");
         };
     }
 
@@ -98,7 +98,7 @@ final class HealthReader {
         if (http.getExpectedStatusCount() > MOST_STATUSES) {
             throw Malformed.field(field + ".expected_status",
                     "the check expects one of " + http.getExpectedStatusCount()
-                            + " statuses; the most is " + MOST_STATUSES);
+                            + " statuses; the maximum is " + MOST_STATUSES);
         }
         return new HealthCheck.Http(port(field, http.getPort(), http.getAddress()), http.getTls(),
                 path(field + ".path", http.getPath()), host(field + ".host", http.getHost()),
@@ -111,11 +111,11 @@ final class HealthReader {
             return "/";
         }
         if (path.length() > MOST_TEXT) {
-            throw Malformed.field(field, "the path has " + path.length() + " characters; the most is " + MOST_TEXT);
+            throw Malformed.field(field, "the path has " + path.length() + " characters; the maximum is " + MOST_TEXT);
         }
         if (!PATH.matcher(path).matches() || PERCENT.matcher(path).find()) {
             throw Malformed.field(field, "'" + Names.abbreviate(path)
-                    + "' is no path of a URL: begin with '/', leave out host and port, and write other characters like"
+                    + "' is not a URL path: begin with '/', leave out host and port, and write other characters like"
                     + " spaces as %20");
         }
         return path;
@@ -139,8 +139,8 @@ final class HealthReader {
 
     private static String own(String field, String address) {
         if (!Networks.isLiteral(address) || !InetAddress.ofLiteral(address).isLoopbackAddress()) {
-            throw Malformed.field(field, "a check asks the process on its own node, and '" + Names.abbreviate(address)
-                    + "' is no address of every node itself; leave it out for the group's address, or give 127.0.0.1 or"
+            throw Malformed.field(field, "a check connects to the process on its own node, and '" + Names.abbreviate(address)
+                    + "' is not a loopback address; leave it out for the group's address, or give 127.0.0.1 or"
                     + " ::1");
         }
         return InetAddress.ofLiteral(address).getHostAddress();

@@ -73,7 +73,7 @@ final class LimitReader {
             }
         }
         throw Malformed.field(field, what + " '" + Names.abbreviate(text)
-                + "' is no number of bytes; write it like 2G, 512M or 65536");
+                + "' is not a size in bytes; write it like 2G, 512M or 65536");
     }
 
     /// The shortest text that says the same.

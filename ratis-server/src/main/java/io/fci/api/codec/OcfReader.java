@@ -42,7 +42,7 @@ final class OcfReader {
 
     private static List<OcfAgent.DeepMonitor> deepMonitors(String field, List<Ocf.DeepMonitor> given) {
         if (given.size() > MOST_DEEP) {
-            throw Malformed.field(field, "the OCF agent has " + given.size() + " deep monitors; the most is "
+            throw Malformed.field(field, "the OCF agent has " + given.size() + " deep monitors; the maximum is "
                     + MOST_DEEP);
         }
         var monitors = new ArrayList<OcfAgent.DeepMonitor>();
@@ -62,7 +62,7 @@ final class OcfReader {
 
     private static SortedMap<String, String> parameters(String field, Map<String, String> parameters) {
         if (parameters.size() > MOST_PARAMETERS) {
-            throw Malformed.field(field, "the OCF agent has " + parameters.size() + " parameters; the most is "
+            throw Malformed.field(field, "the OCF agent has " + parameters.size() + " parameters; the maximum is "
                     + MOST_PARAMETERS);
         }
         int total = 0;
@@ -72,7 +72,7 @@ final class OcfReader {
                 throw Malformed.field(field,
                         "parameter '" + Names.abbreviate(name) + "' of the OCF agent is not valid: "
                                 + (name.startsWith(OWN)
-                                        ? "the cluster says itself what begins with " + OWN
+                                        ? "FCI reserves names that begin with " + OWN
                                         : "use 1 to 64 letters, digits and '_', not beginning with a digit"));
             }
             ProcessReader.bounded(field + "." + name, "parameter '" + name + "' of the OCF agent",
@@ -80,7 +80,7 @@ final class OcfReader {
             total += name.length() + parameter.getValue().length();
         }
         if (total > ProcessReader.MOST_ENVIRONMENT) {
-            throw Malformed.field(field, "the parameters of the OCF agent have " + total + " characters; the most is "
+            throw Malformed.field(field, "the parameters of the OCF agent have " + total + " characters; the maximum is "
                     + ProcessReader.MOST_ENVIRONMENT);
         }
         return new TreeMap<>(parameters);

@@ -40,7 +40,7 @@ final class ProcessReader {
             throw Malformed.field(field, "the command is empty; give the program and its arguments");
         }
         if (arguments.size() > MOST_ARGUMENTS) {
-            throw Malformed.field(field, "the command has " + arguments.size() + " arguments; the most is "
+            throw Malformed.field(field, "the command has " + arguments.size() + " arguments; the maximum is "
                     + MOST_ARGUMENTS + ", put them into a script");
         }
         for (int i = 0; i < arguments.size(); i++) {
@@ -57,7 +57,7 @@ final class ProcessReader {
 
     private static SortedMap<String, String> environment(String field, Map<String, String> variables) {
         if (variables.size() > MOST_VARIABLES) {
-            throw Malformed.field(field, "the environment has " + variables.size() + " variables; the most is "
+            throw Malformed.field(field, "the environment has " + variables.size() + " variables; the maximum is "
                     + MOST_VARIABLES);
         }
         int total = 0;
@@ -73,25 +73,25 @@ final class ProcessReader {
             }
             if (name.startsWith("FCI_")) {
                 throw Malformed.field(field + "." + name, "environment variable '" + name
-                        + "' is in the cluster's own name space (FCI_GROUP, FCI_EPOCH, ...); choose another name");
+                        + "' uses a prefix that FCI reserves (FCI_GROUP, FCI_EPOCH, ...); choose another name");
             }
             bounded(field + "." + name, "environment variable '" + name + "'", variable.getValue());
             total += name.length() + variable.getValue().length();
         }
         if (total > MOST_ENVIRONMENT) {
             throw Malformed.field(field,
-                    "the environment has " + total + " characters; the most is " + MOST_ENVIRONMENT);
+                    "the environment has " + total + " characters; the maximum is " + MOST_ENVIRONMENT);
         }
         return new TreeMap<>(variables);
     }
 
     static void bounded(String field, String what, String text) {
         if (text.length() > MOST_ARGUMENT) {
-            throw Malformed.field(field, what + " has " + text.length() + " characters; the most is " + MOST_ARGUMENT
+            throw Malformed.field(field, what + " has " + text.length() + " characters; the maximum is " + MOST_ARGUMENT
                     + ", put it into a file");
         }
         if (text.indexOf('\0') >= 0) {
-            throw Malformed.field(field, what + " has a NUL character, which ends a text for the kernel; leave it out");
+            throw Malformed.field(field, what + " has a NUL character, which cannot be passed to a process; remove it");
         }
     }
 
@@ -101,7 +101,7 @@ final class ProcessReader {
         }
         if (!USER.matcher(user).matches()) {
             throw Malformed.field(field, "user '" + Names.abbreviate(user)
-                    + "' is not valid: give a name or a number of a user of the nodes");
+                    + "' is not valid: give a user name or UID that exists on the nodes");
         }
         return Optional.of(user);
     }
@@ -113,7 +113,7 @@ final class ProcessReader {
         bounded(field, "the working directory", directory);
         if (!directory.startsWith("/")) {
             throw Malformed.field(field, "working directory '" + Names.abbreviate(directory)
-                    + "' is not absolute; write it from '/'");
+                    + "' is not absolute; start it with '/'");
         }
         return Optional.of(directory);
     }

@@ -100,7 +100,7 @@ final class ResourceReader {
     private static List<ResourceSpec.AnyOf> clauses(String field, Resource resource) {
         if (resource.getDependsOnCount() > MOST_DEPENDENCIES) {
             throw Malformed.field(field, "resource '" + resource.getId() + "' has " + resource.getDependsOnCount()
-                    + " dependencies; the most is " + MOST_DEPENDENCIES);
+                    + " dependencies; the maximum is " + MOST_DEPENDENCIES);
         }
         var clauses = new ArrayList<ResourceSpec.AnyOf>();
         for (int i = 0; i < resource.getDependsOnCount(); i++) {
@@ -108,7 +108,7 @@ final class ResourceReader {
             var clause = resource.getDependsOn(i);
             if (clause.getAnyOfCount() > MOST_DEPENDENCIES) {
                 throw Malformed.field(path, "a dependency of resource '" + resource.getId() + "' names "
-                        + clause.getAnyOfCount() + " resources; the most is " + MOST_DEPENDENCIES);
+                        + clause.getAnyOfCount() + " resources; the maximum is " + MOST_DEPENDENCIES);
             }
             clauses.add(new ResourceSpec.AnyOf(
                     clause.getAnyOfList().stream().map(member -> ApiNames.resource(path, member)).toList()));
@@ -124,10 +124,10 @@ final class ResourceReader {
                         ? problems.or(0, () -> Numbers.within(field + ".max_restarts", "number of restarts",
                                 policy.getMaxRestarts(), 0, MOST_RESTARTS))
                         : standard.maxRestarts(),
-                millis(problems, field + ".period", "period of restarts", policy.hasPeriod(), policy.getPeriod(),
+                millis(problems, field + ".period", "restart period", policy.hasPeriod(), policy.getPeriod(),
                         SECOND,
                         MOST_PERIOD, standard.periodMillis()),
-                millis(problems, field + ".restart_delay", "pause before a restart", policy.hasRestartDelay(),
+                millis(problems, field + ".restart_delay", "restart delay", policy.hasRestartDelay(),
                         policy.getRestartDelay(), 0, DAY, standard.restartDelayMillis()),
                 millis(problems, field + ".shallow_interval", "interval of checks", policy.hasShallowInterval(),
                         policy.getShallowInterval(), LEAST_CHECK, DAY, standard.checkIntervalMillis()),
@@ -214,7 +214,7 @@ final class ResourceReader {
                         : OptionalInt.empty());
         if (address.getAllowForeignSubnet() && iface.isEmpty()) {
             throw Malformed.field(field + ".allow_foreign_subnet", "address " + parsed.ip()
-                    + " may be in a network in which no node is, and has no interface; name one");
+                    + " may be outside the nodes' networks, but has no interface; name one");
         }
         return parsed.v6()
                 ? new ResourceKind.Ipv6Address(parsed.ip(), parsed.prefixLength(), iface, announce, check, clients,
@@ -233,7 +233,7 @@ final class ResourceReader {
         var label = LABEL.matcher(name);
         if (label.matches()) {
             throw Malformed.field(field, "interface '" + Names.abbreviate(name)
-                    + "' is a label of an address and no interface; write " + label.group(1));
+                    + "' is an address label, not an interface; write " + label.group(1));
         }
         if (!INTERFACE.matcher(name).matches()) {
             throw Malformed.field(field, "interface '" + Names.abbreviate(name)
@@ -250,13 +250,13 @@ final class ResourceReader {
             ttl = (int) (Durations.millis(field + ".ttl", "TTL", name.getTtl(), SECOND, DAY) / SECOND);
             if (name.getTtl().getNanos() != 0) {
                 throw Malformed.field(field + ".ttl",
-                        "the TTL has a fraction of a second, which DNS cannot say; give whole"
+                        "the TTL has a fraction of a second, which DNS does not support; give whole"
                                 + " seconds");
             }
         }
         if (name.getAliasesCount() > MOST_ALIASES) {
             throw Malformed.field(field + ".aliases", "the network name has " + name.getAliasesCount()
-                    + " aliases; the most is " + MOST_ALIASES);
+                    + " aliases; the maximum is " + MOST_ALIASES);
         }
         return new ResourceKind.NetworkName(folded, ttl, name.getRegisterAll(), name.getAliasesList().stream()
                 .map(alias -> fqdn(field + ".aliases", alias)).toList(), name.getPublishPtr());
@@ -275,7 +275,7 @@ final class ResourceReader {
         // RFC 3696, section 2: otherwise nobody could tell it from an address.
         if (folded.matches(".*\\.[0-9]+")) {
             throw Malformed.field(field, "network name '" + Names.abbreviate(text)
-                    + "' ends with a number, as an address does; no zone is called so");
+                    + "' ends with a number, like an address; a top-level domain cannot be numeric");
         }
         return folded;
     }

@@ -45,13 +45,13 @@ final class ServiceReader {
     static Readiness readiness(String field, Process process) {
         if (process.hasWatchdog() && !process.getSdNotify()) {
             throw Malformed.field(field + ".watchdog",
-                    "a watchdog is for a program that says that it lives; give sd_notify, too, or checks instead");
+                    "watchdog requires sd_notify; set it, or use checks instead");
         }
         if (process.getRemainAfterExit()) {
             if (process.getForking() || process.getSdNotify()) {
                 throw Malformed.field(field + ".remain_after_exit",
-                        "a program that does its work and ends neither goes to the background nor says that it is"
-                                + " ready; give remain_after_exit, forking or sd_notify");
+                        "a one-shot program can neither fork nor report that it is"
+                                + " ready; set only one of remain_after_exit, forking or sd_notify");
             }
             return new Readiness.Completed();
         }
@@ -60,7 +60,7 @@ final class ServiceReader {
         }
         if (!process.getPidFile().isEmpty()) {
             throw Malformed.field(field + ".pid_file",
-                    "a pid file is for a program that goes to the background; give forking, too, or leave it out");
+                    "pid_file requires forking; set forking, or remove pid_file");
         }
         return process.getSdNotify()
                 ? new Readiness.Notified(process.hasWatchdog()
@@ -72,14 +72,14 @@ final class ServiceReader {
     private static Readiness forked(String field, Process process) {
         if (process.getSdNotify()) {
             throw Malformed.field(field + ".forking",
-                    "a program either goes to the background or says itself when it is"
-                            + " ready; give forking or sd_notify");
+                    "a program cannot both fork and report that it is"
+                            + " ready; set either forking or sd_notify");
         }
         var file = Texts.line(field + ".pid_file", "path of the pid file", process.getPidFile(),
                 ProcessReader.MOST_ARGUMENT);
         if (!file.isEmpty() && !file.startsWith("/")) {
             throw Malformed.field(field + ".pid_file", "pid file '" + Names.abbreviate(file)
-                    + "' is not absolute; write it from '/'");
+                    + "' is not absolute; start it with '/'");
         }
         return new Readiness.Forked(file.isEmpty() ? Optional.empty() : Optional.of(file));
     }
@@ -109,13 +109,13 @@ final class ServiceReader {
 
     static List<String> files(String field, List<String> files) {
         if (files.size() > MOST_FILES) {
-            throw Malformed.field(field, "there are " + files.size() + " environment files; the most is " + MOST_FILES);
+            throw Malformed.field(field, "there are " + files.size() + " environment files; the maximum is " + MOST_FILES);
         }
         for (int i = 0; i < files.size(); i++) {
             var file = Texts.line(field + "[" + i + "]", "environment file", files.get(i), ProcessReader.MOST_ARGUMENT);
             if (!file.startsWith("/") && !file.startsWith("-/")) {
                 throw Malformed.field(field + "[" + i + "]", "environment file '" + Names.abbreviate(file)
-                        + "' is not absolute; write it from '/', with a '-' in front if it may be missing");
+                        + "' is not absolute; start it with '/', with a '-' in front if it may be missing");
             }
         }
         return files;

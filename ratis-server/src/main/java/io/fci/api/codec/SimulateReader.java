@@ -11,7 +11,7 @@ public final class SimulateReader {
 
     public static List<Incident> incidents(List<io.fci.v1.Incident> given) {
         if (given.isEmpty() || given.size() > MOST_INCIDENTS) {
-            throw Malformed.field("incidents", "give 1 to " + MOST_INCIDENTS + " things that could happen, not "
+            throw Malformed.field("incidents", "give 1 to " + MOST_INCIDENTS + " incidents, not "
                     + given.size());
         }
         return given.stream().map(SimulateReader::incident).toList();
@@ -25,7 +25,7 @@ public final class SimulateReader {
             case NODE_RETURNED ->
                 new Incident.NodeReturned(ApiNames.node("incidents.node_returned", given.getNodeReturned()));
             case RESOURCE_FAILURE -> failure(given.getResourceFailure().getResource());
-            case INCIDENT_NOT_SET -> throw Malformed.field("incidents", "one of them does not say what happens");
+            case INCIDENT_NOT_SET -> throw Malformed.field("incidents", "an incident has no type");
         };
     }
 

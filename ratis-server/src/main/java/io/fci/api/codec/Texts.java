@@ -19,7 +19,7 @@ final class Texts {
 
     static String line(String field, String what, String text, int most) {
         if (text.length() > most) {
-            throw Malformed.field(field, "the " + what + " has " + text.length() + " characters; the most is " + most);
+            throw Malformed.field(field, "the " + what + " has " + text.length() + " characters; the maximum is " + most);
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw Malformed.field(field, "the " + what + " has a control character; leave it out");
@@ -29,7 +29,7 @@ final class Texts {
 
     static SortedMap<String, String> labels(String field, Map<String, String> labels) {
         if (labels.size() > MOST_LABELS) {
-            throw Malformed.field(field, "there are " + labels.size() + " labels; the most is " + MOST_LABELS);
+            throw Malformed.field(field, "there are " + labels.size() + " labels; the maximum is " + MOST_LABELS);
         }
         for (var label : labels.entrySet()) {
             if (!LABEL_KEY.matcher(label.getKey()).matches()) {

@@ -25,7 +25,7 @@ final class TunnelReader {
     private static ResourceName from(String field, String id) {
         if (!Names.isLabel(id)) {
             throw Malformed.field(field, id.isEmpty()
-                    ? "the tunnel does not say which ip_address resource it begins at; name it"
+                    ? "the tunnel has no source; name an ip_address resource"
                     : "'" + Names.abbreviate(id) + "' is not the name of a resource");
         }
         return new ResourceName(id);
@@ -55,7 +55,7 @@ final class TunnelReader {
         for (int i = 8; i < 16; i++) {
             if (bytes[i] != 0) {
                 throw Malformed.field(field, "prefix '" + text
-                        + "' says more than its 64 bits; write the network alone, like 2001:db8:77::/64");
+                        + "' has bits set beyond the first 64; write the network alone, like 2001:db8:77::/64");
             }
         }
         return Optional.of(Networks.text(bytes) + length);

@@ -56,7 +56,7 @@ public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBas
     private static List<Map.Entry<Long, Event>> newestFirst(State state, String token) {
         if (!token.isEmpty() && !token.matches("[0-9]{1,18}")) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "page token '" + Names.abbreviate(token)
-                    + "' was not given by this cluster", "field", "page.page_token");
+                    + "' was not issued by this cluster", "field", "page.page_token");
         }
         var events = token.isEmpty() ? state.events() : state.events().headMap(Long.parseLong(token));
         return List.copyOf(new TreeMap<>(events).descendingMap().entrySet());
@@ -65,7 +65,7 @@ public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBas
     private static List<String> subjects(List<String> given) {
         if (given.size() > MOST_SUBJECTS) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD,
-                    given.size() + " subjects are too many; the most is "
+                    given.size() + " subjects are too many; the maximum is "
                             + MOST_SUBJECTS,
                     "field", "subjects");
         }

@@ -73,9 +73,9 @@ public final class InstanceCalls extends InstanceServiceGrpc.InstanceServiceImpl
         var owner = group.owner().map(owned -> ApiNames.of(owned.node())).orElse("");
         var newest = group.owner().map(Owned::epoch).orElse(0L);
         return Statuses.of(ErrorReason.ERROR_REASON_NOT_OWNER,
-                "epoch " + epoch + " of group " + group.name() + " is over: "
-                        + (owner.isEmpty() ? "nobody owns it now" : owner + " owns it under epoch " + newest)
-                        + "; whoever acts under the old one must stop",
+                "epoch " + epoch + " of group " + group.name() + " has ended: "
+                        + (owner.isEmpty() ? "it has no owner now" : owner + " owns it under epoch " + newest)
+                        + "; any process that acts under the old epoch must stop",
                 "owner", owner, "owner_epoch", Long.toString(newest));
     }
 }

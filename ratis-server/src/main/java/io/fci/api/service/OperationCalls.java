@@ -95,7 +95,7 @@ public final class OperationCalls extends OperationServiceGrpc.OperationServiceI
         if (asked.getSeconds() < 0 || asked.getNanos() < 0 || asked.getSeconds() > LONGEST_SECONDS
                 || asked.getSeconds() == LONGEST_SECONDS && asked.getNanos() > 0) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "the timeout is " + asked.getSeconds()
-                    + "s; give 0s to " + LONGEST_SECONDS + "s and ask again after it", "field", "timeout");
+                    + "s; give 0s to " + LONGEST_SECONDS + "s and repeat the call to wait longer", "field", "timeout");
         }
         return java.time.Duration.ofSeconds(asked.getSeconds(), asked.getNanos());
     }
@@ -103,7 +103,7 @@ public final class OperationCalls extends OperationServiceGrpc.OperationServiceI
     private static Operation find(State state, long id) {
         return state.operation(id)
                 .orElseThrow(() -> Statuses.of(ErrorReason.ERROR_REASON_OPERATION_NOT_FOUND,
-                        "there is no operation " + id + "; it ended long ago and is forgotten, or never was", "name",
+                        "there is no operation " + id + "; it has expired from the history, or never existed", "name",
                         Long.toString(id)));
     }
 }

@@ -65,8 +65,8 @@ public final class OutputCalls extends OutputServiceGrpc.OutputServiceImplBase i
     public void readOutput(ReadOutputRequest request, StreamObserver<ReadOutputResponse> caller) {
         if (!room.tryAcquire()) {
             caller.onError(Statuses.of(ErrorReason.ERROR_REASON_LIMIT_EXCEEDED,
-                    "this node tells the output of processes"
-                            + " to " + MOST_AT_ONCE + " callers already; ask again later or another node",
+                    "this node is streaming process output"
+                            + " to " + MOST_AT_ONCE + " callers already; retry later or on another node",
                     "limit",
                     Integer.toString(MOST_AT_ONCE), "ask_another_node", "true"));
             return;
@@ -104,7 +104,7 @@ public final class OutputCalls extends OutputServiceGrpc.OutputServiceImplBase i
         var node = ApiNames.optionalNode("node", request.getNode());
         int lines = request.hasLines() ? request.getLines() : USUAL_LINES;
         if (lines < 0 || lines > MOST_LINES) {
-            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, lines + " lines are asked for; give 0 to "
+            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, lines + " lines were requested; give 0 to "
                     + MOST_LINES, "field", "lines");
         }
         var after = new TreeMap<NodeName, Map<String, String>>();
@@ -133,8 +133,8 @@ public final class OutputCalls extends OutputServiceGrpc.OutputServiceImplBase i
         if (question.printing(state).isEmpty()) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, question.resource().map(
                     name -> "resource '" + name + "' of group '" + group.name()
-                            + "' is no process, so it prints nothing")
-                    .orElse("group '" + group.name() + "' has no process that could print something"), "field", "name");
+                            + "' is not a process, so it has no output")
+                    .orElse("group '" + group.name() + "' has no processes, so it has no output"), "field", "name");
         }
     }
 

@@ -34,10 +34,10 @@ import java.util.regex.Pattern;
 /// What can be a resource: the types of this release, and the OCF agents of all nodes.
 public final class ResourceTypes {
     static final List<ResourceType> KNOWN = List.of(
-            type("process", "a program that is started, watched and ended"),
-            type("systemd_unit", "a service of systemd"),
-            type("ocf", "what an OCF agent manages"),
-            type("file_system", "a file system that is mounted where the group is"),
+            type("process", "a program that FCI starts, monitors and stops"),
+            type("systemd_unit", "a systemd service"),
+            type("ocf", "a resource managed by an OCF agent"),
+            type("file_system", "a file system mounted on the group's node"),
             type("ip_address", "an IPv4 or IPv6 address that moves with the group"),
             type("ipv6_tunnel_address", "an IPv6 address for clients whose network has IPv4 only"),
             type("network_name", "a name in DNS that follows the group"));
@@ -111,7 +111,7 @@ public final class ResourceTypes {
     DescribeOcfAgentResponse describe(DescribeOcfAgentRequest request) {
         var agent = Names.ocfAgent(request.getAgent()).orElseThrow(() -> Statuses.of(
                 ErrorReason.ERROR_REASON_INVALID_FIELD, "'" + Names.abbreviate(request.getAgent())
-                        + "' names no OCF agent; give its provider and its type, like heartbeat:pgsql",
+                        + "' is not an OCF agent name; give its provider and its type, like heartbeat:pgsql",
                 "field", "agent"));
         var state = consensus.read(request.getRead());
         var found = find(state);
@@ -129,16 +129,16 @@ public final class ResourceTypes {
                             .toList())
                     .build();
             case Answer.None<Metadata>(var why) -> throw Statuses.of(ErrorReason.ERROR_REASON_OCF_AGENT_SILENT,
-                    "the OCF agent " + agent + " does not say what it is: " + why, "agent", agent);
+                    "the OCF agent " + agent + " did not return valid metadata: " + why, "agent", agent);
         };
     }
 
     private static RuntimeException unknown(String agent, Found found) {
         var similar = Unknown.similar(agent, found.agents());
         return Statuses.of(ErrorReason.ERROR_REASON_OCF_AGENT_NOT_FOUND, "no node "
-                + (found.missing().isEmpty() ? "" : "that answers ") + "has the OCF agent '" + agent + "'"
+                + (found.missing().isEmpty() ? "" : "that responded ") + "has the OCF agent '" + agent + "'"
                 + (found.missing().isEmpty() ? "" : " (" + String.join(", ", found.missing()) + ")")
-                + (similar.isEmpty() ? "" : "; there is " + similar), "name", agent, "similar", similar);
+                + (similar.isEmpty() ? "" : "; similar names: " + similar), "name", agent, "similar", similar);
     }
 
     private static OcfParameter write(Parameter parameter) {

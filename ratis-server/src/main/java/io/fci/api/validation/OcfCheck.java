@@ -64,7 +64,7 @@ public final class OcfCheck {
             return Stream.of();
         }
         var said = agents.describe(here, ocf.agent())
-                .completeOnTimeout(new Answer.None<>("it takes too long"), PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+                .completeOnTimeout(new Answer.None<>("timed out"), PATIENCE_SECONDS, TimeUnit.SECONDS).join();
         return switch (said) {
             case Answer.None<Metadata> _ -> Stream.of();
             case Answer.Said<Metadata>(var metadata) -> Stream.concat(unknown(ocf, metadata), missing(ocf, metadata))
@@ -79,7 +79,7 @@ public final class OcfCheck {
                     var similar = Unknown.similar(name, known);
                     return "has no parameter '" + name + "'; " + (similar.isEmpty()
                             ? "'fci resource types " + ocf.agent() + "' shows which it has"
-                            : "there is " + similar);
+                            : "similar names: " + similar);
                 });
     }
 

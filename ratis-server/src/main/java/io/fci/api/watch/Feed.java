@@ -132,7 +132,7 @@ public final class Feed implements AutoCloseable {
 
     /// What was lost cannot be told: everybody comes back, and those who ask for it get a snapshot.
     private void startOver(StatusRuntimeException why) {
-        LOG.warn("watchers start over: {}", why.getMessage());
+        LOG.warn("Restarting all watches: error={}", why.getMessage());
         var newcomers = new ArrayList<Input>();
         inputs.drainTo(newcomers);
         newcomers.forEach(this::dequeued);
@@ -172,7 +172,7 @@ public final class Feed implements AutoCloseable {
         watchers.removeIf(Watcher::ended);
         if (watchers.size() >= MOST_WATCHERS) {
             watcher.end(Statuses.of(ErrorReason.ERROR_REASON_LIMIT_EXCEEDED, "this node has " + MOST_WATCHERS
-                    + " watches, the most it takes; watch through another node", "limit",
+                    + " watches, which is the maximum; watch through another node", "limit",
                     Integer.toString(MOST_WATCHERS), "ask_another_node", "true"));
             return;
         }
@@ -191,7 +191,7 @@ public final class Feed implements AutoCloseable {
         var round = new WatchRound(consensus, history, watchers.size());
         for (var watcher : watchers) {
             if (cutOff && !watcher.allowStale()) {
-                watcher.end(consensus.noMajority("the watch would miss what the others decide"));
+                watcher.end(consensus.noMajority("the watch would miss changes committed by other nodes"));
             } else if (watcher.position() < history.compacted()) {
                 watcher.end(Statuses.of(ErrorReason.ERROR_REASON_SLOW_CONSUMER,
                         "the watch fell behind this node's history; resume after the last revision that arrived",
@@ -200,7 +200,7 @@ public final class Feed implements AutoCloseable {
                 if (watcher.waitedFor(FUTURE, nowNanos)) {
                     watcher.end(Statuses.of(ErrorReason.ERROR_REASON_NODE_BEHIND,
                             "this node has reached revision " + state.revision() + ", and the watch begins at "
-                                    + watcher.start() + "; ask another node"));
+                                    + watcher.start() + "; try another node"));
                 }
             } else if (round.serve(watcher, nowNanos)) {
                 wake();
@@ -210,8 +210,8 @@ public final class Feed implements AutoCloseable {
 
     private StatusRuntimeException compacted() {
         return Statuses.of(ErrorReason.ERROR_REASON_REVISION_COMPACTED,
-                "what changed up to revision " + history.compacted()
-                        + " is not remembered; watch from 0, which begins with a snapshot",
+                "the history up to revision " + history.compacted()
+                        + " has been compacted; watch from 0, which begins with a snapshot",
                 "compact_revision", Long.toString(history.compacted()), "current_revision",
                 Long.toString(state.revision()));
     }

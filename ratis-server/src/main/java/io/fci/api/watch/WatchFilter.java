@@ -24,17 +24,17 @@ record WatchFilter(Set<ObjectKind> kinds, List<String> names) {
                         ObjectKind.OBJECT_KIND_GROUP, ObjectKind.OBJECT_KIND_OPERATION, ObjectKind.OBJECT_KIND_EVENT));
                 case OBJECT_KIND_NODE, OBJECT_KIND_GROUP, OBJECT_KIND_OPERATION, OBJECT_KIND_EVENT -> kinds.add(kind);
                 case UNRECOGNIZED -> throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD,
-                        "a kind is asked for that this version does not know; use one of its names", "field", "kinds");
+                        "the watch requests a kind that this version does not know; use one of its names", "field", "kinds");
             }
         }
         if (request.getNamesCount() > MOST_NAMES) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "the watch names " + request.getNamesCount()
-                    + " objects; the most is " + MOST_NAMES + ", watch all of a kind instead", "field", "names");
+                    + " objects; the maximum is " + MOST_NAMES + ", watch all of a kind instead", "field", "names");
         }
         for (var name : request.getNamesList()) {
             if (!name.matches("(groups|nodes|operations|events)/.+")) {
                 throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "'" + Names.abbreviate(name)
-                        + "' does not say what kind of object it names; write it long, like groups/orders", "field",
+                        + "' has no object kind; use the full name, like groups/orders", "field",
                         "names");
             }
         }

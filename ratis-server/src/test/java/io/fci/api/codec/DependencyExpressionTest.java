@@ -40,8 +40,8 @@ class DependencyExpressionTest {
             ([a] and [b])              = an 'and' within parentheses
             (([a] or [b]))             = lacks the name of a resource
             ([a] or [b]                = has a '(' without its ')'
-            [a] or [b])                = goes on where it should end
-            [a] [b]                    = goes on where it should end
+            [a] or [b])                = has unexpected trailing text
+            [a] [b]                    = has unexpected trailing text
             [a] and                    = lacks the name of a resource
             and [a]                    = lacks the name of a resource
             ()                         = lacks the name of a resource

@@ -103,7 +103,7 @@ class GroupReaderTest {
                 new Row(with(b -> b.getPolicyBuilder().setOnFailureValue(77)), r + ".policy.on_failure", "77"),
                 new Row(process(Process.Builder::clearCommand), r + ".process.command", "empty"),
                 new Row(process(p -> p.addAllCommand(Collections.nCopies(64, "x"))), r + ".process.command", "65",
-                        "most is 64"),
+                        "maximum is 64"),
                 new Row(process(p -> p.addCommand("x".repeat(4_097))), r + ".process.command[1]", "4097", "4096"),
                 new Row(process(p -> p.addCommand("a\0b")), r + ".process.command[1]", "NUL"),
                 new Row(process(p -> p.setCommand(0, "python3")), r + ".process.command[0]", "'python3'",
@@ -112,7 +112,7 @@ class GroupReaderTest {
                 new Row(process(p -> p.putEnvironment("LD_PRELOAD", "x")), r + ".process.environment.LD_PRELOAD",
                         "other code"),
                 new Row(process(p -> p.putEnvironment("FCI_EPOCH", "x")), r + ".process.environment.FCI_EPOCH",
-                        "own name space"),
+                        "prefix that FCI reserves"),
                 new Row(process(p -> p.putEnvironment("A", "\0")), r + ".process.environment.A", "NUL"),
                 new Row(process(p -> p.setUser("ro ot")), r + ".process.user", "'ro ot'"),
                 new Row(process(p -> p.setWorkingDirectory("tmp")), r + ".process.working_directory", "'tmp'"),
@@ -143,8 +143,8 @@ class GroupReaderTest {
                 new Row(mounted("", "/srv", "ext4"), r + ".file_system.device", "''"),
                 new Row(mounted("/dev/x", "srv", "ext4"), r + ".file_system.directory", "'srv'"),
                 new Row(mounted("/dev/x", "/srv/..", "ext4"), r + ".file_system.directory", "'/srv/..'"),
-                new Row(mounted("/dev/x", "//usr/./", "ext4"), r + ".file_system.directory", "node's own"),
-                new Row(mounted("/dev/x", "/", "ext4"), r + ".file_system.directory", "node's own"),
+                new Row(mounted("/dev/x", "//usr/./", "ext4"), r + ".file_system.directory", "system directory"),
+                new Row(mounted("/dev/x", "/", "ext4"), r + ".file_system.directory", "system directory"),
                 new Row(mounted("/dev/x", "/srv", "-a"), r + ".file_system.type", "'-a'"),
                 new Row(with(b -> b.getFileSystemBuilder().setDevice("/dev/x").setDirectory("/srv").setType("ext4")
                         .setOptions("ro\n")), r + ".file_system.options", "control character"),
@@ -228,13 +228,13 @@ class GroupReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ''  | 6to4   | ''                 | ''          | does not say which ip_address resource it begins at
+            ''  | 6to4   | ''                 | ''          | has no source; name an ip_address resource
             I P | 6to4   | ''                 | ''          | 'I P' is not the name of a resource
             ip  | ''     | ''                 | ''          | use one of isatap, 6to4
             ip  | 6to5   | ''                 | ''          | tunnel protocol '6to5' is not known
             ip  | isatap | 2001:db8::/48      | ''          | is not an IPv6 network 64 bits long
             ip  | isatap | 10.77.0.0/64       | ''          | is not an IPv6 network 64 bits long
-            ip  | isatap | 2001:db8:77::1/64  | ''          | says more than its 64 bits
+            ip  | isatap | 2001:db8:77::1/64  | ''          | has bits set beyond the first 64
             ip  | isatap | tape/64            | ''          | is not an IPv6 network 64 bits long
             ip  | isatap | 2001:db8:77::/64   | 2001:db8::1 | is not an IPv4 address
             ip  | isatap | 2001:db8:77::/64   | router      | is not an IPv4 address
@@ -253,16 +253,16 @@ class GroupReaderTest {
     /// Each line of what an IPv4 or IPv6 address may not be, with its sentence.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ''                   | has no length of its network
-            10.77.0.50           | has no length of its network
-            2001:db8::50         | has no length of its network
-            10.77.0.50/          | has a length ''
-            10.77.0.50/0         | has a length '0'; give a number from 1 to 32
-            10.77.0.50/33        | has a length '33'; give a number from 1 to 32
-            10.77.0.50/024       | has a length '024'
-            10.77.0.50/24/1      | has a length '24/1'
-            2001:db8::50/129     | has a length '129'; give a number from 1 to 128
-            2001:db8::50/0       | has a length '0'; give a number from 1 to 128
+            ''                   | has no prefix length
+            10.77.0.50           | has no prefix length
+            2001:db8::50         | has no prefix length
+            10.77.0.50/          | has the prefix length ''
+            10.77.0.50/0         | has the prefix length '0'; give a number from 1 to 32
+            10.77.0.50/33        | has the prefix length '33'; give a number from 1 to 32
+            10.77.0.50/024       | has the prefix length '024'
+            10.77.0.50/24/1      | has the prefix length '24/1'
+            2001:db8::50/129     | has the prefix length '129'; give a number from 1 to 128
+            2001:db8::50/0       | has the prefix length '0'; give a number from 1 to 128
             10.77.0/24           | has 3 numbers; an IPv4 address has four
             10.77.0.256/24       | has the number 256; each is at most 255
             10.77..50/24         | is not an IP address
@@ -283,8 +283,8 @@ class GroupReaderTest {
             127.0.0.1/8          | is a loopback address
             0.0.0.0/24           | is in 0.0.0.0/8
             0.1.2.3/24           | is in 0.0.0.0/8
-            10.77.0.50/255.0.255.0 | has '255.0.255.0' for the length of its network
-            10.77.0.50/0.0.0.0   | has '0.0.0.0' for the length of its network
+            10.77.0.50/255.0.255.0 | has '255.0.255.0' as its prefix length
+            10.77.0.50/0.0.0.0   | has '0.0.0.0' as its prefix length
             10.77.0.255/255.255.255.0 | is the broadcast address
             224.0.0.1/24         | is a multicast address
             240.0.0.1/24         | is a reserved or broadcast address
@@ -292,8 +292,8 @@ class GroupReaderTest {
             2001:db8::/64        | is the address of the network itself
             ::/128               | is the unspecified address
             ::1/128              | is the loopback address
-            ::ffff:a4d:32/128    | is an IPv4 address in IPv6 clothes
-            ::a4d:32/128         | is an IPv4 address in IPv6 clothes
+            ::ffff:a4d:32/128    | is an IPv4 address embedded in IPv6
+            ::a4d:32/128         | is an IPv4 address embedded in IPv6
             ff02::1/64           | is a multicast address
             fe80::1/64           | is a link-local address
             """)
@@ -321,7 +321,7 @@ class GroupReaderTest {
             or_ders.fci.test  | is not a full host name
             orders..test      | is not a full host name
             *.fci.test        | is not a full host name
-            10.77.0.50        | ends with a number, as an address does
+            10.77.0.50        | ends with a number, like an address
             """)
     void aNameThatNoHostCanHaveIsRefused(String text, String why) {
         for (var spec : List.of(name(text), with(b -> b.setNetworkName(NetworkName.newBuilder().setFqdn("a.fci.test")
@@ -344,7 +344,7 @@ class GroupReaderTest {
     void aNameHasSoManyOthers() {
         assertThatThrownBy(() -> reader.spec("spec", with(b -> b.setNetworkName(NetworkName.newBuilder()
                 .setFqdn("a.fci.test").addAllAliases(Collections.nCopies(21, "b.fci.test"))))))
-                .hasMessageContaining("has 21 aliases; the most is 20");
+                .hasMessageContaining("has 21 aliases; the maximum is 20");
     }
 
     @Test

@@ -188,7 +188,7 @@ class OutputCallsTest {
     @Test
     void whatCannotBeReadIsSaid() {
         assertThat(refusal(orders().setName("groups/order"))).contains("there is no group 'order'");
-        assertThat(refusal(orders().setName("groups/orders/resources/ip"))).contains("'ip'", "is no process");
+        assertThat(refusal(orders().setName("groups/orders/resources/ip"))).contains("'ip'", "is not a process");
         assertThat(refusal(orders().setName("groups/orders/resources/web"))).contains("no resource 'web'");
         assertThat(refusal(orders().setNode("n9"))).contains("there is no node 'n9'");
         assertThat(refusal(orders().setLines(-1))).contains("-1 lines");

@@ -146,7 +146,7 @@ class ResourceTypesTest {
     void parametersThatAnAgentDoesNotKnowOrNeedsAreRefused() {
         assertThat(refusal("heartbeat:good", Map.of("sise", "5")))
                 .isEqualTo("INVALID_ARGUMENT: OCF agent heartbeat:good of"
-                        + " resource 'it' has no parameter 'sise'; there is size");
+                        + " resource 'it' has no parameter 'sise'; similar names: size");
         assertThat(refusal("heartbeat:good", Map.of("admin_password", "x"))).isEqualTo("INVALID_ARGUMENT: OCF agent"
                 + " heartbeat:good of resource 'it' needs the parameter 'size'");
         var groups = GroupServiceGrpc.newBlockingStub(channel);
@@ -177,11 +177,11 @@ class ResourceTypesTest {
 
     @Test
     void whatCannotBeDescribedIsSaid() {
-        assertThat(refusal("acme:bad")).isEqualTo("FAILED_PRECONDITION: the OCF agent acme:bad does not say what it"
-                + " is: on n2 the agent's metadata is not valid XML");
-        assertThat(refusal("heartbeat:god")).isEqualTo("NOT_FOUND: no node that answers has the OCF agent"
-                + " 'heartbeat:god' (n3 is down); there is heartbeat:good");
-        assertThat(refusal("process")).isEqualTo("INVALID_ARGUMENT: 'process' names no OCF agent; give its provider"
+        assertThat(refusal("acme:bad")).isEqualTo("FAILED_PRECONDITION: the OCF agent acme:bad did not return valid"
+                + " metadata: on n2 the agent's metadata is not valid XML");
+        assertThat(refusal("heartbeat:god")).isEqualTo("NOT_FOUND: no node that responded has the OCF agent"
+                + " 'heartbeat:god' (n3 is down); similar names: heartbeat:good");
+        assertThat(refusal("process")).isEqualTo("INVALID_ARGUMENT: 'process' is not an OCF agent name; give its provider"
                 + " and its type, like heartbeat:pgsql");
     }
 
