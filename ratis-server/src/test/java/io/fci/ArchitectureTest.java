@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.SecretNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,6 +169,7 @@ class ArchitectureTest {
                 .that(resideOutsideOfPackage("io.fci.transport.guard").and(resideOutsideOfPackage("io.fci.server..")))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.fci.guard..").and(not(equivalentTo(Profile.class)))
+                        .and(not(equivalentTo(SecretNames.class))) // A pure predicate with no effect.
                         .and(not(equivalentTo(LeaseHealth.class)))
                         .and(not(equivalentTo(LeaseHealth.Peer.class))))
                 .because("an effect on the machine that does not go through the hands is not checked against the lease;"

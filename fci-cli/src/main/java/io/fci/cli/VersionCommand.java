@@ -7,7 +7,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
 /// `fci version`.
-@Command(name = "version", description = "Prints the version of this command.", mixinStandardHelpOptions = true)
+@Command(name = "version", mixinStandardHelpOptions = true, description = "Print the version of fci.",
+        footer = "  fci version")
 final class VersionCommand implements Callable<Integer>, IVersionProvider {
     private final Terminal terminal;
 

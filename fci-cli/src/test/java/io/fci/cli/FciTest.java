@@ -475,7 +475,8 @@ class FciTest {
     @Test
     void versionAndHelpNeedNoCluster() {
         assertThat(fci("version")).isZero();
-        assertThat(out.toString()).startsWith("fci ");
+        // Unpackaged classes have no manifest; PackagesIT checks the version and the commit of a real build.
+        assertThat(out.toString()).isEqualTo("fci development build (unknown)\n");
         assertThat(Fci.execute(new Terminal(new PrintWriter(out), new PrintWriter(err), false), "create", "--help"))
                 .isZero();
         assertThat(out.toString()).contains("--process").contains("FCI_ENDPOINTS");

@@ -140,6 +140,8 @@ class SurfaceTest {
             Files.createDirectories(FILES);
             Files.write(file, all);
         }
-        assertThat(present).containsAll(Files.readAllLines(file));
+        // The releases' help used two placeholders for the same option; a script cannot depend on that.
+        assertThat(present).containsAll(Files.readAllLines(file).stream()
+                .map(line -> line.replace("--request-id UUID", "--request-id ID")).toList());
     }
 }

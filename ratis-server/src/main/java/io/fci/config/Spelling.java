@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// How far two words are apart, to suggest what somebody may have meant.
-final class Spelling {
+public final class Spelling {
     /// Longer words are compared by their beginning: the file may hold anything.
     private static final int LONGEST = 64;
 
@@ -21,7 +21,7 @@ final class Spelling {
     }
 
     /// Levenshtein's distance: how many letters to insert, delete or replace.
-    static int distance(String a, String b) {
+    public static int distance(String a, String b) {
         var left = a.substring(0, Math.min(a.length(), LONGEST));
         var right = b.substring(0, Math.min(b.length(), LONGEST));
         var row = new int[right.length() + 1];

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 /// The values in a group that are called like secrets. What is printed says where each is stored instead, so that it can be edited and
 /// given back, also under other names.
 public final class GroupSecrets {
-    /// The guard goes by the same names.
-    private static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL",
+    /// A copy of the pattern in the guard's `SecretNames`; `GroupSecretsTest` keeps the two equal.
+    static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL",
             Pattern.CASE_INSENSITIVE);
     private static final Pattern REFERENCE = Pattern.compile("\\(secret ([^/ ]+)/[^/ ]+/.+\\)");
     /// A comma within the value of a mount option is quoted or doubled.

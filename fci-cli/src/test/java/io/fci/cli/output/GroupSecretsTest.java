@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,15 @@ class GroupSecretsTest {
         spec.addResourcesBuilder().setId("disk").getFileSystemBuilder()
                 .setOptions("ro,password=\"$a,swordfish\",vers=3");
         return group.build();
+    }
+
+    /// If the patterns differed, one component would print a value that the other hides.
+    @Test
+    void secretNamesAreTheSameAsInTheGuard() throws IOException {
+        assertThat(GroupSecrets.NAME.flags()).isEqualTo(Pattern.CASE_INSENSITIVE);
+        assertThat(Files.readString(Path.of("../fci-guard/src/main/java/io/fci/guard/protocol/SecretNames.java")))
+                .containsIgnoringWhitespaces(
+                        "NAME = Pattern.compile(\"" + GroupSecrets.NAME.pattern() + "\", Pattern.CASE_INSENSITIVE);");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.fci.api.call;
 
+import io.fci.config.Spelling;
 import io.fci.v1.ErrorReason;
 import io.grpc.StatusRuntimeException;
 import java.util.Collection;
@@ -25,24 +26,7 @@ public final class Unknown {
 
     /// Names that were perhaps meant, with commas between; empty: there are none.
     public static String similar(String name, Collection<String> known) {
-        return String.join(", ", known.stream().filter(k -> distance(k, name) <= NEAR).limit(MOST_SHOWN).toList());
-    }
-
-    /// Levenshtein's.
-    private static int distance(String a, String b) {
-        var row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int substituted = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(substituted, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[b.length()];
+        return String.join(", ",
+                known.stream().filter(k -> Spelling.distance(k, name) <= NEAR).limit(MOST_SHOWN).toList());
     }
 }

@@ -7,6 +7,7 @@ import io.fci.api.codec.ApiNames;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.guard.protocol.SecretNames;
 import io.fci.resource.exec.Metadata;
 import io.fci.resource.exec.Parameter;
 import io.fci.resource.ocf.AgentsOfNodes;
@@ -29,7 +30,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /// What can be a resource: the types of this release, and the OCF agents of all nodes.
 public final class ResourceTypes {
@@ -41,9 +41,6 @@ public final class ResourceTypes {
             type("ip_address", "an IPv4 or IPv6 address that moves with the group"),
             type("ipv6_tunnel_address", "an IPv6 address for clients whose network has IPv4 only"),
             type("network_name", "a name in DNS that follows the group"));
-
-    private static final Pattern SECRET = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL",
-            Pattern.CASE_INSENSITIVE);
 
     private final Consensus consensus;
     private final AgentsOfNodes agents;
@@ -144,7 +141,7 @@ public final class ResourceTypes {
     private static OcfParameter write(Parameter parameter) {
         return OcfParameter.newBuilder().setName(parameter.name()).setRequired(parameter.required())
                 .setType(parameter.type())
-                .setDefaultValue(SECRET.matcher(parameter.name()).find() ? "" : parameter.usual())
+                .setDefaultValue(SecretNames.isSecret(parameter.name()) ? "" : parameter.usual())
                 .setDescription(parameter.description()).build();
     }
 

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.ownership;
 
+import io.fci.guard.protocol.SecretNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +12,6 @@ import java.util.regex.Pattern;
 /// @param values longest first, so that one that contains another is hidden as a whole
 public record SecretValues(List<String> values) {
     public static final SecretValues NONE = new SecretValues(List.of());
-    private static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL",
-            Pattern.CASE_INSENSITIVE);
     /// In front of what is told to OCF agents, and no key.
     private static final String PARAMETER = "OCF_RESKEY_";
     private static final String HIDDEN = "***";
@@ -25,7 +24,7 @@ public record SecretValues(List<String> values) {
     public static SecretValues in(Map<String, String> environment) {
         // What speaks of one with several lines, such as a key, may quote any of them.
         return new SecretValues(environment.entrySet().stream()
-                .filter(it -> NAME.matcher(it.getKey().replaceFirst("^" + PARAMETER, "")).find())
+                .filter(it -> SecretNames.isSecret(it.getKey().replaceFirst("^" + PARAMETER, "")))
                 .flatMap(it -> it.getValue().lines()).map(String::strip).filter(line -> !line.isEmpty()).distinct()
                 .sorted(Comparator.comparingInt(String::length).reversed()).toList());
     }
