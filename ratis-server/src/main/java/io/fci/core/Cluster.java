@@ -127,7 +127,7 @@ public final class Cluster {
             QuotaRules.enforce(before, turn, proposal.command());
             return accepted(before, turn, proposal.command());
         } catch (Refused refused) {
-            return new Outcome.Refused(refused.refusal());
+            return new Outcome.Refused(refused.refusal(turn.state()));
         }
     }
 

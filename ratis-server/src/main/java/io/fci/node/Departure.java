@@ -5,10 +5,11 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Shutdown;
-import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
+import io.fci.core.state.LegacyText;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
 import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
 import java.time.Duration;
@@ -28,6 +29,8 @@ public final class Departure implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
     private static final long LOOK_NANOS = 20_000_000;
     private static final long AGAIN_MILLIS = 200;
+    /// How long after the start of a shutdown an overtaken request is repeated.
+    private static final long REPEAT_MILLIS = 5_000;
     /// A second, for the log to hear that this node's life is over.
     private static final int LAST_LOOKS = 50;
     private static final long DECISION_SECONDS = 10;
@@ -45,6 +48,7 @@ public final class Departure implements AutoCloseable {
     private final Clock clock;
     private Optional<CompletableFuture<Outcome>> proposed = Optional.empty();
     private long proposedMillis;
+    private boolean proposedKeepGroups;
     private volatile boolean begun;
     private volatile boolean emptied;
     private volatile boolean open = true;
@@ -65,7 +69,8 @@ public final class Departure implements AutoCloseable {
     }
 
     private boolean isMarked() {
-        return journal.state().node(self).filter(Shutdown::isMarked).isPresent();
+        var state = journal.state();
+        return state.node(self).filter(node -> Shutdown.isMarked(state, node)).isPresent();
     }
 
     private void comeBack() {
@@ -103,7 +108,13 @@ public final class Departure implements AutoCloseable {
                 stopped = OptionalLong.of(now);
             }
             var since = stopped.isEmpty() ? stopped : OptionalLong.of(now - stopped.getAsLong());
-            var next = Shutdown.next(journal.state(), self, now - told, since);
+            var state = journal.state();
+            if (isOvertaken(state) && now - told < REPEAT_MILLIS) {
+                propose(proposedKeepGroups, now);
+                LockSupport.parkNanos(LOOK_NANOS);
+                continue;
+            }
+            var next = Shutdown.next(state, self, now - told, since);
             if (next == Shutdown.Next.END && (isTold() || since.orElse(TELLING_MILLIS) >= TELLING_MILLIS)) {
                 LOG.info("nothing runs here any more, and nobody needs this node");
                 finish();
@@ -147,8 +158,17 @@ public final class Departure implements AutoCloseable {
             return;
         }
         proposedMillis = now;
-        proposed = Optional.of(journal.propose(Proposal.of(new Command.DrainNode(self, Shutdown.words(self),
-                Optional.empty(), keepGroups, !keepGroups, Drain.MOST_PARALLEL))));
+        proposedKeepGroups = keepGroups;
+        var drain = Command.DrainNode.forShutdown(journal.state(), self, keepGroups);
+        proposed = Optional.of(journal.propose(Proposal.of(drain)));
+    }
+
+    /// A request in the legacy form that commits after the feature level was raised counts as an operator's pause,
+    /// which would outlast the restart.
+    private boolean isOvertaken(State state) {
+        return proposed.isPresent()
+                && state.node(self).filter(node -> LegacyText.isShutdown(node) && !Shutdown.isMarked(state, node))
+                        .isPresent();
     }
 
     /// As long as some node does not know the newest rules, this one may be started with a release that knows no mark, and would take no

@@ -12,6 +12,7 @@ import io.fci.core.reconcile.Result;
 import io.fci.core.reconcile.Step;
 import io.fci.core.reconcile.Subject;
 import io.fci.core.reconcile.Upkeep;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.HealthCheck;
@@ -82,7 +83,7 @@ public final class Monitor implements AutoCloseable {
     private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
-    private volatile List<String> overlooked = List.of();
+    private volatile List<Conditions.Exit> overlooked = List.of();
     private volatile boolean shuttingDown;
     private volatile boolean bare;
     private volatile boolean open = true;
@@ -183,8 +184,8 @@ public final class Monitor implements AutoCloseable {
         return notable.stream().map(Notable::sentence).distinct().toList();
     }
 
-    /// What ended in maintenance and is not looked at until that is over, in sentences.
-    public List<String> overlooked() {
+    /// The resources that exited during maintenance. They are not restarted until it ends.
+    public List<Conditions.Exit> overlooked() {
         return overlooked;
     }
 

@@ -1,6 +1,9 @@
 package io.fci.node;
 
 import io.fci.core.command.Command;
+import io.fci.core.state.Conditions;
+import io.fci.core.state.Feature;
+import io.fci.core.state.LegacyText;
 import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -22,6 +25,7 @@ final class NodeFacts {
     private final NodeName self;
     private final Supplier<List<String>> networks;
     private final Supplier<List<String>> others;
+    private final Supplier<Conditions> conditions;
     private final Reporter reporter;
     private final LeaseConcerns lease = new LeaseConcerns();
     /// What the guard said that it cannot do here.
@@ -41,10 +45,12 @@ final class NodeFacts {
 
     /// @param networks that this machine's interfaces are in
     /// @param others what other parts of the node have to say, in words
-    NodeFacts(NodeName self, Supplier<List<String>> networks, Supplier<List<String>> others, Reporter reporter) {
+    NodeFacts(NodeName self, Supplier<List<String>> networks, Supplier<List<String>> others,
+            Supplier<Conditions> conditions, Reporter reporter) {
         this.self = self;
         this.networks = networks;
         this.others = others;
+        this.conditions = conditions;
         this.reporter = reporter;
     }
 
@@ -71,14 +77,18 @@ final class NodeFacts {
         var node = state.node(self).orElseThrow();
         var ofLease = lease.sentences(port(node),
                 other -> state.node(new NodeName(other)).filter(Node::isUp).isPresent(), now);
-        var concerns = Stream.of(ofGuard, obstacle.stream().toList(), ofLease, others.get())
+        var present = conditions.get();
+        var exits = present.exits().stream().map(LegacyText::concern).toList();
+        var concerns = Stream.of(ofGuard, obstacle.stream().toList(), ofLease, others.get(), exits)
                 .flatMap(List::stream).toList();
-        if (node.life().last() != incarnation || Set.copyOf(concerns).equals(Set.copyOf(node.concerns()))
-                || now < concernsNotBefore) {
+        var typed = Optional.of(present).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
+        boolean recorded = Set.copyOf(concerns).equals(Set.copyOf(node.concerns()))
+                && typed.map(node.health().conditions()::equals).orElse(true);
+        if (node.life().last() != incarnation || recorded || now < concernsNotBefore) {
             return;
         }
         concernsNotBefore = now + CONCERNS_MILLIS;
-        reporter.report(new Command.ReportConcerns(self, incarnation, concerns), "the concerns of this node");
+        reporter.report(new Command.ReportConcerns(self, incarnation, concerns, typed), "the concerns of this node");
     }
 
     /// Of a node that cannot hold a lease.

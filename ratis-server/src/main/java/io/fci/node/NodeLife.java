@@ -9,6 +9,7 @@ import io.fci.core.liveness.OwnLife.Answer;
 import io.fci.core.liveness.OwnLife.Deed;
 import io.fci.core.liveness.OwnLife.Guard;
 import io.fci.core.liveness.OwnLife.Reach;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -101,10 +102,11 @@ public final class NodeLife implements AutoCloseable {
 
     /// @param networks that this machine's interfaces are in; read now and then
     /// @param others what other parts of the node have to say, in words; must not block
+    /// @param conditions the warnings that rules read; must not block
     /// @param fatal ends the process: a node that nobody asks a life for would be down for ever, and look well
     public NodeLife(NodeName self, Journal journal, Hands hands, Clock clock,
-            Supplier<List<String>> networks, Supplier<List<String>> others, Surroundings surroundings,
-            Consumer<Throwable> fatal) {
+            Supplier<List<String>> networks, Supplier<List<String>> others, Supplier<Conditions> conditions,
+            Surroundings surroundings, Consumer<Throwable> fatal) {
         this.self = self;
         this.journal = journal;
         this.hands = hands;
@@ -112,7 +114,7 @@ public final class NodeLife implements AutoCloseable {
         this.surroundings = surroundings;
         this.end = fatal;
         this.life = new OwnLife(self);
-        this.facts = new NodeFacts(self, networks, others, this::propose);
+        this.facts = new NodeFacts(self, networks, others, conditions, this::propose);
         this.loop = Thread.ofPlatform()
                 .name("node-life")
                 .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))

@@ -5,15 +5,16 @@ import io.fci.core.reconcile.Orders;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.reconcile.Step;
 import io.fci.core.reconcile.Subject;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
-import io.fci.core.status.Overlooked;
 import io.fci.resource.Agent;
 import io.fci.resource.Agents;
 import io.fci.resource.Ending;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Remaining;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,13 +127,13 @@ final class Residents {
         });
     }
 
-    /// What ended in maintenance, in sentences.
-    List<String> overlooked(Function<EpochKey, Orders> orders) {
+    /// The resources that exited during maintenance, in a stable order.
+    List<Conditions.Exit> overlooked(Function<EpochKey, Orders> orders) {
         return all.entrySet().stream().filter(each -> each.getValue().ending().how().isPresent())
                 .filter(each -> orders.apply(each.getKey().key()).maintains(each.getKey().key(),
                         each.getKey().resource().orElseThrow()))
-                .flatMap(each -> each.getValue().ending().how().stream().map(how -> Overlooked.note(
+                .flatMap(each -> each.getValue().ending().how().stream().map(how -> new Conditions.Exit(
                         each.getKey().key().group(), each.getKey().resource().orElseThrow(), how)))
-                .sorted().toList();
+                .sorted(Comparator.comparing(Conditions.Exit::group).thenComparing(Conditions.Exit::resource)).toList();
     }
 }

@@ -6,6 +6,7 @@ import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
 import io.fci.core.state.Failback;
@@ -120,7 +121,7 @@ public final class CoreRandom {
             case 28 -> new Command.RaiseLevel(level());
             case 21 -> new Command.ClearFailures(groupName(), maybe(this::resourceName), maybe(this::text));
             case 19 -> new Command.DrainNode(nodeName(), text(), maybe(this::nodeName), flag(), flag(),
-                    1 + random.nextInt(100));
+                    1 + random.nextInt(100), flag());
             case 20 -> new Command.ResumeNode(nodeName(), of(Command.ResumeNode.Back.values()));
             case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()), lacks());
             case 3 -> new Command.UpdateGroup(groupName(), spec(), labels(), maybeNatural(), flag(), flag(), lacks());
@@ -135,7 +136,7 @@ public final class CoreRandom {
             case 10 -> new Command.ReportGuard(nodeName(), text(), maybe(this::text));
             case 11 -> new Command.Released(nodeName(), natural(), groupName(), natural(), some(
                     () -> new Command.StoppedResource(resourceName(), number(), natural())));
-            case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text));
+            case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text), maybe(this::conditions));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding))));
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
@@ -196,7 +197,7 @@ public final class CoreRandom {
                 new Node.Lease(life(), moment(), maybe(() -> new Node.Acceptor(text(), natural())),
                         maybe(this::teardown), some(this::natural)),
                 new Node.Machine(text(), some(this::text), flag(), flag()),
-                new Node.Health(some(this::text), maybe(this::text)),
+                new Node.Health(some(this::text), maybe(this::text), conditions()),
                 flag() ? Fencing.NONE : fencing(),
                 new Node.Administration(flag() ? new PauseState.Open(0, 0) : paused(), maybe(this::hold)));
     }
@@ -208,7 +209,11 @@ public final class CoreRandom {
     private PauseState paused() {
         return new PauseState.Paused(text(), text(), natural(), natural(), maybe(() -> new Drain(maybe(this::nodeName),
                 flag(), number(), maybeNatural(), of(Drain.Status.values()), maybe(this::text),
-                new TreeSet<>(some(this::groupName)))));
+                new TreeSet<>(some(this::groupName)))), flag());
+    }
+
+    private Conditions conditions() {
+        return new Conditions(some(() -> new Conditions.Exit(groupName(), resourceName(), text())), some(this::text));
     }
 
     private Teardown teardown() {

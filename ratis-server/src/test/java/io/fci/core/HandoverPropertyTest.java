@@ -154,9 +154,7 @@ class HandoverPropertyTest {
     void aLeaderThatIsShuttingDownHandsOverToOneThatIsNot() {
         var state = CommandSequences.allUp(3).end();
         for (var node : List.of("a", "b")) {
-            var drain = new Command.DrainNode(new NodeName(node), node + " is shutting down", Optional.empty(), true,
-                    false,
-                    1);
+            var drain = Command.DrainNode.forShutdown(state, new NodeName(node), true);
             state = Cluster.rehearse(state, Proposal.of(drain), 0).state();
         }
         assertThat(Handover.wish(healthy(state, new NodeName("a")))).hasValueSatisfying(wish -> {

@@ -13,11 +13,13 @@ import io.fci.core.placement.Deadlines;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Drain;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Lack;
+import io.fci.core.state.LegacyText;
 import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -133,6 +135,8 @@ final class Stage {
             case "fencing" -> submit(request, new Command.ConfigureFencing(new NodeName(line.word()),
                     Words.devices(line), OptionalLong.empty()));
             case "drain" -> submit(request, drain(line));
+            case "shutdown" ->
+                submit(request, Command.DrainNode.forShutdown(state, new NodeName(line.word()), line.next("keep")));
             case "resume" -> submit(request, new Command.ResumeNode(new NodeName(line.word()),
                     line.next("back") ? Command.ResumeNode.Back.RETURN : Command.ResumeNode.Back.STAY));
             case "fence" -> submit(request, new Command.FenceNode(new NodeName(line.word()), OptionalLong.empty(),
@@ -267,7 +271,8 @@ final class Stage {
     }
 
     private Command notes(String node, List<String> notes) {
-        return new Command.ReportConcerns(new NodeName(node), last(node), notes);
+        return new Command.ReportConcerns(new NodeName(node), last(node), notes,
+                Optional.of(LegacyText.conditions(notes)).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state)));
     }
 
     private Command reportGuard(String node, Optional<String> quiet) {

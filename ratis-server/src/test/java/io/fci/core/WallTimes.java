@@ -46,7 +46,7 @@ final class WallTimes {
 
     private static PauseState erased(PauseState s) {
         return s instanceof PauseState.Paused p
-                ? new PauseState.Paused(p.reason(), p.by(), p.since(), 0, p.drain())
+                ? new PauseState.Paused(p.reason(), p.by(), p.since(), 0, p.drain(), p.shutdown())
                 : s;
     }
 

@@ -9,7 +9,7 @@ import io.fci.consensus.NotDecided.NotDone;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.command.Proposal;
-import io.fci.core.placement.Shutdown;
+import io.fci.core.state.LegacyText;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.PauseState;
@@ -114,7 +114,7 @@ class DepartureTest {
             old.up().create().awaitOnline();
             old.hands.shutDown(TIME);
             old.passUntil("the guard may end", () -> old.hands.done().contains("emptied"));
-            old.decide(new Command.NodeLost(N1, old.incarnation(N1), new Evidence.Dead(Shutdown.words(N1))));
+            old.decide(new Command.NodeLost(N1, old.incarnation(N1), new Evidence.Dead(LegacyText.shutdownReason(N1))));
             assertThat(old.journal.state().node(N1).orElseThrow().pauseState().paused()).isPresent();
             old.departure.close();
             assertThat(old.journal.state().node(N1).orElseThrow().pauseState()).isInstanceOf(PauseState.Open.class);
@@ -122,8 +122,18 @@ class DepartureTest {
     }
 
     @Test
+    void aRequestThatARaiseOfTheLevelOvertookIsRepeated() {
+        station.up().create().awaitOnline();
+        station.hands.shutDown(TIME);
+        station.await("the node is paused", () -> pauseState(N1).paused().isPresent());
+        station.decide(drain(N1, LegacyText.shutdownReason(N1)));
+        station.passUntil("the guard may exit", () -> station.hands.done().contains("emptied"));
+        assertThat(pauseState(N1).paused().orElseThrow().shutdown()).isTrue();
+    }
+
+    @Test
     void aPauseByAPersonStaysWhenItIsBack() {
-        station.journal.decide(new Proposal(Optional.empty(), "anna", drain(N1, Shutdown.words(N1))));
+        station.journal.decide(new Proposal(Optional.empty(), "anna", drain(N1, LegacyText.shutdownReason(N1))));
         station.up();
         assertThat(station.journal.proposed()).noneMatch(Command.ResumeNode.class::isInstance);
     }
@@ -184,7 +194,7 @@ class DepartureTest {
     }
 
     private void mark(NodeName node) {
-        station.decide(drain(node, Shutdown.words(node)));
+        station.decide(Command.DrainNode.forShutdown(station.journal.state(), node, true));
     }
 
     private static Command drain(NodeName node, String reason) {

@@ -12,6 +12,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceState;
 import io.fci.core.status.GroupStates;
+import io.fci.core.status.Overlooked;
 import io.fci.server.Station;
 import io.fci.transport.guard.HandsRefused.Reason;
 import io.fci.transport.guard.Remaining;
@@ -148,6 +149,8 @@ class MonitorTest {
         assertThat(station.resource("web").phase()).isEqualTo(ResourceState.Phase.ONLINE);
         station.passUntil("it is noted", () -> concerns().stream().anyMatch(said -> said.startsWith(
                 "web of orders ended in maintenance: process ") && said.endsWith(" exited with status 3")));
+        assertThat(Overlooked.of(station.journal.state(), station.group(), new ResourceName("web")).orElseThrow())
+                .endsWith(" exited with status 3");
         maintain(Optional.empty());
         station.passUntil("it runs again", () -> station.hands.runs("orders", "web") && station.hands.has(VIP));
         awaitOnlineAgain();

@@ -9,6 +9,7 @@ import io.fci.consensus.NotDecided.MaybeDone;
 import io.fci.consensus.NotDecided.NotDone;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -278,7 +279,7 @@ class NodeLifeTest {
     void aRequestThatIsRefusedForGoodIsNotRepeatedAtOnce() throws Exception {
         var hands = new FakeHands();
         try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock,
-                () -> List.of("nonsense"), List::of, ALONE, why -> {})) {
+                () -> List.of("nonsense"), List::of, () -> Conditions.NONE, ALONE, why -> {})) {
             life.ready();
             life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());
@@ -296,7 +297,8 @@ class NodeLifeTest {
         long hours = 3 * 3_600_000;
         var before = new NodeLife.Surroundings(() -> true, _ -> 0, OptionalLong.of(station.clock.wallMillis() - hours));
         int asked = asked().size();
-        try (var life = new NodeLife(N1, station.journal, new FakeHands(), station.clock, List::of, List::of, before,
+        try (var life = new NodeLife(N1, station.journal, new FakeHands(), station.clock, List::of, List::of,
+                () -> Conditions.NONE, before,
                 why -> {})) {
             life.ready();
             life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
@@ -314,8 +316,7 @@ class NodeLifeTest {
             var hands = new FakeHands();
             hands.faults().refuse("adopt", hears);
             int before = asked().size();
-            try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock, List::of, List::of,
-                    ALONE, ended::complete)) {
+            try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock, List::of, List::of, () -> Conditions.NONE, ALONE, ended::complete)) {
                 life.ready();
                 life.welcome(UUID.randomUUID(), 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
                 life.reach(true, List.of());
@@ -339,7 +340,7 @@ class NodeLifeTest {
         var hands = new FakeHands();
         try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock, () -> {
             throw new IllegalStateException("the interfaces of this machine cannot be read");
-        }, List::of, ALONE, died::complete)) {
+        }, List::of, () -> Conditions.NONE, ALONE, died::complete)) {
             life.ready();
             life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());

@@ -3,8 +3,6 @@ package io.fci.sim;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Shutdown;
-import io.fci.core.state.Drain;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /// The thread of a daemon that shuts its node down gracefully: does what the real [Shutdown] decides.
@@ -25,7 +23,8 @@ final class DepartureTwin {
 
     /// The node holds a lease again, and removes the mark of its last shutdown.
     void back() {
-        if (!begun && daemon.replica.state().node(host.name).filter(Shutdown::isMarked).isPresent()) {
+        var state = daemon.replica.state();
+        if (!begun && state.node(host.name).filter(node -> Shutdown.isMarked(state, node)).isPresent()) {
             propose(new Command.ResumeNode(host.name, Command.ResumeNode.Back.STAY));
             daemon.alive.after(THREAD, POLL, this::back);
         }
@@ -63,8 +62,7 @@ final class DepartureTwin {
     }
 
     private void drain(boolean keepGroups) {
-        propose(new Command.DrainNode(host.name, Shutdown.words(host.name), Optional.empty(), keepGroups, !keepGroups,
-                Drain.MOST_PARALLEL));
+        propose(Command.DrainNode.forShutdown(daemon.replica.state(), host.name, keepGroups));
     }
 
     private void propose(Command command) {

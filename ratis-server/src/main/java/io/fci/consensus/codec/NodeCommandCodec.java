@@ -77,17 +77,19 @@ final class NodeCommandCodec {
     }
 
     static EntryProto.ReportConcerns encode(Command.ReportConcerns c) {
-        return EntryProto.ReportConcerns.newBuilder()
+        var out = EntryProto.ReportConcerns.newBuilder()
                 .setNode(c.node().value())
                 .setIncarnation(c.incarnation())
-                .addAllConcerns(c.concerns())
-                .build();
+                .addAllConcerns(c.concerns());
+        c.conditions().map(ConditionsCodec::encode).ifPresent(out::setConditions);
+        return out.build();
     }
 
     static Command decode(EntryProto.ReportConcerns in, At at) {
         at.known(in);
         return new Command.ReportConcerns(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
-                in.getConcernsList());
+                in.getConcernsList(),
+                at.optional("conditions", in.hasConditions(), in.getConditions(), ConditionsCodec::decode));
     }
 
     static EntryProto.ReportNetworks encode(Command.ReportNetworks c) {

@@ -45,6 +45,7 @@ final class PauseStateCodec {
         var out = StateProto.Paused.newBuilder()
                 .setReason(paused.reason())
                 .setBy(paused.by())
+                .setShutdown(paused.shutdown())
                 .setSince(paused.since())
                 .setSinceWall(paused.sinceWall());
         paused.drain().map(PauseStateCodec::encode).ifPresent(out::setDrain);
@@ -55,7 +56,7 @@ final class PauseStateCodec {
         at.known(in);
         return new PauseState.Paused(in.getReason(), in.getBy(), at.natural("since", in.getSince()),
                 at.natural("since_wall", in.getSinceWall()),
-                at.optional("drain", in.hasDrain(), in.getDrain(), PauseStateCodec::decode));
+                at.optional("drain", in.hasDrain(), in.getDrain(), PauseStateCodec::decode), in.getShutdown());
     }
 
     private static StateProto.Drain encode(Drain drain) {
@@ -95,6 +96,7 @@ final class PauseStateCodec {
                 .setNode(c.node().value())
                 .setReason(c.reason())
                 .setKeepGroups(c.keepGroups())
+                .setShutdown(c.shutdown())
                 .setForce(c.force())
                 .setMaxParallel(c.maxParallel());
         c.target().map(NodeName::value).ifPresent(out::setTarget);
@@ -105,7 +107,7 @@ final class PauseStateCodec {
         at.known(in);
         return new Command.DrainNode(NODE.apply(in.getNode(), at.in("node")), in.getReason(),
                 at.optional("target", in.hasTarget(), in.getTarget(), NODE), in.getKeepGroups(), in.getForce(),
-                at.natural("max_parallel", in.getMaxParallel()));
+                at.natural("max_parallel", in.getMaxParallel()), in.getShutdown());
     }
 
     static EntryProto.ResumeNode encode(Command.ResumeNode c) {

@@ -2,6 +2,7 @@ package io.fci.consensus.codec;
 
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
@@ -122,6 +123,9 @@ public final class StateCodec {
                 .setSince(node.lease().since().clusterTime())
                 .setSinceWall(node.lease().since().wall())
                 .addAllLosses(node.lease().losses());
+        if (!node.health().conditions().equals(Conditions.NONE)) {
+            out.setConditions(ConditionsCodec.encode(node.health().conditions()));
+        }
         node.quiet().ifPresent(out::setQuiet);
         if (!node.fencing().equals(Fencing.NONE)) {
             out.setFencing(FencingCodec.encode(node.fencing()));
@@ -149,7 +153,9 @@ public final class StateCodec {
                 at.optional("maintenance", in.hasMaintenance(), in.getMaintenance(), HoldCodec::decode));
         return new Node(membership, lease,
                 new Node.Machine(in.getProfile(), in.getNetworksList(), in.getTunnels(), in.getProbing()),
-                new Node.Health(in.getConcernsList(), at.optional("quiet", in.hasQuiet(), in.getQuiet(), At::text)),
+                new Node.Health(in.getConcernsList(), at.optional("quiet", in.hasQuiet(), in.getQuiet(), At::text),
+                        at.optional("conditions", in.hasConditions(), in.getConditions(), ConditionsCodec::decode)
+                                .orElse(Conditions.NONE)),
                 at.optional("fencing", in.hasFencing(), in.getFencing(), FencingCodec::decode).orElse(Fencing.NONE),
                 administration);
     }

@@ -1,16 +1,20 @@
 package io.fci.core.command;
 
+import io.fci.core.state.Conditions;
+import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
+import io.fci.core.state.LegacyText;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
 import java.util.List;
 import java.util.Optional;
@@ -210,8 +214,26 @@ public sealed interface Command {
     /// @param keepGroups only take no more: what it owns stays
     /// @param force stop what has nowhere to go
     /// @param maxParallel how many groups move at once
+    /// @param shutdown the node drains itself because it is shutting down
     record DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
-            int maxParallel) implements Command {}
+            int maxParallel, boolean shutdown) implements Command {
+        /// An operator's request.
+        public DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
+                int maxParallel) {
+            this(node, reason, target, keepGroups, force, maxParallel, false);
+        }
+
+        /// The request of a node that is shutting down, in the form that the state's feature level requires.
+        public static DrainNode forShutdown(State state, NodeName node, boolean keepGroups) {
+            return new DrainNode(node, LegacyText.shutdownReason(node), Optional.empty(), keepGroups, !keepGroups,
+                    Drain.MOST_PARALLEL, Feature.TYPED_NODE_STATUS.isIn(state));
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
+        }
+    }
 
     /// It takes groups again.
     record ResumeNode(NodeName node, Back back) implements Command {
@@ -229,9 +251,22 @@ public sealed interface Command {
     record RaiseLevel(int level) implements Command {}
 
     /// What is worse with an incarnation of a node than it should be, instead of what was said before.
-    record ReportConcerns(NodeName node, long incarnation, List<String> concerns) implements Command {
+    ///
+    /// @param conditions empty: the stored ones stay
+    record ReportConcerns(NodeName node, long incarnation, List<String> concerns, Optional<Conditions> conditions)
+            implements
+                Command {
         public ReportConcerns {
             concerns = List.copyOf(concerns);
+        }
+
+        public ReportConcerns(NodeName node, long incarnation, List<String> concerns) {
+            this(node, incarnation, concerns, Optional.empty());
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return conditions.map(_ -> Feature.TYPED_NODE_STATUS);
         }
     }
 

@@ -138,7 +138,8 @@ public final class Doubts {
 
     /// The node's own guard said that nothing of the incarnation is left.
     public void dead(State state, Subject about) {
-        var why = state.node(about.node()).filter(Shutdown::isMarked).map(node -> Shutdown.words(node.name()))
+        var why = state.node(about.node()).filter(node -> Shutdown.isMarked(state, node))
+                .map(node -> node.name() + " is shutting down")
                 .or(() -> ended.filter(own -> own.about().equals(about)).map(Ended::why))
                 .orElse("it was told to end, or lost its lease, its daemon or its guard");
         note(state, about).ifPresent(heard -> heard.dead = Optional.of(why));

@@ -174,7 +174,7 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
 
     /// Whether it is up and not about to end.
     private static boolean stays(State state, NodeName node) {
-        return isUp(state, node) && state.node(node).filter(Shutdown::isMarked).isEmpty();
+        return isUp(state, node) && state.node(node).filter(found -> Shutdown.isMarked(state, found)).isEmpty();
     }
 
     private static boolean isUp(State state, NodeName node) {

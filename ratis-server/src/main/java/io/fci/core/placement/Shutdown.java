@@ -1,7 +1,9 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupTable;
+import io.fci.core.state.LegacyText;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
@@ -48,7 +50,7 @@ public final class Shutdown {
         if (paused.isEmpty() && told < UNDECIDED_MILLIS) {
             return Next.MARK;
         }
-        if (isMarked(node.get())) {
+        if (isMarked(state, node.get())) {
             if (told < LOOK_AROUND_MILLIS) {
                 return Next.WAIT;
             }
@@ -66,27 +68,23 @@ public final class Shutdown {
 
     /// Whether another node that is shutting down still has a resource to stop.
     public static boolean isPeerStopping(State state, NodeName self) {
-        return others(state, self).stream().filter(Shutdown::isMarked)
+        return others(state, self).stream().filter(node -> isMarked(state, node))
                 .flatMap(node -> GroupTable.of(state.groups()).ownedBy(node.name()))
                 .flatMap(group -> group.resources().values().stream())
                 .anyMatch(resource -> resource.phase() == ResourceState.Phase.ONLINE);
     }
 
-    /// Why the node is paused.
-    public static String words(NodeName node) {
-        return node + " is shutting down";
-    }
-
-    /// Whether the node said itself that it is about to end: whoever else pauses a node has a name.
-    public static boolean isMarked(Node node) {
-        return node.pauseState().paused().filter(p -> p.by().isEmpty() && p.reason().equals(words(node.name())))
-                .isPresent();
+    /// Whether the node paused itself because it is shutting down.
+    public static boolean isMarked(State state, Node node) {
+        return Feature.TYPED_NODE_STATUS.isIn(state)
+                ? node.pauseState().paused().filter(Paused::shutdown).isPresent()
+                : LegacyText.isShutdown(node);
     }
 
     /// A group that is given to fewer nodes than a majority would start there only to be killed. Where nobody stays at all, it stops and
     /// waits.
     private static boolean canBeLeftTo(State state, NodeName self) {
-        long staying = others(state, self).stream().filter(node -> !isMarked(node)).count();
+        long staying = others(state, self).stream().filter(node -> !isMarked(state, node)).count();
         return staying == 0 || staying >= state.majority();
     }
 
@@ -99,8 +97,8 @@ public final class Shutdown {
     /// Another node is still stopping its groups, and would lose its lease without this one.
     private static boolean isNeeded(State state, NodeName self) {
         var others = others(state, self);
-        boolean stopping = others.stream().anyMatch(node -> isMarked(node) && ownsAny(state, node));
-        long left = others.stream().filter(node -> !isMarked(node) || ownsAny(state, node)).count();
+        boolean stopping = others.stream().anyMatch(node -> isMarked(state, node) && ownsAny(state, node));
+        long left = others.stream().filter(node -> !isMarked(state, node) || ownsAny(state, node)).count();
         return stopping && left < state.majority();
     }
 

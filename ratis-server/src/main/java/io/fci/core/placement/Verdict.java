@@ -19,6 +19,10 @@ public record Verdict(NodeName node, List<Finding> findings) {
         return findings.stream().anyMatch(f -> f.rule() == Finding.Rule.BESIDE);
     }
 
+    public boolean isFirstBlockedBy(Finding.Rule rule) {
+        return findings.stream().filter(Finding::blocks).limit(1).anyMatch(finding -> finding.rule() == rule);
+    }
+
     /// The first reason why it may not run there, in words; empty: it may.
     public Optional<String> obstacle() {
         return findings.stream().filter(Finding::blocks).map(Finding::words).findFirst();

@@ -36,7 +36,7 @@ public final class Verdicts {
         }
         node.pauseState().paused().ifPresent(paused -> findings.add(new Finding(Rule.PAUSED,
                 "takes no groups: it is paused" + paused.words(),
-                Shutdown.isMarked(node) ? "" : "fci resume " + node.name())));
+                Shutdown.isMarked(state, node) ? "" : "fci resume " + node.name())));
         life(node).ifPresent(findings::add);
         node.quiet().filter(quiet -> node.isUp()).ifPresent(quiet -> findings.add(new Finding(Rule.DOES_NOT_REPORT,
                 "does not report (" + quiet + ")", "")));

@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
 import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.Remedy;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.Verdicts;
@@ -44,7 +45,7 @@ public final class DrainRules {
         requireSensible(turn, c);
         var before = node.pauseState().paused();
         var paused = new Paused(c.reason(), turn.principal(), before.map(Paused::since).orElse(turn.now()),
-                before.map(Paused::sinceWall).orElse(turn.wall()), before.flatMap(Paused::drain));
+                before.map(Paused::sinceWall).orElse(turn.wall()), before.flatMap(Paused::drain), c.shutdown());
         if (c.keepGroups()) {
             if (node.pauseState().draining().isPresent()) {
                 end(turn, node.withPauseState(paused), paused, Status.FAILED,
@@ -88,7 +89,7 @@ public final class DrainRules {
         if (!Feature.COUNTED_ON_THEIR_WAY.isIn(turn.state())) {
             return;
         }
-        boolean insists = force || Shutdown.isMarked(turn.state().nodes().get(node));
+        boolean insists = force || Shutdown.isMarked(turn.state(), turn.state().nodes().get(node));
         for (var group : Placement.inOrder(turn.state())) {
             boolean comes = group.destination().filter(node::equals).isPresent()
                     && group.owner().filter(owner -> owner.node().equals(node)).isEmpty();
@@ -96,7 +97,7 @@ public final class DrainRules {
                 throw Refused.because(OPERATION_IN_PROGRESS, "group '" + group.name() + "' is on its way to " + node
                         + " and has nowhere else to go: " + Verdicts.obstacles(turn.state(), group.name(), group.spec(),
                                 List.of(node))
-                        + "; wait until it is there, or stop it with force", "group", group.name().value());
+                        + "; wait until it is there, or stop it with force", "group", group.name().value()).suggesting(Remedy.FORCE);
             }
         }
     }
@@ -119,7 +120,7 @@ public final class DrainRules {
             if (!other.isUp() || other.pauseState().paused().isPresent()) {
                 throw Refused.because(NODE_NOT_ELIGIBLE, "node '" + target + "' cannot take groups: it is "
                         + (other.isUp() ? "paused" + other.pauseState().paused().orElseThrow().words() : "not up"),
-                        "node", target.value());
+                        "node", target.value()).suggesting(other.isUp() ? Remedy.RESUME : Remedy.NONE);
             }
         });
     }

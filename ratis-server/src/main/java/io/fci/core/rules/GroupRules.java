@@ -12,6 +12,8 @@ import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
 import static io.fci.core.command.Refusal.Reason.OWNER_CHANGED;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.Remedy;
+import io.fci.core.placement.Finding;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
@@ -241,7 +243,7 @@ public final class GroupRules {
             throw Refused.because(NODE_NOT_ELIGIBLE, "group '" + c.group() + "' is on " + owned.node()
                     + ", which starts nothing: it is paused" + paused.words() + "; resume it, or move the group",
                     "node",
-                    owned.node().value());
+                    owned.node().value()).suggesting(Remedy.RESUME);
         });
         var resources = Sorted.mapValues(group.resources(),
                 r -> r.abandoned() ? r.anew() : r);
@@ -382,8 +384,8 @@ public final class GroupRules {
                 .ifPresent(v -> {
                     throw Refused.because(NODE_NOT_ELIGIBLE,
                             "group '" + group.name() + "' cannot run on '" + node + "': it "
-                                    + v.obstacle().orElseThrow(),
-                            "node", node.value());
+                                    + v.obstacle().orElseThrow(), "node", node.value())
+                            .suggesting(v.isFirstBlockedBy(Finding.Rule.PAUSED) ? Remedy.RESUME : Remedy.NONE);
                 });
     }
 

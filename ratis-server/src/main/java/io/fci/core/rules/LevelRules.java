@@ -7,6 +7,8 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
+import io.fci.core.state.LegacyText;
+import io.fci.core.state.Node;
 import io.fci.core.state.State;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,10 +33,22 @@ public final class LevelRules {
         if (c.level() <= before) {
             throw Refused.because(STALE, "the cluster's feature level is " + before + " already");
         }
+        boolean typed = Feature.TYPED_NODE_STATUS.isIn(turn.state());
         turn.raise(c.level());
+        if (!typed && Feature.TYPED_NODE_STATUS.isIn(turn.state())) {
+            turn.state().nodes().values().forEach(node -> turn.put(withTypedStatus(node)));
+        }
         turn.event(Severity.INFO, "LEVEL_RAISED", "cluster", Optional.empty(),
                 "every node knows the rules of feature level "
                         + c.level() + ": they apply from now on",
                 OptionalLong.empty(), "level", Integer.toString(c.level()));
+    }
+
+    /// Converts what the node reported as text, so that it keeps its meaning.
+    private static Node withTypedStatus(Node node) {
+        var next = node.withConditions(LegacyText.conditions(node.concerns()));
+        return LegacyText.isShutdown(node)
+                ? next.withPauseState(node.pauseState().paused().orElseThrow().asShutdown())
+                : next;
     }
 }

@@ -4,6 +4,7 @@ import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 import static io.fci.core.command.Refusal.Reason.STALE;
 
 import io.fci.core.command.Command;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Life;
@@ -92,12 +93,16 @@ public final class NodeReports {
             throw Refused.because(INVALID_FIELD, "node " + c.node() + " has more than " + MOST_CONCERNS
                     + " concerns, or one of more than " + LONGEST_CONCERN + " characters");
         }
+        c.conditions().filter(next -> !next.equals(node.health().conditions())).ifPresent(next -> {
+            requireBounded(c.node(), next);
+            turn.put(node.withConditions(next));
+        });
         var now = new TreeSet<>(c.concerns());
         var before = new TreeSet<>(node.concerns());
         if (now.equals(before)) {
             return;
         }
-        turn.put(node.withConcerns(c.concerns()));
+        turn.put(turn.state().nodes().get(c.node()).withConcerns(c.concerns()));
         now.stream().filter(concern -> !before.contains(concern))
                 .forEach(concern -> turn.event(Severity.WARNING, "NODE_CONCERN", "nodes/" + c.node(),
                         Optional.of(c.node()), "node " + c.node() + ": " + concern, OptionalLong.empty()));
@@ -105,6 +110,15 @@ public final class NodeReports {
                 .forEach(concern -> turn.event(Severity.INFO, "NODE_CONCERN_OVER", "nodes/" + c.node(),
                         Optional.of(c.node()), "node " + c.node() + ", not any more: " + concern,
                         OptionalLong.empty()));
+    }
+
+    private static void requireBounded(NodeName node, Conditions conditions) {
+        if (conditions.exits().size() > MOST_CONCERNS
+                || conditions.exits().stream().anyMatch(exit -> exit.details().length() > LONGEST_CONCERN)) {
+            throw Refused.because(INVALID_FIELD, "node " + node + " reports more than " + MOST_CONCERNS
+                    + " exits, or one of more than " + LONGEST_CONCERN + " characters");
+        }
+        requireNetworks(node, conditions.isolatedNetworks());
     }
 
     static void requireNetworks(NodeName node, List<String> networks) {

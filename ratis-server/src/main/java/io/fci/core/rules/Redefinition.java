@@ -4,6 +4,7 @@ import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.Remedy;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
@@ -62,7 +63,8 @@ record Redefinition(UpdateEffect effect, boolean mayWait, SortedMap<ResourceName
                 "the change would " + disruption(group) + ", which is online on "
                         + group.owner().orElseThrow().node()
                         + "; allow disruption" + (mayWait ? ", defer it to the next start," : "")
-                        + " or take it offline first");
+                        + " or take it offline first")
+                .suggesting(mayWait ? Remedy.DEFER : Remedy.NONE);
     }
 
     private String disruption(Group group) {

@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
 import static io.fci.core.command.Refusal.Reason.RESOURCE_NOT_FOUND;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.Remedy;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
@@ -18,7 +19,6 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -202,7 +202,8 @@ public final class ResourceRules {
         group.owner().flatMap(o -> turn.state().nodes().get(o.node()).pauseState().paused()).ifPresent(paused -> {
             throw Refused.because(NODE_NOT_ELIGIBLE, "resource '" + name + "' of group '" + group.name() + "' is on "
                     + group.owner().orElseThrow().node() + ", which starts nothing: it is paused" + paused.words()
-                    + "; resume it, or move the group", "node", group.owner().orElseThrow().node().value());
+                    + "; resume it, or move the group", "node",
+                    group.owner().orElseThrow().node().value()).suggesting(Remedy.RESUME);
         });
     }
 

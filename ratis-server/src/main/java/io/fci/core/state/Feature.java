@@ -66,7 +66,11 @@ public enum Feature {
     /// A drained node that stops with no groups is reported as information, not as an error.
     PLANNED_SHUTDOWN(3),
     /// A gRPC health check may name the host that it sends as authority and TLS server name.
-    GRPC_CHECK_HOST(3);
+    GRPC_CHECK_HOST(3),
+    /// Rules read a node's shutdown and its [Conditions] from typed fields instead of parsing [LegacyText].
+    TYPED_NODE_STATUS(3),
+    /// A refusal that has several possible remedies names the right one in a fact.
+    REMEDY_FACTS(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

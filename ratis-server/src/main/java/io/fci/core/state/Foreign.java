@@ -48,7 +48,9 @@ public final class Foreign {
     /// Why a foreign resource cannot be on the node, in words that follow the node's name.
     public static String cause(State state, Node node, GroupSpec spec, ResourceSpec resource) {
         return Feature.ISOLATION_NAMED.isIn(state) && resource.kind() instanceof ResourceKind.Address address
-                ? Isolation.of(node, address).orElseGet(() -> words(node, spec, resource))
+                ? Conditions.of(state, node).isolating(address)
+                        .map(network -> "is cut off from " + network + " although the link is up")
+                        .orElseGet(() -> words(node, spec, resource))
                 : words(node, spec, resource);
     }
 

@@ -62,7 +62,8 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     /// @param concerns what is worse than it should be, in words
     /// @param quiet what its daemon says of a guard that does not speak, in words; empty when it speaks. What the node runs
     ///        is not known then
-    public record Health(List<String> concerns, Optional<String> quiet) {
+    /// @param conditions none below [Feature#TYPED_NODE_STATUS]; read them with [Conditions#of]
+    public record Health(List<String> concerns, Optional<String> quiet, Conditions conditions) {
         public Health {
             concerns = List.copyOf(concerns);
         }
@@ -77,13 +78,14 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     /// A member that has not joined yet.
     public static Node configured(Membership membership, Moment now) {
         return new Node(membership, new Lease(new Life.Never(), now, Optional.empty(), Optional.empty(), List.of()),
-                Machine.UNKNOWN, new Health(List.of(), Optional.empty()), Fencing.NONE,
+                Machine.UNKNOWN, new Health(List.of(), Optional.empty(), Conditions.NONE), Fencing.NONE,
                 new Administration(PauseState.Open.ALWAYS, Optional.empty()));
     }
 
     /// After its GuardUp: its guard speaks. What persons want of it, and how it is turned off, outlasts its lives.
     public Node joined(Lease next, Machine as, List<String> concerns) {
-        return new Node(membership, next, as, new Health(concerns, Optional.empty()), fencing, administration);
+        return new Node(membership, next, as, new Health(concerns, Optional.empty(), Conditions.NONE), fencing,
+                administration);
     }
 
     public NodeName name() {
@@ -156,11 +158,15 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     }
 
     public Node withConcerns(List<String> next) {
-        return with(new Health(next, health.quiet()));
+        return with(new Health(next, health.quiet(), health.conditions()));
+    }
+
+    public Node withConditions(Conditions next) {
+        return with(new Health(health.concerns(), health.quiet(), next));
     }
 
     public Node withQuiet(Optional<String> words) {
-        return with(new Health(health.concerns(), words));
+        return with(new Health(health.concerns(), words, health.conditions()));
     }
 
     public Node withFencing(Fencing next) {

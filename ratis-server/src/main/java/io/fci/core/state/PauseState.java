@@ -18,9 +18,16 @@ public sealed interface PauseState {
     /// @param by who asked; may be empty
     /// @param since cluster time in milliseconds
     /// @param drain moving away what it owns; empty: what it owns stays
-    record Paused(String reason, String by, long since, long sinceWall, Optional<Drain> drain) implements PauseState {
+    /// @param shutdown the node paused itself to shut down; false below [Feature#TYPED_NODE_STATUS]
+    record Paused(String reason, String by, long since, long sinceWall, Optional<Drain> drain, boolean shutdown)
+            implements
+                PauseState {
+        public Paused asShutdown() {
+            return new Paused(reason, by, since, sinceWall, drain, true);
+        }
+
         public Paused withDrain(Drain next) {
-            return new Paused(reason, by, since, sinceWall, Optional.of(next));
+            return new Paused(reason, by, since, sinceWall, Optional.of(next), shutdown);
         }
 
         /// "by anna: kernel update", to follow "it is paused".

@@ -1,0 +1,27 @@
+package io.fci.consensus.codec;
+
+import io.fci.core.state.Conditions;
+import io.fci.proto.journal.SpecProto;
+
+/// Encodes a node's [Conditions] for entries and snapshots.
+final class ConditionsCodec {
+    private ConditionsCodec() {}
+
+    static SpecProto.Conditions encode(Conditions conditions) {
+        var out = SpecProto.Conditions.newBuilder().addAllIsolatedNetworks(conditions.isolatedNetworks());
+        for (var exit : conditions.exits()) {
+            out.addExits(SpecProto.Conditions.Exit.newBuilder().setGroup(exit.group().value())
+                    .setResource(exit.resource().value()).setDetails(exit.details()));
+        }
+        return out.build();
+    }
+
+    static Conditions decode(SpecProto.Conditions in, At at) {
+        at.known(in);
+        return new Conditions(at.list("exits", in.getExitsList(), (exit, place) -> {
+            place.known(exit);
+            return new Conditions.Exit(SpecCodec.GROUP.apply(exit.getGroup(), place.in("group")),
+                    SpecCodec.RESOURCE.apply(exit.getResource(), place.in("resource")), exit.getDetails());
+        }), in.getIsolatedNetworksList());
+    }
+}
