@@ -75,6 +75,7 @@ import io.fci.core.state.PauseState;
 import io.fci.core.state.Requests;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +128,7 @@ public final class Cluster {
             QuotaRules.enforce(before, turn, proposal.command());
             return accepted(before, turn, proposal.command());
         } catch (Refused refused) {
-            return new Outcome.Refused(refused.refusal(turn.state()));
+            return new Outcome.Refused(refused.refusal(turn.state(), Wording::of));
         }
     }
 
@@ -273,7 +274,8 @@ public final class Cluster {
     /// @param self the group it is for, new or not
     public static List<Refusal> objections(State state, GroupName self, GroupSpec spec) {
         var create = new Command.CreateGroup(self, spec, Sorted.empty(), Group.Desired.OFFLINE);
-        return Stream.concat(LevelRules.early(state, create).stream(), SpecRules.objections(state, self, spec).stream())
+        return Stream.concat(LevelRules.early(state, create).stream(),
+                SpecRules.objections(state, self, spec).stream().map(refused -> refused.refusal(state, Wording::of)))
                 .toList();
     }
 

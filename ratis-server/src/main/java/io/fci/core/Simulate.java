@@ -20,6 +20,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +89,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                 var why = group.operation().isEmpty()
                         ? ""
                         : after.operation(group.operation().getAsLong())
-                                .map(o -> o.message()).orElse("");
+                                .map(o -> Wording.of(o.message())).orElse("");
                 moves.add(new Move(group.name(), from, to, why));
             }
         }

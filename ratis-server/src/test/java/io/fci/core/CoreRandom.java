@@ -22,6 +22,8 @@ import io.fci.core.state.Hold;
 import io.fci.core.state.Holds;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Moment;
 import io.fci.core.state.Names;
 import io.fci.core.state.Need;
@@ -87,7 +89,7 @@ public final class CoreRandom {
         var facts = new TreeMap<String, String>();
         some(this::text).forEach(key -> facts.put(key, text()));
         return new Event(natural(), number(), natural(), of(Event.Severity.values()), text(), text(),
-                maybe(this::nodeName), text(), maybeNatural(), facts);
+                maybe(this::nodeName), message(), maybeNatural(), facts);
     }
 
     Entry entry() {
@@ -208,8 +210,14 @@ public final class CoreRandom {
 
     private PauseState paused() {
         return new PauseState.Paused(text(), text(), natural(), natural(), maybe(() -> new Drain(maybe(this::nodeName),
-                flag(), number(), maybeNatural(), of(Drain.Status.values()), maybe(this::text),
+                flag(), number(), maybeNatural(), of(Drain.Status.values()), maybe(this::message),
                 new TreeSet<>(some(this::groupName)))), flag());
+    }
+
+    private Message message() {
+        return flag()
+                ? Message.text(text())
+                : of(MessageCode.values()).of(text(), new Message.Coded("OF_A_NEWER_RELEASE", List.of(Message.none())));
     }
 
     private Conditions conditions() {
@@ -226,7 +234,7 @@ public final class CoreRandom {
                 id -> tests.put(id, new Fencing.Test(nodeName(), maybe(this::text), natural(), natural())));
         return new Fencing(natural(), some(this::device), tests,
                 maybe(() -> new Fencing.Job(natural(), number(), natural(),
-                        maybe(() -> new Fencing.Assigned(nodeName(), number())), maybe(this::text), maybeNatural(),
+                        maybe(() -> new Fencing.Assigned(nodeName(), number())), maybe(this::message), maybeNatural(),
                         natural(),
                         natural())));
     }
@@ -239,7 +247,7 @@ public final class CoreRandom {
         return switch (random.nextInt(3)) {
             case 0 -> new Life.Never();
             case 1 -> new Life.Up(natural());
-            default -> new Life.Down(natural(), text());
+            default -> new Life.Down(natural(), message());
         };
     }
 
@@ -289,7 +297,7 @@ public final class CoreRandom {
 
     private ResourceState resourceState() {
         return new ResourceState(of(ResourceState.Phase.values()), number(), flag(), some(this::natural),
-                maybe(this::text), natural(), natural(), flag(), new ResourceState.Past(flag(), natural(),
+                maybe(this::message), natural(), natural(), flag(), new ResourceState.Past(flag(), natural(),
                         maybeNatural()),
                 maybe(() -> new HealthReport(flag(), text(), natural())));
     }
@@ -299,7 +307,7 @@ public final class CoreRandom {
             return new Ownership.Waiting(nodeName(), natural(), of(Takeover.values()), next(), natural(), natural());
         }
         return flag()
-                ? new Ownership.Unowned(maybe(this::text))
+                ? new Ownership.Unowned(maybe(this::message))
                 : new Ownership.Owned(nodeName(), natural(), natural(),
                         flag() ? new Ownership.Intent.Run() : new Ownership.Intent.Stop(next()));
     }
@@ -315,7 +323,7 @@ public final class CoreRandom {
     private Operation operation() {
         return new Operation(natural(), of(Operation.Kind.values()),
                 flag() ? new Operation.About.OfGroup(groupName()) : new Operation.About.OfNode(nodeName()),
-                new Operation.Trigger(text(), of(Operation.Cause.values()), text()),
+                new Operation.Trigger(text(), of(Operation.Cause.values()), message()),
                 new Operation.Route(maybe(this::nodeName), maybe(this::nodeName)),
                 new Operation.Course(progress(), some(this::step), moment(), natural(),
                         new Operation.Outage(maybeNatural(), maybeNatural())));
@@ -325,14 +333,14 @@ public final class CoreRandom {
         return switch (random.nextInt(4)) {
             case 0 -> new Operation.Progress.Running();
             case 1 -> new Operation.Progress.Succeeded();
-            case 2 -> new Operation.Progress.Failed(text());
+            case 2 -> new Operation.Progress.Failed(message());
             default -> new Operation.Progress.Superseded(natural());
         };
     }
 
     private Operation.Step step() {
         return new Operation.Step(of(Operation.Action.values()), text(), maybe(this::nodeName), natural(), natural(),
-                maybe(this::text));
+                maybe(this::message));
     }
 
     private Requests requests() {

@@ -3,6 +3,7 @@ package io.fci.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Outcome;
+import io.fci.core.wording.Wording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ class InvariantsPropertyTest {
             assertThat(!moment.applied().events().isEmpty()).as(moment::toString).isEqualTo(changed);
             for (var event : moment.applied().events()) {
                 assertThat(event.revision()).isEqualTo(moment.after().revision());
-                assertThat(event.message()).isNotBlank().doesNotContain("Optional", "[", "NaN", "null");
+                assertThat(Wording.of(event)).isNotBlank().doesNotContain("Optional", "[", "NaN", "null");
             }
         }
     }

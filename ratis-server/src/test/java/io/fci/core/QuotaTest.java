@@ -118,8 +118,8 @@ class QuotaTest {
         }
         assertThat(state.operations().values().stream().mapToLong(each -> Footprint.of(each).bytes()).sum())
                 .isBetween(Quota.MAX_OPERATION_BYTES / 2, Quota.MAX_OPERATION_BYTES);
-        assertThat(state.events().values().stream().mapToInt(event -> event.message().length()).max())
-                .hasValue(Quota.MAX_EVENT_CHARACTERS);
+        assertThat(state.events().values().stream().mapToInt(event -> event.message().length()).max().orElseThrow())
+                .isBetween(Quota.MAX_EVENT_CHARACTERS / 2, Quota.MAX_EVENT_CHARACTERS);
     }
 
     private Refusal fill(GroupSpec spec) {

@@ -18,6 +18,7 @@ import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.NameAddresses;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +52,7 @@ public final class Shown {
         return switch (operation.progress()) {
             case Operation.Progress.Running() -> "running";
             case Operation.Progress.Succeeded() -> "succeeded";
-            case Operation.Progress.Failed(var why) -> "failed: " + why;
+            case Operation.Progress.Failed(var why) -> "failed: " + Wording.of(why);
             case Operation.Progress.Superseded(var by) -> "superseded by " + by;
         };
     }
@@ -59,7 +60,7 @@ public final class Shown {
     private static String step(Operation.Step step) {
         return "    " + step.action().name().toLowerCase(Locale.ROOT) + " " + step.target()
                 + step.node().map(n -> " on " + n).orElse("") + ", " + step.elapsedMillis() + " ms"
-                + step.failure().map(why -> " (" + why + ")").orElse("") + "\n";
+                + step.failure().map(why -> " (" + Wording.of(why) + ")").orElse("") + "\n";
     }
 
     /// What a resolver is told of its name.
@@ -109,7 +110,8 @@ public final class Shown {
     }
 
     private static String candidate(Explain.Candidate candidate) {
-        var words = candidate.verdict().findings().stream().map(Finding::words).collect(Collectors.joining("; "));
+        var words = candidate.verdict().findings().stream().map(Finding::words).map(Wording::of)
+                .collect(Collectors.joining("; "));
         return "    " + candidate.verdict().node() + (candidate.verdict().eligible() ? " may run it" : " may not")
                 + (candidate.rank() > 0 ? ", number " + candidate.rank() : "") + (words.isEmpty() ? "" : "; " + words)
                 + "\n";
@@ -119,13 +121,16 @@ public final class Shown {
         return "  " + node.name() + " " + switch (node.life()) {
             case Life.Never() -> "never joined";
             case Life.Up(var incarnation) -> "up, incarnation " + incarnation;
-            case Life.Down(var incarnation, var why) -> "down since incarnation " + incarnation + ": " + why;
+            case Life.Down(var incarnation, var why) -> "down since incarnation " + incarnation + ": "
+                    + Wording.of(why);
         } + node.quiet().map(quiet -> "; " + quiet).orElse("") + pauseState(node.pauseState()) + "\n";
     }
 
     private static String pauseState(PauseState pauseState) {
-        return pauseState.paused().map(paused -> "; paused" + paused.words() + paused.drain().map(drain -> ", drain "
-                + small(drain.status()) + drain.failure().map(why -> ": " + why).orElse("")).orElse("")).orElse("");
+        return pauseState.paused().map(paused -> "; paused" + Wording.of(paused.words())
+                + paused.drain().map(drain -> ", drain "
+                + small(drain.status()) + drain.failure().map(why -> ": " + Wording.of(why)).orElse("")).orElse(""))
+                .orElse("");
     }
 
     private static String group(State state, Group group) {
@@ -133,7 +138,7 @@ public final class Shown {
             case Ownership.Owned(var node, var incarnation, var epoch, var intent) ->
                 " on " + node + ", epoch " + epoch;
             case Ownership.Waiting waiting -> ": " + Waits.sentence(state, waiting);
-            case Ownership.Unowned(var reason) -> reason.map(r -> ": " + r)
+            case Ownership.Unowned(var reason) -> reason.map(r -> ": " + Wording.of(r))
                     .orElse(group.lastOwner().map(n -> ", last on " + n).orElse(""));
         };
         var resources = group.spec().resources().stream().map(r -> resource(state, group, r.name()))
@@ -150,7 +155,7 @@ public final class Shown {
     private static String resource(State state, Group group, ResourceName name) {
         var its = group.resource(name);
         return name + " " + small(GroupStates.of(state, group, name)) + (its.vacated() ? " (vacated)" : "")
-                + its.failure()
+                + its.failure().map(Wording::of)
                         .map(f -> its.phase() == ResourceState.Phase.FAILED
                                 || its.phase() == ResourceState.Phase.STUCK ? " (" + f + ")" : " (before: " + f + ")")
                         .orElse("")
@@ -162,10 +167,10 @@ public final class Shown {
         return "    " + small(o.kind()) + route + " " + switch (o.progress()) {
             case Operation.Progress.Running() -> "is running";
             case Operation.Progress.Succeeded() -> "succeeded";
-            case Operation.Progress.Failed(var why) -> "failed: " + why;
+            case Operation.Progress.Failed(var why) -> "failed: " + Wording.of(why);
             case Operation.Progress.Superseded(var by) -> "gave way to operation " + by;
         } + (o.outage().millis().isPresent() ? ", outage " + o.outage().millis().getAsLong() + " ms" : "") + "; "
-                + o.message() + "\n";
+                + Wording.of(o.message()) + "\n";
     }
 
     private static String small(Enum<?> value) {

@@ -27,6 +27,7 @@ import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -420,7 +421,7 @@ final class Stage {
         switch (applied.outcomes().getFirst()) {
             case Outcome.Refused(var refusal) -> transcript.append("refused: ").append(refusal.message()).append('\n');
             case Outcome.Accepted(var revision, var group, var operation) -> {
-                applied.events().forEach(e -> transcript.append(e.revision()).append(' ').append(e.message())
+                applied.events().forEach(e -> transcript.append(e.revision()).append(' ').append(Wording.of(e))
                         .append('\n'));
                 if (applied.events().isEmpty()) {
                     transcript.append("nothing changes (answered as of revision ").append(revision).append(")\n");

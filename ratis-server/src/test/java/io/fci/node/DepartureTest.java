@@ -15,6 +15,7 @@ import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import io.fci.server.Station;
 import io.fci.transport.guard.HandsRefused;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class DepartureTest {
                 "end connections to 10.77.0.50 " + owned + " ip", "remove 10.77.0.50 " + owned + " ip",
                 "close " + owned, "emptied");
         var operation = station.journal.state().operation(station.group().operation().orElseThrow()).orElseThrow();
-        assertThat(operation.message()).contains("n1 is shutting down");
+        assertThat(Wording.of(operation.message())).contains("n1 is shutting down");
     }
 
     @Test
@@ -60,7 +61,8 @@ class DepartureTest {
         station.passUntil("it waits for a node", () -> station.group().ownership() instanceof Unowned);
         station.passUntil("the guard may end", () -> station.hands.done().contains("emptied"));
         assertThat(station.group().lastOwner()).contains(N1);
-        assertThat(((Unowned) station.group().ownership()).reason().orElseThrow()).contains("n2 is shutting down");
+        assertThat(((Unowned) station.group().ownership()).reason().map(Wording::of).orElseThrow())
+                .contains("n2 is shutting down");
     }
 
     @Test

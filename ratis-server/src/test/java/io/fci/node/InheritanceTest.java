@@ -13,6 +13,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
+import io.fci.core.wording.Wording;
 import io.fci.server.Station;
 import io.fci.transport.guard.GroupClaim;
 import java.net.InetAddress;
@@ -75,7 +76,7 @@ class InheritanceTest {
         station.hands.exit("orders", "web", 3);
         back();
         station.await("attempt 2", () -> station.resource("web").attempt() == 2);
-        assertThat(station.resource("web").failure())
+        assertThat(station.resource("web").failure().map(Wording::of))
                 .contains("process " + pid + " exited with status 3 while its node had no daemon");
         station.passUntil("online again", () -> station.resource("web").phase() == ResourceState.Phase.ONLINE);
         assertThat(station.hands.has(VIP)).isTrue();

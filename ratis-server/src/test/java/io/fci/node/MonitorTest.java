@@ -13,6 +13,7 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceState;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
+import io.fci.core.wording.Wording;
 import io.fci.server.Station;
 import io.fci.transport.guard.HandsRefused.Reason;
 import io.fci.transport.guard.Remaining;
@@ -113,7 +114,8 @@ class MonitorTest {
         long pid = station.hands.pid("orders", "web").orElseThrow();
         station.hands.exit("orders", "web", 3);
         station.await("attempt 2", () -> station.resource("web").attempt() == 2);
-        assertThat(station.resource("web").failure()).contains("process " + pid + " exited with status 3");
+        assertThat(station.resource("web").failure().map(Wording::of)).contains("process " + pid
+                + " exited with status 3");
         station.awaitDone("kill " + station.owned() + " web");
         assertThat(station.hands.pid("orders", "web")).isEmpty();
         awaitOnlineAgain();
@@ -129,11 +131,12 @@ class MonitorTest {
         station.print("web", "reading the settings\nno table for hunter2\n");
         station.hands.exit("orders", "web", 3);
         station.await("attempt 2", () -> station.resource("web").attempt() == 2);
-        assertThat(station.resource("web").failure().orElseThrow()).endsWith(
+        assertThat(station.resource("web").failure().map(Wording::of).orElseThrow()).endsWith(
                 " exited with status 3; it printed last: reading the settings / no table for ***");
         awaitOnlineAgain();
         station.hands.exit("orders", "web", 3);
-        station.await("another failure", () -> station.resource("web").failure().orElse("").endsWith("status 3"));
+        station.await("another failure", () -> station.resource("web").failure().map(Wording::of).orElse("").endsWith(
+                "status 3"));
     }
 
     @Test
@@ -168,7 +171,7 @@ class MonitorTest {
         station.hands.shortLived("web");
         station.create("orders", "10.77.0.50", startingAgainLater());
         station.await("attempt 2", () -> station.resource("web").attempt() == 2);
-        assertThat(station.resource("web").failure().orElseThrow()).endsWith("exited with status 1");
+        assertThat(station.resource("web").failure().map(Wording::of).orElseThrow()).endsWith("exited with status 1");
         station.hands.longLived("web");
         awaitOnlineAgain();
     }
@@ -285,7 +288,8 @@ class MonitorTest {
         station.hands.takenElsewhere(VIP);
         station.hands.takeAway(VIP);
         station.await("attempt 2", () -> station.resource("ip").attempt() == 2);
-        assertThat(station.resource("ip").failure().orElseThrow()).contains("10.77.0.50", "removed", "in use");
+        assertThat(station.resource("ip").failure().map(Wording::of).orElseThrow()).contains("10.77.0.50", "removed",
+                "in use");
     }
 
     @Test
@@ -330,7 +334,8 @@ class MonitorTest {
         station.hands.faults().refuse("kill", Reason.NOT_STOPPED);
         station.move(N2);
         station.passUntil("blocked", () -> GroupStates.of(station.group()) == GroupStates.GroupState.BLOCKED);
-        assertThat(station.resource("web").failure()).hasValueSatisfying(why -> assertThat(why).contains("refused"));
+        assertThat(station.resource("web").failure().map(Wording::of)).hasValueSatisfying(why -> assertThat(
+                why).contains("refused"));
         station.passUntil("the node is asked to fence itself", LONG_STEP, () -> station.hands.done().stream()
                 .anyMatch(done -> done.startsWith("fence orders.") && done.endsWith(" web")));
         assertThat(station.group().owner().orElseThrow().node()).isEqualTo(Station.N1);

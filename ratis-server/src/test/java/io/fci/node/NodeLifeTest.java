@@ -14,6 +14,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Life;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -316,7 +317,8 @@ class NodeLifeTest {
             var hands = new FakeHands();
             hands.faults().refuse("adopt", hears);
             int before = asked().size();
-            try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock, List::of, List::of, () -> Conditions.NONE, ALONE, ended::complete)) {
+            try (var life = new NodeLife(new NodeName("n1"), station.journal, hands, station.clock, List::of, List::of,
+                    () -> Conditions.NONE, ALONE, ended::complete)) {
                 life.ready();
                 life.welcome(UUID.randomUUID(), 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
                 life.reach(true, List.of());
@@ -377,7 +379,7 @@ class NodeLifeTest {
         station.hands.lose("a test");
         var why = "no lease acknowledgements from n2, n3 (UDP port 3): this node takes no groups";
         station.await("it is down", () -> station.journal.state().node(N1).orElseThrow().life()
-                .equals(new Life.Down(first, "its guard stopped everything: " + why)));
+                .equals(new Life.Down(first, MessageCode.GUARD_STOPPED_GROUPS.of(why))));
         assertThat(station.owner().node()).isNotEqualTo(N1);
         station.await("why", () -> concerns().equals(List.of(why)));
         quiet();

@@ -1,6 +1,7 @@
 package io.fci.api.codec;
 
 import io.fci.core.state.Event;
+import io.fci.core.wording.Wording;
 
 /// Something that happened, as the API shows it.
 public final class EventWriter {
@@ -19,7 +20,7 @@ public final class EventWriter {
                 })
                 .setReason(event.reason())
                 .setSubject(event.subject())
-                .setMessage(event.message())
+                .setMessage(Wording.of(event))
                 .putAllMetadata(event.facts());
         if (event.index() > 0) {
             message.setCause(name(event.revision(), 0));

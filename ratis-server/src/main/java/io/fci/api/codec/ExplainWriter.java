@@ -4,6 +4,7 @@ import io.fci.core.explain.Explain;
 import io.fci.core.placement.Finding;
 import io.fci.core.state.Group;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import io.fci.v1.Explanation;
 import io.fci.v1.Suggestion;
 
@@ -44,7 +45,7 @@ public final class ExplainWriter {
         return Explanation.Verdict.newBuilder()
                 .setRule(finding.rule().name())
                 .setBlocking(finding.blocks())
-                .setMessage(finding.words())
+                .setMessage(Wording.of(finding.words()))
                 .build();
     }
 }

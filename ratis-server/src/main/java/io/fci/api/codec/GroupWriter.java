@@ -22,6 +22,7 @@ import io.fci.core.status.GroupStates.ShownResource;
 import io.fci.core.status.NameAddresses;
 import io.fci.core.status.Overlooked;
 import io.fci.core.status.Stopping;
+import io.fci.core.wording.Wording;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Instance;
 import io.fci.v1.ObjectMeta;
@@ -101,7 +102,7 @@ public final class GroupWriter {
                     .setResource(ApiNames.of(group.name(), finding.resource())).setMessage(finding.message())
                     .setBlocksStart(finding.blocksStart());
         }
-        ProbeResults.hold(state, group).ifPresent(message::setProbeWait);
+        ProbeResults.hold(state, group).map(Wording::of).ifPresent(message::setProbeWait);
         for (var resource : group.spec().resources()) {
             if (resource.kind() instanceof ResourceKind.Program program && program.needsStopAction()) {
                 message.addNotCoveredByLease(ApiNames.of(group.name(), resource.name()));
@@ -112,7 +113,7 @@ public final class GroupWriter {
     /// Possible owners that could not start it now.
     public static List<GroupStatus.Obstacle> obstacles(State state, GroupName name, GroupSpec spec) {
         return Verdicts.of(state, name, spec).stream().filter(each -> spec.mayRunOn(each.node()))
-                .flatMap(each -> each.obstacle().map(why -> GroupStatus.Obstacle.newBuilder()
+                .flatMap(each -> each.obstacle().map(Wording::of).map(why -> GroupStatus.Obstacle.newBuilder()
                         .setNode(ApiNames.of(each.node())).setMessage(why).build()).stream())
                 .toList();
     }
@@ -168,7 +169,7 @@ public final class GroupWriter {
     private static Optional<String> leftOut(State state, Group group, ResourceSpec spec) {
         return Foreign.where(state, group).contains(spec.name())
                 ? group.owner().flatMap(owner -> state.node(owner.node()))
-                        .map(node -> node.name() + " " + Foreign.cause(state, node, group.inEffect(), spec))
+                        .map(node -> node.name() + " " + Wording.of(Foreign.cause(state, node, group.inEffect(), spec)))
                 : Optional.empty();
     }
 
@@ -194,7 +195,7 @@ public final class GroupWriter {
                 case Owned owned -> GroupStates.stuck(group)
                         .map(name -> OperationWriter.failure("RESOURCE_NOT_STOPPED", "resource '" + name
                                 + "' cannot be stopped on " + owned.node() + ", and the group waits there: "
-                                + group.resource(name).failure().orElse("it does not end")))
+                                + group.resource(name).failure().map(Wording::of).orElse("it does not end")))
                         .or(() -> GroupStates.unknown(state, group)
                                 .map(why -> OperationWriter.failure("OWNER_QUIET", why)));
             };
@@ -205,9 +206,10 @@ public final class GroupWriter {
                     .findFirst()
                     .map(e -> OperationWriter.failure("RESOURCE_FAILED",
                             "resource '" + e.getKey() + "' was given up: "
-                                    + e.getValue().failure().orElse("it failed")));
+                                    + e.getValue().failure().map(Wording::of).orElse("it failed")));
             case ONLINE -> group.owner().flatMap(owner -> state.node(owner.node()))
-                    .flatMap(node -> Foreign.cause(state, node, group.inEffect()).map(why -> node.name() + " " + why))
+                    .flatMap(node -> Foreign.cause(state, node, group.inEffect()).map(why -> node.name() + " "
+                            + Wording.of(why)))
                     .map(why -> OperationWriter.failure("OWNER_CUT_OFF", "clients cannot reach it: " + why));
             case OFFLINE, PARTIAL, STARTING, STOPPING -> Optional.empty();
         };

@@ -7,6 +7,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
+import io.fci.core.wording.Wording;
 import io.fci.v1.DrainStatus;
 import io.fci.v1.NodeSpec;
 import io.fci.v1.NodeStatus;
@@ -30,7 +31,7 @@ public final class NodeWriter {
             case Life.Up(var incarnation) -> status.setState(NodeStatus.State.STATE_UP).setIncarnation(incarnation);
             case Life.Down(var last, var why) -> status.setState(NodeStatus.State.STATE_DOWN)
                     .setIncarnation(last)
-                    .setDownReason(why);
+                    .setDownReason(Wording.of(why));
         }
         node.fencing().job().ifPresent(job -> status.setState(NodeStatus.State.STATE_FENCING)
                 .setFencingProgress(Waits.progress(node, job)));
@@ -73,7 +74,7 @@ public final class NodeWriter {
         }
         paused.drain().ifPresent(drain -> {
             drain.moved().forEach(group -> message.addMovedGroups(ApiNames.of(group)));
-            drain.failure().ifPresent(message::setFailure);
+            drain.failure().map(Wording::of).ifPresent(message::setFailure);
         });
         return message.build();
     }

@@ -1,8 +1,12 @@
 package io.fci.api.codec;
 
 import com.google.rpc.Code;
+import io.fci.core.command.Remedy;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.Progress;
+import io.fci.core.wording.Wording;
 import io.fci.v1.Failure;
 import io.fci.v1.Step;
 
@@ -21,7 +25,7 @@ public final class OperationWriter {
                 .setInitiator(operation.trigger().initiator())
                 .setCreateTime(Timestamps.of(operation.course().started().wall()))
                 .setCause(cause(operation))
-                .setMessage(operation.message());
+                .setMessage(Wording.of(operation.message()));
         operation.from().ifPresent(node -> message.setFromNode(ApiNames.of(node)));
         operation.to().ifPresent(node -> message.setToNode(ApiNames.of(node)));
         operation.steps().forEach(step -> message.addSteps(step(step)));
@@ -30,7 +34,7 @@ public final class OperationWriter {
             case Progress.Running() -> message.setState(io.fci.v1.Operation.State.STATE_RUNNING);
             case Progress.Succeeded() -> message.setState(io.fci.v1.Operation.State.STATE_SUCCEEDED);
             case Progress.Failed(var why) -> message.setState(io.fci.v1.Operation.State.STATE_FAILED)
-                    .setFailure(failure("OPERATION_FAILED", why));
+                    .setFailure(operationFailure(why));
             case Progress.Superseded(var by) -> message.setState(io.fci.v1.Operation.State.STATE_SUPERSEDED)
                     .setSupersededBy(ApiNames.operation(by));
         }
@@ -38,6 +42,19 @@ public final class OperationWriter {
             message.setEndTime(Timestamps.of(operation.course().endedWall()));
         }
         return message.build();
+    }
+
+    /// Text of an earlier feature level has no remedy, so that a client falls back to its frozen wording.
+    private static Failure operationFailure(Message why) {
+        var failure = failure("OPERATION_FAILED", why);
+        var remedy = why.includes(MessageCode.NO_DRAIN_TARGET) ? Remedy.FORCE : Remedy.NONE;
+        return why instanceof Message.Coded
+                ? failure.toBuilder().putMetadata(Remedy.FACT, remedy.value()).build()
+                : failure;
+    }
+
+    static Failure failure(String reason, Message message) {
+        return failure(reason, Wording.of(message));
     }
 
     static Failure failure(String reason, String sentence) {

@@ -25,8 +25,8 @@ final class EventCodec {
                 })
                 .setReason(event.reason())
                 .setSubject(event.subject())
-                .setMessage(event.message())
                 .addAllFacts(SpecCodec.encode(event.facts()));
+        MessageCodec.encode(event.message(), out::setMessage, out::setCodedMessage);
         event.node().map(NodeName::value).ifPresent(out::setNode);
         event.operation().ifPresent(out::setOperation);
         return out.build();
@@ -44,7 +44,8 @@ final class EventCodec {
         };
         return new Event(at.natural("revision", in.getRevision()), at.natural("index", in.getIndex()),
                 at.natural("wall_millis", in.getWallMillis()), severity, in.getReason(), in.getSubject(),
-                at.optional("node", in.hasNode(), in.getNode(), NODE), in.getMessage(),
+                at.optional("node", in.hasNode(), in.getNode(), NODE), MessageCodec.decode(in.getMessage(),
+                        in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message")),
                 at.natural("operation", in.hasOperation(), in.getOperation()),
                 SpecCodec.labels("facts", in.getFactsList(), at));
     }

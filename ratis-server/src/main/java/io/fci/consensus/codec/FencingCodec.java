@@ -75,7 +75,7 @@ final class FencingCodec {
                 .ifPresent(a -> out.setAssigned(StateProto.FencingJob.Assigned.newBuilder()
                         .setExecutor(a.executor().value())
                         .setLevel(a.level())));
-        job.failure().ifPresent(out::setFailure);
+        job.failure().ifPresent(why -> MessageCodec.encode(why, out::setFailure, out::setCodedFailure));
         job.operation().ifPresent(out::setOperation);
         return out.build();
     }
@@ -85,7 +85,8 @@ final class FencingCodec {
         return new Fencing.Job(at.natural("incarnation", in.getIncarnation()), at.natural("attempt", in.getAttempt()),
                 at.natural("order", in.getOrder()),
                 at.optional("assigned", in.hasAssigned(), in.getAssigned(), FencingCodec::decode),
-                at.optional("failure", in.hasFailure(), in.getFailure(), At::text),
+                MessageCodec.decode(in.hasFailure(), in.getFailure(), in.hasCodedFailure(), in.getCodedFailure(),
+                        at.in("coded_failure")),
                 at.natural("operation", in.hasOperation(), in.getOperation()), at.natural("since", in.getSince()),
                 at.natural("since_wall", in.getSinceWall()));
     }

@@ -92,7 +92,7 @@ final class GroupCodec {
         switch (ownership) {
             case Ownership.Unowned(var reason) -> {
                 var unowned = StateProto.Ownership.Unowned.newBuilder();
-                reason.ifPresent(unowned::setReason);
+                reason.ifPresent(why -> MessageCodec.encode(why, unowned::setReason, unowned::setCodedReason));
                 out.setUnowned(unowned);
             }
             case Ownership.Waiting waiting -> out.setWaiting(StateProto.Ownership.Waiting.newBuilder()
@@ -124,7 +124,8 @@ final class GroupCodec {
 
     private static Ownership decode(StateProto.Ownership.Unowned in, At at) {
         at.known(in);
-        return new Ownership.Unowned(at.optional("reason", in.hasReason(), in.getReason(), At::text));
+        return new Ownership.Unowned(MessageCodec.decode(in.hasReason(), in.getReason(), in.hasCodedReason(),
+                in.getCodedReason(), at.in("coded_reason")));
     }
 
     private static Ownership decode(StateProto.Ownership.Waiting in, At at) {
@@ -208,7 +209,7 @@ final class GroupCodec {
                 .setVacated(state.vacated())
                 .setAdded(state.past().added())
                 .setRestMillis(state.past().restMillis());
-        state.failure().ifPresent(out::setFailure);
+        state.failure().ifPresent(why -> MessageCodec.encode(why, out::setFailure, out::setCodedFailure));
         state.past().cutOff().ifPresent(out::setCutOff);
         state.health().map(HealthCodec::encode).ifPresent(out::setHealth);
         return out.build();
@@ -230,7 +231,8 @@ final class GroupCodec {
         };
         return new ResourceState(phase, at.natural("attempt", in.getAttempt()), in.getAbandoned(),
                 at.naturals("restarts", in.getRestartsList()),
-                at.optional("failure", in.hasFailure(), in.getFailure(), At::text), at.natural("since", in.getSince()),
+                MessageCodec.decode(in.hasFailure(), in.getFailure(), in.hasCodedFailure(), in.getCodedFailure(),
+                        at.in("coded_failure")), at.natural("since", in.getSince()),
                 at.natural("since_wall", in.getSinceWall()), in.getVacated(), new ResourceState.Past(in.getAdded(),
                         at.natural("rest_millis", in.getRestMillis()),
                         at.natural("cut_off", in.hasCutOff(), in.getCutOff())),

@@ -35,12 +35,12 @@ final class OperationCodec {
                     case NODE_DRAINED -> StateProto.Operation.Cause.NODE_DRAINED;
                     case FAILBACK -> StateProto.Operation.Cause.FAILBACK;
                 })
-                .setMessage(operation.message())
                 .setInitiator(operation.trigger().initiator())
                 .setProgress(encode(operation.progress()))
                 .setStartedAt(operation.course().started().clusterTime())
                 .setStartedWall(operation.course().started().wall())
                 .setEndedWall(operation.course().endedWall());
+        MessageCodec.encode(operation.message(), out::setMessage, out::setCodedMessage);
         switch (operation.about()) {
             case Operation.About.OfGroup(var group) -> out.setGroup(group.value());
             case Operation.About.OfNode(var node) -> out.setNode(node.value());
@@ -89,7 +89,8 @@ final class OperationCodec {
                 at.list("steps", in.getStepsList(), OperationCodec::decode), started,
                 at.natural("ended_wall", in.getEndedWall()), outage);
         return new Operation(at.natural("id", in.getId()), kind, about(in, at),
-                new Operation.Trigger(in.getInitiator(), cause, in.getMessage()), route, course);
+                new Operation.Trigger(in.getInitiator(), cause, MessageCodec.decode(in.getMessage(),
+                        in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message"))), route, course);
     }
 
     private static Operation.About about(StateProto.Operation in, At at) {
@@ -107,8 +108,11 @@ final class OperationCodec {
         switch (progress) {
             case Operation.Progress.Running() -> out.setRunning(StateProto.Progress.Running.getDefaultInstance());
             case Operation.Progress.Succeeded() -> out.setSucceeded(StateProto.Progress.Succeeded.getDefaultInstance());
-            case Operation.Progress.Failed(var why) ->
-                out.setFailed(StateProto.Progress.Failed.newBuilder().setWhy(why));
+            case Operation.Progress.Failed(var why) -> {
+                var failed = StateProto.Progress.Failed.newBuilder();
+                MessageCodec.encode(why, failed::setWhy, failed::setCodedWhy);
+                out.setFailed(failed);
+            }
             case Operation.Progress.Superseded(var by) ->
                 out.setSuperseded(StateProto.Progress.Superseded.newBuilder().setBy(by));
         }
@@ -128,7 +132,8 @@ final class OperationCodec {
             }
             case FAILED -> {
                 at.in("failed").known(in.getFailed());
-                yield new Operation.Progress.Failed(in.getFailed().getWhy());
+                yield new Operation.Progress.Failed(MessageCodec.decode(in.getFailed().getWhy(),
+                        in.getFailed().hasCodedWhy(), in.getFailed().getCodedWhy(), at.in("failed").in("coded_why")));
             }
             case SUPERSEDED -> {
                 at.in("superseded").known(in.getSuperseded());
@@ -152,7 +157,7 @@ final class OperationCodec {
                 .setEndedWall(step.endedWall())
                 .setElapsedMillis(step.elapsedMillis());
         step.node().map(NodeName::value).ifPresent(out::setNode);
-        step.failure().ifPresent(out::setFailure);
+        step.failure().ifPresent(why -> MessageCodec.encode(why, out::setFailure, out::setCodedFailure));
         return out.build();
     }
 
@@ -170,6 +175,7 @@ final class OperationCodec {
         };
         return new Operation.Step(action, in.getTarget(), at.optional("node", in.hasNode(), in.getNode(), NODE),
                 at.natural("ended_wall", in.getEndedWall()), at.natural("elapsed_millis", in.getElapsedMillis()),
-                at.optional("failure", in.hasFailure(), in.getFailure(), At::text));
+                MessageCodec.decode(in.hasFailure(), in.getFailure(), in.hasCodedFailure(), in.getCodedFailure(),
+                        at.in("coded_failure")));
     }
 }

@@ -71,7 +71,7 @@ final class PauseStateCodec {
                 .addAllMoved(drain.moved().stream().map(GroupName::value).toList());
         drain.target().map(NodeName::value).ifPresent(out::setTarget);
         drain.operation().ifPresent(out::setOperation);
-        drain.failure().ifPresent(out::setFailure);
+        drain.failure().ifPresent(why -> MessageCodec.encode(why, out::setFailure, out::setCodedFailure));
         return out.build();
     }
 
@@ -87,7 +87,8 @@ final class PauseStateCodec {
         return new Drain(at.optional("target", in.hasTarget(), in.getTarget(), NODE), in.getForce(),
                 at.natural("max_parallel", in.getMaxParallel()),
                 at.natural("operation", in.hasOperation(), in.getOperation()), status,
-                at.optional("failure", in.hasFailure(), in.getFailure(), At::text),
+                MessageCodec.decode(in.hasFailure(), in.getFailure(), in.hasCodedFailure(), in.getCodedFailure(),
+                        at.in("coded_failure")),
                 new TreeSet<>(at.list("moved", in.getMovedList(), GROUP)));
     }
 

@@ -170,8 +170,11 @@ public final class StateCodec {
         switch (life) {
             case Life.Never() -> out.setNever(StateProto.Life.Never.getDefaultInstance());
             case Life.Up(var incarnation) -> out.setUp(StateProto.Life.Up.newBuilder().setIncarnation(incarnation));
-            case Life.Down(var incarnation, var why) ->
-                out.setDown(StateProto.Life.Down.newBuilder().setLastIncarnation(incarnation).setWhy(why));
+            case Life.Down(var incarnation, var why) -> {
+                var down = StateProto.Life.Down.newBuilder().setLastIncarnation(incarnation);
+                MessageCodec.encode(why, down::setWhy, down::setCodedWhy);
+                out.setDown(down);
+            }
         }
         return out.build();
     }
@@ -190,7 +193,8 @@ public final class StateCodec {
             case DOWN -> {
                 at.in("down").known(in.getDown());
                 yield new Life.Down(at.in("down").natural("last_incarnation", in.getDown().getLastIncarnation()),
-                        in.getDown().getWhy());
+                        MessageCodec.decode(in.getDown().getWhy(), in.getDown().hasCodedWhy(),
+                                in.getDown().getCodedWhy(), at.in("down").in("coded_why")));
             }
             case LIFE_NOT_SET -> throw at.wrong("missing");
         };

@@ -13,6 +13,8 @@ import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Intent;
@@ -26,6 +28,7 @@ import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Stopping;
 import io.fci.core.status.Times;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,11 +76,13 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static Verdict known(State state, Group group, Verdict verdict) {
         var findings = new ArrayList<>(verdict.findings());
         var owned = group.owner().filter(o -> o.node().equals(verdict.node()));
-        owned.ifPresent(o -> findings.add(new Finding(Rule.CURRENT_OWNER, "owns it, epoch " + o.epoch(), "")));
+        owned.ifPresent(o -> findings.add(new Finding(Rule.CURRENT_OWNER, Message.text("owns it, epoch " + o.epoch()),
+                "")));
         if (owned.isEmpty() && group.lastOwner().equals(Optional.of(verdict.node()))) {
             boolean sent = group.ownership() instanceof Unowned && lastOperation(state, group)
                     .filter(o -> o.kind() == Operation.Kind.MOVE && o.from().isEmpty()).isPresent();
-            findings.add(new Finding(Rule.LAST_OWNER, sent ? "was chosen for its next start" : "owned it last", ""));
+            findings.add(new Finding(Rule.LAST_OWNER, Message.text(sent ? "was chosen for its next start"
+                    : "owned it last"), ""));
         }
         return new Verdict(verdict.node(), findings);
     }
@@ -99,7 +104,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     private static String headline(State state, Group group) {
         var name = group.name();
-        var why = lastOperation(state, group).map(o -> ": " + o.message()
+        var why = lastOperation(state, group).map(o -> ": " + Wording.of(o.message())
                 + (o.trigger().initiator().isEmpty() ? "" : ", asked for by " + o.trigger().initiator())).orElse("");
         return switch (GroupStates.of(state, group)) {
             case ONLINE -> name + " is online on " + owner(group) + why;
@@ -124,14 +129,15 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String held(State state, Group group) {
         var clauses = new ArrayList<String>();
         group.owner().flatMap(o -> state.node(o.node())).ifPresent(node -> node.maintenance().ifPresent(
-                hold -> clauses.add(node.name() + " is in maintenance" + hold.words())));
+                hold -> clauses.add(node.name() + " is in maintenance" + Wording.of(hold.words()))));
         if (group.owner().isPresent()) {
-            ProbeResults.hold(state, group).ifPresentOrElse(clauses::add,
-                    () -> ProbeResults.all(state, group).forEach(report -> clauses.add(report.message())));
+            ProbeResults.hold(state, group).map(Wording::of).ifPresentOrElse(clauses::add,
+                    () -> ProbeResults.all(state, group).forEach(report -> clauses.add(Wording.of(report.message()))));
         }
-        group.holds().maintenance().ifPresent(hold -> clauses.add("it is in maintenance" + hold.words()));
-        group.holds().maintained().forEach((name, hold) -> clauses.add(name + " is in maintenance" + hold.words()));
-        group.holds().locked().forEach((name, hold) -> clauses.add(name + " is locked" + hold.words()));
+        group.holds().maintenance().ifPresent(hold -> clauses.add("it is in maintenance" + Wording.of(hold.words())));
+        group.holds().maintained().forEach((name, hold) -> clauses.add(name + " is in maintenance"
+                + Wording.of(hold.words())));
+        group.holds().locked().forEach((name, hold) -> clauses.add(name + " is locked" + Wording.of(hold.words())));
         group.resources().forEach((name, r) -> r.health().filter(health -> !health.well())
                 .ifPresent(health -> clauses.add(name + " does not pass a check: " + health.words())));
         group.former().keySet().forEach(name -> clauses.add(name + " was changed and runs as it was until it is started"
@@ -146,22 +152,28 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String failures(Group group) {
         var clauses = new ArrayList<String>();
         group.resources().forEach((name, r) -> r.failure().filter(f -> r.abandoned())
-                .ifPresent(f -> clauses.add(name + " (" + f + ")")));
+                .ifPresent(f -> clauses.add(name + " (" + Wording.of(f) + ")")));
         return String.join("; ", clauses);
     }
 
     private static String blocked(State state, Group group) {
         return switch (group.ownership()) {
             case Unowned unowned ->
-                group.name() + " is blocked: it should be online, but " + Verdicts.idle(state, group)
-                        .replaceFirst(":.*", "");
+                group.name() + " is blocked: it should be online, but " + idle(state, group);
             case Owned owned -> GroupStates.stuck(group)
                     .map(resource -> group.name() + " is blocked on " + owned.node() + ": " + resource
-                            + " cannot be stopped (" + group.resource(resource).failure().orElse("") + ")")
+                            + " cannot be stopped (" + group.resource(resource).failure().map(Wording::of).orElse("")
+                                    + ")")
                     .or(() -> GroupStates.unknown(state, group).map(why -> group.name() + " is blocked: " + why))
                     .orElseThrow();
             case Waiting waiting -> throw new IllegalStateException(group.name() + " waits and is not blocked");
         };
+    }
+
+    /// Omits the obstacle of each node, because the candidates list them.
+    private static String idle(State state, Group group) {
+        var reason = Verdicts.idle(state, group);
+        return reason.is(MessageCode.NO_ELIGIBLE_NODE) ? "no node may run it" : Wording.of(reason);
     }
 
     private static String next(State state, Group group, long now) {

@@ -6,6 +6,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 
 /// What a group waits for, in words: computed at each look, so that it tells how far things are now.
 public final class Waits {
@@ -28,7 +29,7 @@ public final class Waits {
             case MANUAL -> node + " may still run it; a person has to look and confirm that " + node + " is down";
             case LEASE_AND_FENCE -> node + " may still run it and has to be turned off: "
                     + state.node(node).map(n -> n.fencing().job().map(job -> progress(n, job))
-                            .orElseGet(() -> FencingReach.obstacle(n)))
+                            .orElseGet(() -> Wording.of(FencingReach.obstacle(n))))
                             .orElse("the node is not known any more");
             case LEASE -> throw new IllegalStateException("the end of a lease is enough for LEASE");
         };
@@ -39,7 +40,7 @@ public final class Waits {
         var now = job.assigned()
                 .map(a -> a.executor() + " tries it with " + FencingReach.names(node.fencing().level(a.level()))
                         + ", attempt " + job.attempt())
-                .orElseGet(() -> FencingReach.obstacle(node));
-        return now + job.failure().map(why -> "; before: " + why).orElse("");
+                .orElseGet(() -> Wording.of(FencingReach.obstacle(node)));
+        return now + job.failure().map(why -> "; before: " + Wording.of(why)).orElse("");
     }
 }

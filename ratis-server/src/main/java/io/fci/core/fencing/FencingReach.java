@@ -1,6 +1,8 @@
 package io.fci.core.fencing;
 
 import io.fci.core.state.Fencing.Device;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
@@ -20,10 +22,10 @@ public final class FencingReach {
     }
 
     /// Why nobody can turn it off now, to follow "it cannot be turned off:".
-    public static String obstacle(Node node) {
+    public static Message obstacle(Node node) {
         return node.fencing().devices().isEmpty()
-                ? "it has no fencing device"
-                : "no node is up that may run all devices of a level";
+                ? MessageCode.NO_FENCING_DEVICE.of()
+                : MessageCode.NO_FENCING_EXECUTOR.of();
     }
 
     public static String names(List<Device> devices) {

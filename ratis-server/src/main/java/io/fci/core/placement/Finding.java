@@ -1,10 +1,12 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Message;
+
 /// What a rule says of one node as a place for one group.
 ///
 /// @param words to follow the node's name: "is down (not heard for 405 ms by n2, n3)"
 /// @param remedy a command that would change it, or empty: it takes more than a command
-public record Finding(Rule rule, String words, String remedy) {
+public record Finding(Rule rule, Message words, String remedy) {
     /// The rules that are looked at for each node, in this order.
     public enum Rule {
         /// A wall that the group's configuration sets.

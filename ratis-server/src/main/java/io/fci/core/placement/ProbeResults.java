@@ -1,6 +1,8 @@
 package io.fci.core.placement;
 
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.MountOrder;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -13,7 +15,6 @@ import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Evaluates the probe results of a group. Only possible owners that are up count.
 public final class ProbeResults {
@@ -21,8 +22,8 @@ public final class ProbeResults {
 
     /// A finding and the node that reported it.
     public record Report(NodeName node, ProbeFinding finding) {
-        public String message() {
-            return node + " " + finding.message();
+        public Message message() {
+            return MessageCode.NODE_IS.of(node, finding.message());
         }
     }
 
@@ -54,25 +55,26 @@ public final class ProbeResults {
     }
 
     /// Why no node is eligible. A finding that is left out here still holds the start after the assignment.
-    public static Optional<String> obstacle(State state, Group group) {
+    public static Optional<Message> obstacle(State state, Group group) {
         var confirmed = blocking(state, group).stream().filter(report -> isConfirmed(state, group, report)).toList();
         return confirmed.isEmpty() ? Optional.empty() : Optional.of(describe(confirmed));
     }
 
-    public static String describe(List<Report> reports) {
-        return reports.stream().limit(ProbeFinding.MAX_PER_NODE).map(Report::message).collect(Collectors.joining("; "));
+    public static Message describe(List<Report> reports) {
+        return MessageCode.CLAUSES.join(reports.stream().limit(ProbeFinding.MAX_PER_NODE).map(
+                Report::message).toList());
     }
 
     /// Why the owner has not started something yet; empty if nothing is held.
-    public static Optional<String> hold(State state, Group group) {
+    public static Optional<Message> hold(State state, Group group) {
         if (!group.probes().holdsAny() || group.owner().isEmpty()) {
             return Optional.empty();
         }
         var pending = pending(state, group);
         return pending.isEmpty()
                 ? Optional.of(blocking(state, group)).filter(reports -> !reports.isEmpty())
-                        .map(reports -> "the start is blocked because " + describe(reports))
-                : Optional.of("the start waits for the probe results of " + Verdicts.join(pending));
+                        .map(reports -> MessageCode.START_BLOCKED.of(describe(reports)))
+                : Optional.of(MessageCode.START_AWAITS_PROBES.of(Verdicts.join(pending)));
     }
 
     /// A program that reads shared state sees the owner's instance from every standby. That must not prevent a move,

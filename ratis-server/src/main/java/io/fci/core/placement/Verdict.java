@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Message;
 import io.fci.core.state.NodeName;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public record Verdict(NodeName node, List<Finding> findings) {
     }
 
     /// The first reason why it may not run there, in words; empty: it may.
-    public Optional<String> obstacle() {
+    public Optional<Message> obstacle() {
         return findings.stream().filter(Finding::blocks).map(Finding::words).findFirst();
     }
 }

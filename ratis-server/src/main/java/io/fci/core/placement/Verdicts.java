@@ -8,6 +8,8 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -32,45 +34,45 @@ public final class Verdicts {
         var findings = new ArrayList<Finding>();
         if (!spec.mayRunOn(node.name())) {
             findings.add(new Finding(Rule.NOT_POSSIBLE_OWNER,
-                    "is not a possible owner (possible: " + join(spec.possibleNodes()) + ")", ""));
+                    MessageCode.NOT_POSSIBLE_OWNER.of(join(spec.possibleNodes())), ""));
         }
         node.pauseState().paused().ifPresent(paused -> findings.add(new Finding(Rule.PAUSED,
-                "takes no groups: it is paused" + paused.words(),
+                MessageCode.IS_PAUSED.of(paused.words()),
                 Shutdown.isMarked(state, node) ? "" : "fci resume " + node.name())));
         life(node).ifPresent(findings::add);
         node.quiet().filter(quiet -> node.isUp()).ifPresent(quiet -> findings.add(new Finding(Rule.DOES_NOT_REPORT,
-                "does not report (" + quiet + ")", "")));
+                MessageCode.DOES_NOT_REPORT.of(quiet), "")));
         Foreign.cause(state, node, spec).ifPresent(words -> findings.add(new Finding(Rule.NO_NETWORK, words, "")));
         if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
-            findings.add(new Finding(Rule.NO_TUNNEL, "cannot make IPv6 tunnels (its guard finds no /dev/net/tun)", ""));
+            findings.add(new Finding(Rule.NO_TUNNEL, MessageCode.NO_TUNNELS.of(), ""));
         }
         activity(state, group).ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
-                "must not start a second copy: " + cause, "")));
+                MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));
         lacks(state, node, group, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
-                spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other) ? "runs " : "gets ") + other.name()
-                        + ", and the two are kept apart",
+                spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other) ? MessageCode.RUNS_APART
+                        : MessageCode.RECEIVES_APART).of(other.name()),
                 "")));
         int rank = spec.preferredNodes().indexOf(node.name());
         if (rank >= 0) {
-            findings.add(new Finding(Rule.PREFERRED, "is number " + (rank + 1) + " of the preferred nodes", ""));
+            findings.add(new Finding(Rule.PREFERRED, MessageCode.IS_PREFERRED.of(rank + 1), ""));
         }
         return new Verdict(node.name(), findings);
     }
 
-    private static Optional<String> activity(State state, GroupName name) {
+    private static Optional<Message> activity(State state, GroupName name) {
         return state.group(name).flatMap(group -> ProbeResults.obstacle(state, group));
     }
 
     /// As the node said of the group as it is stored: of another specification only what that needs, too.
-    private static Optional<String> lacks(State state, Node node, GroupName name, GroupSpec spec) {
+    private static Optional<Message> lacks(State state, Node node, GroupName name, GroupSpec spec) {
         var lacks = state.group(name).map(group -> group.lacksOf(node.name())).orElse(List.of());
         if (lacks.isEmpty()) {
             return Optional.empty();
         }
         var needs = Need.of(spec);
         var missed = lacks.stream().filter(lack -> needs.contains(lack.need())).toList();
-        return missed.isEmpty() ? Optional.empty() : Optional.of(Lack.words(missed));
+        return missed.isEmpty() ? Optional.empty() : Optional.of(Lack.message(missed));
     }
 
     /// A group of which this one is kept apart, that is on the node, or on its way there.
@@ -91,41 +93,42 @@ public final class Verdicts {
 
     private static Optional<Finding> life(Node node) {
         return switch (node.life()) {
-            case Life.Never() -> Optional.of(new Finding(Rule.NOT_JOINED, "has not joined yet", ""));
+            case Life.Never() -> Optional.of(new Finding(Rule.NOT_JOINED, MessageCode.NOT_JOINED.of(), ""));
             case Life.Down(var incarnation, var why) ->
-                Optional.of(new Finding(Rule.DOWN, "is down (" + why + ")", ""));
+                Optional.of(new Finding(Rule.DOWN, MessageCode.IS_DOWN.of(why), ""));
             case Life.Up(var incarnation) -> Optional.empty();
         };
     }
 
     /// Why nothing starts a group that should be online and that nobody owns.
-    public static String idle(State state, Group group) {
+    public static Message idle(State state, Group group) {
         return !group.spec().startsByItself() && !Placement.next(state, group).isEmpty()
-                ? "its priority is 0, so it is started by persons only"
-                : "no node may run it: " + obstacles(state, group.name(), group.spec(), List.of());
+                ? MessageCode.MANUAL_START_ONLY.of()
+                : MessageCode.NO_ELIGIBLE_NODE.of(obstacles(state, group.name(), group.spec(), List.of()));
     }
 
     /// Why none may run it: one clause for each possible node.
     ///
     /// @param except nodes that are out of the question anyway
-    public static String obstacles(State state, GroupName group, GroupSpec spec, List<NodeName> except) {
+    public static Message obstacles(State state, GroupName group, GroupSpec spec, List<NodeName> except) {
         var activity = activity(state, group);
         if (activity.isPresent()) {
             return activity.get();
         }
-        var clauses = new ArrayList<String>();
+        var clauses = new ArrayList<Message>();
         boolean others = false;
         for (var verdict : of(state, group, spec)) {
             if (!spec.mayRunOn(verdict.node())) {
                 others = true;
             } else if (!except.contains(verdict.node())) {
-                clauses.add(verdict.node() + " " + verdict.obstacle().orElse("may run it"));
+                clauses.add(MessageCode.NODE_IS.of(verdict.node(),
+                        verdict.obstacle().orElse(MessageCode.IS_ELIGIBLE.of())));
             }
         }
         if (others) {
-            clauses.add((clauses.isEmpty() ? "the other nodes" : "the rest") + " are not possible owners");
+            clauses.add((clauses.isEmpty() ? MessageCode.OTHERS_NOT_POSSIBLE : MessageCode.REST_NOT_POSSIBLE).of());
         }
-        return clauses.isEmpty() ? "there is no other node" : String.join("; ", clauses);
+        return clauses.isEmpty() ? MessageCode.NO_OTHER_NODE.of() : MessageCode.CLAUSES.join(clauses);
     }
 
     public static String join(List<NodeName> nodes) {

@@ -9,6 +9,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.Cause;
@@ -56,7 +57,7 @@ final class Assignment {
         }
         turn.put(next);
         turn.event(Severity.INFO, "GROUP_ASSIGNED", next, Optional.of(node),
-                "group " + group.name() + " starts on " + node + ", epoch " + epoch, "epoch", Long.toString(epoch),
+                MessageCode.GROUP_ASSIGNED.of(group.name(), node, epoch), "epoch", Long.toString(epoch),
                 "node",
                 node.value());
     }
@@ -108,11 +109,11 @@ final class Assignment {
 
     private static void block(Turn turn, Group group) {
         var reason = Verdicts.idle(turn.state(), group);
-        var blocked = fresh(turn, group).withOwnership(new Unowned(Optional.of(reason)));
+        var blocked = fresh(turn, group).withOwnership(new Unowned(Optional.of(turn.stored(reason))));
         Operations.fail(turn, blocked, reason);
         turn.put(blocked);
         turn.event(Severity.CRITICAL, "GROUP_BLOCKED", blocked, Optional.empty(),
-                "group " + group.name() + " waits: " + reason);
+                MessageCode.GROUP_BLOCKED.of(group.name(), reason));
     }
 
     /// Where a start goes when nobody said: where it was last, else the best node.
@@ -124,13 +125,14 @@ final class Assignment {
         var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty())).withProbes(ProbeState.NONE);
         turn.put(offline);
         Operations.succeed(turn, offline);
-        turn.event(Severity.INFO, "GROUP_OFFLINE", offline, group.lastOwner(), "group " + group.name() + " is offline");
+        turn.event(Severity.INFO, "GROUP_OFFLINE", offline, group.lastOwner(),
+                MessageCode.GROUP_OFFLINE.of(group.name()));
     }
 
     static void delete(Turn turn, Group group) {
         Operations.succeed(turn, group);
         turn.remove(group.name());
-        turn.event(Severity.INFO, "GROUP_DELETED", group, Optional.empty(), "group " + group.name() + " is deleted");
+        turn.event(Severity.INFO, "GROUP_DELETED", group, Optional.empty(), MessageCode.GROUP_DELETED.of(group.name()));
     }
 
     /// All resources offline, first attempt, budgets full.

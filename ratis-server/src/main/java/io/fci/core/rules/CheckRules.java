@@ -5,6 +5,7 @@ import io.fci.core.command.Command.Report;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.HealthReport;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.ResourceState.Phase;
 import java.util.Optional;
@@ -24,9 +25,8 @@ final class CheckRules {
         }
         turn.event(report.well() ? Severity.INFO : Severity.WARNING,
                 report.well() ? "CHECK_PASSED" : "CHECK_NOT_PASSED",
-                group, Optional.of(c.node()), c.resource() + " of " + c.group() + (report.well()
-                        ? " passes its checks again on "
-                        : " does not pass a check on ") + c.node() + ": " + report.words(),
+                group, Optional.of(c.node()), (report.well() ? MessageCode.CHECK_PASSED
+                        : MessageCode.CHECK_NOT_PASSED).of(c.resource(), c.group(), c.node(), report.words()),
                 "resource",
                 c.resource().value());
     }

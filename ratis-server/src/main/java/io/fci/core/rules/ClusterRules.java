@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import java.util.Optional;
@@ -37,7 +38,7 @@ public final class ClusterRules {
                     turn.moment()));
         }
         turn.event(Severity.INFO, "CLUSTER_INITIALISED", "cluster", Optional.empty(),
-                "cluster " + c.clusterId() + " begins with nodes " + NodeRules.names(turn.state()),
+                MessageCode.CLUSTER_INITIALISED.of(c.clusterId(), NodeRules.names(turn.state())),
                 OptionalLong.empty());
     }
 }

@@ -6,6 +6,8 @@ import static io.fci.core.command.Refusal.Reason.NODE_NOT_FOUND;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing.Device;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
@@ -38,8 +40,8 @@ final class DeviceRules {
 
     static void check(State state, NodeName target, List<Device> devices) {
         if (devices.size() > MAX_DEVICES) {
-            throw Refused.because(LIMIT_EXCEEDED, "node '" + target + "' has " + devices.size()
-                    + " fencing devices; the most is " + MAX_DEVICES, "limit", Integer.toString(MAX_DEVICES));
+            throw Refused.because(LIMIT_EXCEEDED, MessageCode.REFUSE_TOO_MANY_DEVICES.of(target, devices.size(),
+                    MAX_DEVICES), "limit", Integer.toString(MAX_DEVICES));
         }
         var ids = new TreeSet<String>();
         int level = 1;
@@ -77,16 +79,15 @@ final class DeviceRules {
                         node.value());
             }
             if (node.equals(target)) {
-                throw invalid("fencing device '" + device.id() + "' is to be run on '" + node
-                        + "', the node it turns off; name others");
+                throw invalid(MessageCode.REFUSE_SELF_FENCING.of(device.id(), node));
             }
             if (!named.add(node)) {
                 throw invalid("fencing device '" + device.id() + "' names node '" + node + "' twice; name it once");
             }
         }
         if (device.parameters().size() > MAX_PARAMETERS) {
-            throw invalid("fencing device '" + device.id() + "' has " + device.parameters().size()
-                    + " parameters; the most is " + MAX_PARAMETERS);
+            throw invalid(MessageCode.REFUSE_TOO_MANY_PARAMETERS.of(device.id(), device.parameters().size(),
+                    MAX_PARAMETERS));
         }
         device.parameters().forEach((key, value) -> parameter(state, device, key, value));
     }
@@ -100,7 +101,7 @@ final class DeviceRules {
             throw invalid(what + "is set for each run; leave it out");
         }
         if (value.length() > MAX_VALUE) {
-            throw invalid(what + "has " + value.length() + " characters; the most is " + MAX_VALUE);
+            throw invalid(MessageCode.REFUSE_LONG_PARAMETER.of(what, value.length(), MAX_VALUE));
         }
         // The agent reads lines: a value with a line break would be a second parameter.
         if (value.chars().anyMatch(Character::isISOControl)) {
@@ -120,6 +121,10 @@ final class DeviceRules {
     }
 
     private static Refused invalid(String message) {
+        return Refused.because(INVALID_FIELD, message, "field", "spec.fencing_devices");
+    }
+
+    private static Refused invalid(Message message) {
         return Refused.because(INVALID_FIELD, message, "field", "spec.fencing_devices");
     }
 }

@@ -15,6 +15,8 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -36,6 +38,7 @@ import java.util.TreeSet;
 /// Nodes that persons keep free of groups: pause, drain, resume.
 public final class DrainRules {
     private static final int LONGEST_REASON = 500;
+    private static final int MAX_FAILURE_LENGTH = 64_000;
 
     private DrainRules() {}
 
@@ -49,12 +52,11 @@ public final class DrainRules {
         if (c.keepGroups()) {
             if (node.pauseState().draining().isPresent()) {
                 end(turn, node.withPauseState(paused), paused, Status.FAILED,
-                        Optional.of("it was told to keep what it has left"));
+                        Optional.of(MessageCode.DRAIN_CANCELLED.of()));
             } else if (!node.pauseState().equals(paused)) {
                 turn.put(node.withPauseState(paused));
                 turn.event(Severity.INFO, "NODE_PAUSED", "nodes/" + node.name(), Optional.of(node.name()),
-                        "node " + node.name() + " takes no groups any more: it is"
-                                + " paused" + paused.words(),
+                        MessageCode.NODE_PAUSED.of(node.name(), paused.words()),
                         OptionalLong.empty());
                 sendElsewhere(turn, node.name(), c.force());
             }
@@ -66,8 +68,8 @@ public final class DrainRules {
         }
         var running = node.pauseState().draining();
         var operation = running.map(Drain::operation).filter(OptionalLong::isPresent).orElseGet(
-                () -> OptionalLong.of(Operations.begin(turn, Kind.DRAIN, node.name(), "drain of " + node.name()
-                        + paused.words())));
+                () -> OptionalLong.of(Operations.begin(turn, Kind.DRAIN, node.name(), MessageCode.DRAIN.of(node.name(),
+                        paused.words()))));
         var moved = before.flatMap(Paused::drain).map(Drain::moved).orElse(new TreeSet<>());
         var drain = new Drain(c.target(), c.force(), c.maxParallel(), operation, Status.RUNNING, Optional.empty(),
                 moved);
@@ -77,8 +79,8 @@ public final class DrainRules {
         }
         turn.put(next);
         turn.event(Severity.INFO, "NODE_DRAINING", "nodes/" + node.name(), Optional.of(node.name()),
-                "node " + node.name() + " gives its groups away" + c.target().map(t -> " to " + t).orElse("")
-                        + ": it is paused" + paused.words(),
+                MessageCode.NODE_DRAINING.of(node.name(), c.target().map(t -> MessageCode.TO_NODE.of(t)).orElse(
+                        Message.none()), paused.words()),
                 operation);
         sendElsewhere(turn, node.name(), c.force());
     }
@@ -94,10 +96,9 @@ public final class DrainRules {
             boolean comes = group.destination().filter(node::equals).isPresent()
                     && group.owner().filter(owner -> owner.node().equals(node)).isEmpty();
             if (comes && !TakeoverRules.sendElsewhere(turn, group) && !insists && group.owner().isPresent()) {
-                throw Refused.because(OPERATION_IN_PROGRESS, "group '" + group.name() + "' is on its way to " + node
-                        + " and has nowhere else to go: " + Verdicts.obstacles(turn.state(), group.name(), group.spec(),
-                                List.of(node))
-                        + "; wait until it is there, or stop it with force", "group", group.name().value()).suggesting(Remedy.FORCE);
+                throw Refused.because(OPERATION_IN_PROGRESS, MessageCode.REFUSE_GROUP_IN_TRANSIT.of(group.name(), node,
+                        Verdicts.obstacles(turn.state(), group.name(), group.spec(), List.of(node))), "group",
+                        group.name().value()).suggesting(Remedy.FORCE);
             }
         }
     }
@@ -114,12 +115,13 @@ public final class DrainRules {
         c.target().ifPresent(target -> {
             var other = node(turn, target);
             if (target.equals(c.node())) {
-                throw Refused.because(NODE_NOT_ELIGIBLE, "node '" + target + "' is to give its groups away; name"
-                        + " another node, or none", "node", target.value());
+                throw Refused.because(NODE_NOT_ELIGIBLE, MessageCode.REFUSE_TARGET_IS_SOURCE.of(target), "node",
+                        target.value());
             }
             if (!other.isUp() || other.pauseState().paused().isPresent()) {
-                throw Refused.because(NODE_NOT_ELIGIBLE, "node '" + target + "' cannot take groups: it is "
-                        + (other.isUp() ? "paused" + other.pauseState().paused().orElseThrow().words() : "not up"),
+                throw Refused.because(NODE_NOT_ELIGIBLE, other.isUp()
+                        ? MessageCode.REFUSE_TARGET_PAUSED.of(target, other.pauseState().paused().orElseThrow().words())
+                        : MessageCode.REFUSE_TARGET_DOWN.of(target),
                         "node", target.value()).suggesting(other.isUp() ? Remedy.RESUME : Remedy.NONE);
             }
         });
@@ -132,10 +134,10 @@ public final class DrainRules {
             return;
         }
         paused.get().drain().filter(Drain::isRunning).ifPresent(drain -> Operations.end(turn, drain.operation(),
-                new Progress.Failed("the node was resumed")));
+                new Progress.Failed(MessageCode.WAS_RESUMED.of())));
         turn.put(node.withPauseState(new PauseState.Open(turn.revision(), turn.now())));
         turn.event(Severity.INFO, "NODE_RESUMED", "nodes/" + node.name(), Optional.of(node.name()),
-                "node " + node.name() + " takes groups again", OptionalLong.empty());
+                MessageCode.NODE_RESUMED.of(node.name()), OptionalLong.empty());
         WaitingGroups.place(turn);
         switch (c.back()) {
             case STAY -> {
@@ -156,7 +158,7 @@ public final class DrainRules {
             return;
         }
         Moves.leave(turn, group, owned, Optional.of(home), Kind.FAILBACK, Cause.FAILBACK,
-                name + " goes back to " + home + ", which was resumed");
+                MessageCode.RETURN_AFTER_RESUME.of(name, home));
     }
 
     /// A drain goes on whenever something else is over: called at the end of every command.
@@ -179,7 +181,7 @@ public final class DrainRules {
 
     private static void advance(Turn turn, Node node, Drain drain) {
         int moving = 0;
-        var stays = new ArrayList<String>();
+        var stays = new ArrayList<Message>();
         var moved = drain.moved();
         var groups = turn.state().groups().ownedBy(node.name()).iterator();
         while (groups.hasNext() && moving < drain.maxParallel()) {
@@ -191,16 +193,16 @@ public final class DrainRules {
                 var target = target(turn, group, drain, node.name());
                 var lock = group.holds().locked().entrySet().stream().findFirst();
                 if (lock.isPresent()) {
-                    stays.add(lock.get().getKey() + " of " + group.name() + " is locked"
-                            + lock.get().getValue().words());
+                    stays.add(MessageCode.HELD_BY_LOCK.of(lock.get().getKey(), group.name(),
+                            lock.get().getValue().words()));
                 } else if (target.isEmpty() && !drain.force()) {
-                    stays.add(group.name() + " has nowhere to go: "
-                            + Verdicts.obstacles(turn.state(), group.name(), group.spec(), List.of(node.name())));
+                    stays.add(MessageCode.NO_DRAIN_TARGET.of(group.name(), Verdicts.obstacles(turn.state(),
+                            group.name(), group.spec(), List.of(node.name()))));
                 } else {
                     moving++;
                     moved = Sorted.with(moved, group.name());
                     Moves.leave(turn, group, owned, target, Kind.MOVE, Cause.NODE_DRAINED,
-                            node.name() + " is drained" + node.pauseState().paused().orElseThrow().words());
+                            MessageCode.IS_DRAINED.of(node.name(), node.pauseState().paused().orElseThrow().words()));
                 }
             }
         }
@@ -208,10 +210,16 @@ public final class DrainRules {
         if (isEmpty(turn, node)) {
             end(turn, node, paused, Status.DONE, Optional.empty());
         } else if (moving == 0) {
-            end(turn, node, paused, Status.FAILED, Optional.of(String.join("; ", stays)));
+            end(turn, node, paused, Status.FAILED, Optional.of(failure(turn, stays)));
         } else if (moved.size() != drain.moved().size()) {
             turn.put(node.withPauseState(paused));
         }
+    }
+
+    /// Thousands of groups may be stuck, and codes take more memory than text.
+    private static Message failure(Turn turn, List<Message> reasons) {
+        var all = MessageCode.CLAUSES.join(reasons);
+        return Feature.CODED_MESSAGES.isIn(turn.state()) ? all.within(MAX_FAILURE_LENGTH) : all;
     }
 
     private static Optional<NodeName> target(Turn turn, Group group, Drain drain, NodeName node) {
@@ -224,19 +232,19 @@ public final class DrainRules {
         return turn.state().groups().countOwnedBy(node.name()) == 0;
     }
 
-    private static void end(Turn turn, Node node, Paused paused, Status how, Optional<String> why) {
+    private static void end(Turn turn, Node node, Paused paused, Status how, Optional<Message> why) {
         var drain = paused.drain().orElseThrow();
-        turn.put(node.withPauseState(paused.withDrain(drain.ended(how, why))));
+        turn.put(node.withPauseState(paused.withDrain(drain.ended(how, why.map(turn::stored)))));
         if (why.isEmpty()) {
             Operations.step(turn, drain.operation(), Action.STOP, drain.moved().size() + " groups", Optional.of(node
                     .name()), Math.max(0, turn.now() - paused.since()), Optional.empty());
             Operations.end(turn, drain.operation(), new Progress.Succeeded());
             turn.event(Severity.INFO, "NODE_DRAINED", "nodes/" + node.name(), Optional.of(node.name()),
-                    "node " + node.name() + " is drained: it owns no group", drain.operation());
+                    MessageCode.NODE_DRAINED.of(node.name()), drain.operation());
         } else {
             Operations.end(turn, drain.operation(), new Progress.Failed(why.get()));
             turn.event(Severity.WARNING, "NODE_DRAIN_FAILED", "nodes/" + node.name(), Optional.of(node.name()),
-                    "node " + node.name() + " is not drained: " + why.get(), drain.operation());
+                    MessageCode.DRAIN_FAILED.of(node.name(), why.get()), drain.operation());
         }
     }
 

@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import io.fci.core.placement.Failbacks;
 import io.fci.core.state.Failback;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class FailbackRules {
             if (back.isPresent()
                     && (group.spec().failback().mode() == Failback.Mode.IMMEDIATE || windows.contains(name))) {
                 Moves.leave(turn, group, group.owner().orElseThrow(), Optional.of(back.get().to()), Kind.FAILBACK,
-                        Cause.FAILBACK, name + " prefers " + back.get().to() + ", which is back");
+                        Cause.FAILBACK, MessageCode.PREFERRED_NODE_BACK.of(name, back.get().to()));
             }
         }
     }

@@ -10,6 +10,8 @@ import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Need;
 import io.fci.core.state.Operation.Action;
@@ -34,16 +36,14 @@ import java.util.OptionalLong;
 public final class FailurePolicy {
     /// The word of a node for an address for which somebody else answers.
     private static final String IN_USE = "ADDRESS_IN_USE";
-    private static final String NOWHERE_ELSE = "no other node could have it either";
 
     private FailurePolicy() {}
 
     static void failed(Turn turn, Group group, Owned owned, ResourceState before, Command.ReportResource c,
-            Command.Report.Failed report) {
+            Message why, Optional<String> cause) {
         var resource = before.ranWell(turn.now()) ? before.rested(0) : before;
-        var why = report.why();
-        var facts = report.cause()
-                .map(cause -> new String[]{"resource", c.resource().value(), "cause", Names.abbreviate(cause)})
+        var facts = cause
+                .map(code -> new String[]{"resource", c.resource().value(), "cause", Names.abbreviate(code)})
                 .orElseGet(() -> new String[]{"resource", c.resource().value()});
         if (resource.abandoned()) {
             return;
@@ -54,8 +54,8 @@ public final class FailurePolicy {
             // Its next start is another attempt: the owner does not repeat one that failed.
             turn.put(group.withResource(c.resource(), failedState(turn, resource, resource.attempt() + 1, false,
                     resource.restarts(), why)));
-            turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()), c.resource() + " of "
-                    + c.group() + " failed on " + c.node() + ", where it is kept offline: " + why, facts);
+            turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()),
+                    MessageCode.KEPT_RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
             return;
         }
         boolean wasOnline = resource.phase() == Phase.ONLINE;
@@ -64,41 +64,41 @@ public final class FailurePolicy {
                     Optional.of(why));
             turn.put(group.withResource(c.resource(), failedState(turn, resource, resource.attempt(), false,
                     resource.restarts(), why)));
-            turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()), c.resource() + " of "
-                    + c.group() + " failed on " + c.node() + " while it was to stop: " + why, facts);
+            turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()),
+                    MessageCode.STOPPING_RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
             return;
         }
         Operations.step(turn, group, wasOnline ? Action.DETECT : Action.START, c.resource().value(),
                 Optional.of(c.node()),
                 c.elapsedMillis(), Optional.of(why));
         turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()),
-                c.resource() + " of " + c.group() + " failed on " + c.node() + ": " + why, facts);
+                MessageCode.RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
         var policy = policy(group, c);
         var restarts = within(resource.restarts(), turn.now(), policy.periodMillis());
         if (policy.onFailure() == ResourcePolicy.OnFailure.STAY_FAILED) {
-            abandon(turn, group, resource, c, why, "its policy is to stay failed");
+            abandon(turn, group, resource, c, why, MessageCode.POLICY_STAY_FAILED.of());
             return;
         }
         var paused = turn.state().nodes().get(owned.node()).pauseState().paused();
         boolean spare = Feature.SPARES.isIn(turn.state()) && Spares.isSpare(turn.state(), group, c.resource());
-        boolean everywhere = report.cause().filter(IN_USE::equals).isPresent()
+        boolean everywhere = cause.filter(IN_USE::equals).isPresent()
                 && Feature.CONFLICTS_STAY.isIn(turn.state());
         if (everywhere && !wasOnline && !spare) {
             // Its node has waited for the end of that.
-            abandon(turn, group, resource, c, why, NOWHERE_ELSE);
+            abandon(turn, group, resource, c, why, MessageCode.CONFLICT_ON_EVERY_NODE.of());
         } else if (policy.onFailure() != ResourcePolicy.OnFailure.FAIL_OVER && restarts.size() < policy.maxRestarts()
                 && paused.isEmpty() && !isLacking(group, owned, c.resource())) {
             restart(turn, group, resource, c, restarts, policy, why, spare);
         } else if (spare) {
             Spares.rest(turn, group, resource, c, why);
         } else if (resource.past().added() && Spares.othersServe(group, c.resource())) {
-            abandon(turn, group, resource, c, why, "it came while the group ran, and was never online");
+            abandon(turn, group, resource, c, why, MessageCode.NEVER_ONLINE.of());
         } else if (policy.onFailure() == ResourcePolicy.OnFailure.RESTART_ONLY) {
-            abandon(turn, group, resource, c, why, paused.map(p -> owned.node() + " starts nothing: it is paused"
-                    + p.words()).orElse("restarted " + restarts.size() + " of " + policy.maxRestarts() + " times")
-                    + "; its policy is to stay here");
+            abandon(turn, group, resource, c, why,
+                    MessageCode.POLICY_RESTART_ONLY.of(paused.map(p -> MessageCode.OWNER_PAUSED.of(owned.node(),
+                    p.words())).orElse(MessageCode.RESTARTS_EXHAUSTED.of(restarts.size(), policy.maxRestarts()))));
         } else if (everywhere) {
-            abandon(turn, group, resource, c, why, NOWHERE_ELSE);
+            abandon(turn, group, resource, c, why, MessageCode.CONFLICT_ON_EVERY_NODE.of());
         } else {
             failOver(turn, group, owned, resource, c, why);
         }
@@ -112,7 +112,7 @@ public final class FailurePolicy {
     }
 
     private static void restart(Turn turn, Group group, ResourceState resource, Command.ReportResource c,
-            List<Long> restarts, ResourcePolicy policy, String why, boolean spare) {
+            List<Long> restarts, ResourcePolicy policy, Message why, boolean spare) {
         var more = new ArrayList<>(restarts);
         more.add(turn.now());
         var failed = failedState(turn, resource, resource.attempt() + 1, false, more, why);
@@ -122,31 +122,31 @@ public final class FailurePolicy {
                 : failed);
         if (!spare && Operations.running(turn, next).isEmpty()) {
             next = Operations.begin(turn, next, Kind.RESTART, Cause.RESOURCE_FAILED,
-                    c.resource() + " failed on " + c.node() + ": " + why, OptionalLong.of(turn.now()));
+                    MessageCode.FAILED_ON.of(c.resource(), c.node(), why), OptionalLong.of(turn.now()));
         }
         turn.put(next);
         turn.event(Severity.INFO, "RESOURCE_RESTARTING", next, Optional.of(c.node()),
-                c.resource() + " of " + c.group() + " restarts on " + c.node() + ", " + more.size() + " of "
-                        + policy.maxRestarts() + " within " + Times.period(policy.periodMillis()),
+                MessageCode.RESOURCE_RESTARTING.of(c.resource(), c.group(), c.node(), more.size(), policy.maxRestarts(),
+                        Times.period(policy.periodMillis())),
                 "resource", c.resource().value());
     }
 
     private static void failOver(Turn turn, Group group, Owned owned, ResourceState resource, Command.ReportResource c,
-            String why) {
+            Message why) {
         var policy = group.spec().failover();
         var budget = FailoverBudget.of(turn.state(), group, turn.now());
         var target = Placement.afterFailure(turn.state(), group.name(), group.spec(), owned.node(), false);
         if (!group.spec().startsByItself()) {
-            abandon(turn, group, resource, c, why, "its priority is 0, so only persons start it elsewhere");
+            abandon(turn, group, resource, c, why, MessageCode.MANUAL_FAILOVER_ONLY.of());
         } else if (budget.isSpent()) {
             // Retries on other nodes are on record too, but are not part of the budget.
             int used = Feature.RETRY_ON_OTHER_NODE.isIn(turn.state()) ? budget.limit() : budget.used().size();
-            abandon(turn, group, resource, c, why, "failed over " + used + " of " + budget.limit()
-                    + " times within " + Times.period(policy.periodMillis()));
+            abandon(turn, group, resource, c, why, MessageCode.FAILOVERS_EXHAUSTED.of(used, budget.limit(),
+                    Times.period(policy.periodMillis())));
         } else if (target.isEmpty()) {
             abandon(turn, group, resource, c, why,
-                    "no other node may run it: "
-                            + Verdicts.obstacles(turn.state(), group.name(), group.spec(), List.of(owned.node())));
+                    MessageCode.NO_OTHER_ELIGIBLE_NODE.of(Verdicts.obstacles(turn.state(), group.name(), group.spec(),
+                            List.of(owned.node()))));
         } else {
             var more = new ArrayList<>(budget.used());
             more.add(turn.now());
@@ -155,29 +155,28 @@ public final class FailurePolicy {
                             failedState(turn, resource, resource.attempt(), false, resource.restarts(), why))
                     .withFailovers(more);
             next = Operations.begin(turn, next, Kind.FAILOVER, Cause.RESOURCE_FAILED,
-                    c.resource() + " failed on " + c.node() + ": " + why, OptionalLong.of(turn.now()));
+                    MessageCode.FAILED_ON.of(c.resource(), c.node(), why), OptionalLong.of(turn.now()));
             Operations.to(turn, next, target.get());
             turn.put(GroupRules.redirect(next, new Next.Assign(target, Optional.of(owned.node()))));
-            turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()), "group " + c.group()
-                    + " fails over from " + owned.node() + " to " + target.get() + " because " + c.resource()
-                    + " failed" + (Feature.REASONS_TO_THE_END.isIn(turn.state()) ? ": " + why : ""),
+            turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()),
+                    MessageCode.GROUP_FAILING_OVER.of(c.group(), owned.node(), target.get(), c.resource(),
+                    Feature.REASONS_TO_THE_END.isIn(turn.state()) ? MessageCode.DETAIL.of(why) : Message.none()),
                     "epoch", Long.toString(owned.epoch()));
         }
     }
 
     /// The group stays where it is; what is online stays online.
-    private static void abandon(Turn turn, Group group, ResourceState resource, Command.ReportResource c, String why,
-            String budget) {
+    private static void abandon(Turn turn, Group group, ResourceState resource, Command.ReportResource c, Message why,
+            Message budget) {
         var next = group.withResource(c.resource(), failedState(turn, Retries.rest(turn, group, c.resource(), resource),
-                resource.attempt(), true, resource.restarts(), why + "; " + budget));
+                resource.attempt(), true, resource.restarts(), MessageCode.CLAUSES.of(why, budget)));
         turn.put(next);
-        Operations.fail(turn, next, c.resource() + " failed: " + why + "; " + budget);
+        Operations.fail(turn, next, MessageCode.FAILED.of(c.resource(), MessageCode.CLAUSES.of(why, budget)));
         var retry = Deadlines.retry(next, c.resource());
         turn.event(Severity.CRITICAL, "GROUP_FAILED", next, Optional.of(c.node()),
-                "group " + c.group() + " stays failed on " + c.node() + ": " + c.resource() + " failed, " + budget
-                        + (retry.isPresent()
-                                ? "; it is tried again in " + Times.period(retry.getAsLong() - turn.now())
-                                : "; bring it online to try again"),
+                MessageCode.GROUP_FAILED.of(c.group(), c.node(), c.resource(), budget, retry.isPresent()
+                        ? MessageCode.RETRY_IN.of(Times.period(retry.getAsLong() - turn.now()))
+                        : MessageCode.RETRY_MANUALLY.of()),
                 "resource", c.resource().value());
     }
 
@@ -205,19 +204,20 @@ public final class FailurePolicy {
             return;
         }
         if (again && Operations.running(turn, next).isEmpty()) {
-            next = Operations.begin(turn, next, Kind.RESTART, Cause.REQUESTED, "the failures of " + c.group()
-                    + " were cleared", OptionalLong.empty());
+            next = Operations.begin(turn, next, Kind.RESTART, Cause.REQUESTED,
+                    MessageCode.CLEAR_REQUESTED.of(c.group()), OptionalLong.empty());
         }
         turn.put(next);
-        turn.event(Severity.INFO, "FAILURES_CLEARED", next, group.owner().map(Owned::node), "the failures of "
-                + c.group() + c.resource().map(r -> "/" + r).orElse("") + " are forgotten, its budgets are full"
-                + (again ? ", and what was given up is tried again" : "")
-                + c.why().map(why -> ": " + Names.abbreviate(why)).orElse(""));
+        turn.event(Severity.INFO, "FAILURES_CLEARED", next, group.owner().map(Owned::node),
+                MessageCode.FAILURES_CLEARED.of(c.group(), c.resource().map(r -> "/" + r).orElse(""), again
+                ? MessageCode.AND_RETRIED.of() : Message.none(),
+                c.why().map(why -> MessageCode.DETAIL.of(Names.abbreviate(why))).orElse(Message.none())));
     }
 
     private static ResourceState failedState(Turn turn, ResourceState before, int attempt, boolean abandoned,
-            List<Long> restarts, String why) {
-        return new ResourceState(Phase.FAILED, attempt, abandoned, restarts, Optional.of(why), turn.now(), turn.wall(),
+            List<Long> restarts, Message why) {
+        return new ResourceState(Phase.FAILED, attempt, abandoned, restarts, Optional.of(turn.stored(why)), turn.now(),
+                turn.wall(),
                 false, before.past());
     }
 

@@ -14,6 +14,8 @@ import io.fci.core.state.Fencing.Assigned;
 import io.fci.core.state.Fencing.Device;
 import io.fci.core.state.Fencing.Job;
 import io.fci.core.state.Life;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Action;
@@ -53,10 +55,9 @@ public final class FencingRules {
         var tests = new TreeMap<>(before.tests());
         tests.keySet().removeIf(id -> !device(c.devices(), id).equals(device(before.devices(), id)));
         turn.put(node.withFencing(new Fencing(before.generation() + 1, c.devices(), tests, before.job())));
-        turn.event(Severity.INFO, "FENCING_CONFIGURED", "nodes/" + c.node(), Optional.empty(), "node " + c.node()
-                + (c.devices().isEmpty()
-                        ? " has no fencing devices any more"
-                        : " can be turned off by " + FencingReach.names(c.devices())),
+        turn.event(Severity.INFO, "FENCING_CONFIGURED", "nodes/" + c.node(), Optional.empty(), c.devices().isEmpty()
+                        ? MessageCode.FENCING_REMOVED.of(c.node())
+                        : MessageCode.FENCING_CONFIGURED.of(c.node(), FencingReach.names(c.devices())),
                 OptionalLong.empty());
         // What the devices of before confirm may be another machine.
         before.job().ifPresent(job -> attempt(turn, c.node(), job, job.attempt() + 1, job.failure()));
@@ -79,8 +80,7 @@ public final class FencingRules {
         }
         if (assign(turn.state(), c.node(), 1).isEmpty()) {
             throw Refused.because(FENCING_UNAVAILABLE,
-                    "node '" + c.node() + "' cannot be fenced: " + FencingReach.obstacle(node)
-                            + "; configure a device, or turn the machine off and confirm that it is down",
+                    MessageCode.REFUSE_NO_FENCING.of(c.node(), FencingReach.obstacle(node)),
                     "node",
                     c.node().value(), "devices", FencingReach.names(node.fencing().devices()));
         }
@@ -88,7 +88,8 @@ public final class FencingRules {
         if (running.flatMap(job -> Operations.running(turn, job.operation())).isPresent()) {
             return;
         }
-        var message = "node " + c.node() + " is to be turned off" + (c.comment().isEmpty() ? "" : ": " + c.comment());
+        var message = MessageCode.FENCING_REQUESTED.of(c.node(), c.comment().isEmpty() ? Message.none()
+                : MessageCode.DETAIL.of(c.comment()));
         long operation = Operations.begin(turn, Kind.FENCE, c.node(), message);
         turn.event(Severity.WARNING, "FENCING_REQUESTED", "nodes/" + c.node(), Optional.empty(), message,
                 OptionalLong.of(operation));
@@ -125,7 +126,7 @@ public final class FencingRules {
     }
 
     /// Every attempt has its own number, so that nothing said about one counts for another.
-    private static void attempt(Turn turn, NodeName name, Job job, int number, Optional<String> failure) {
+    private static void attempt(Turn turn, NodeName name, Job job, int number, Optional<Message> failure) {
         var assigned = assign(turn.state(), name, number);
         if (assigned.isEmpty()) {
             // Who asked is told at once; groups go on waiting, for somebody who can or for another proof.
@@ -135,17 +136,16 @@ public final class FencingRules {
             turn.put(node(turn, name).withFencing(node(turn, name).fencing().withJob(Optional.empty())));
             return;
         }
-        put(turn, name, new Job(job.incarnation(), number, turn.revision(), assigned, failure,
+        put(turn, name, new Job(job.incarnation(), number, turn.revision(), assigned, failure.map(turn::stored),
                 assigned.isEmpty() ? OptionalLong.empty() : job.operation(), turn.now(), turn.wall()));
         var fencing = node(turn, name).fencing();
         assigned.ifPresentOrElse(
                 a -> turn.event(Severity.INFO, "FENCING_STARTED", "nodes/" + name, Optional.of(a.executor()),
-                        a.executor() + " turns node " + name + " off with "
-                                + FencingReach.names(fencing.level(a.level()))
-                                + ", attempt " + number,
+                        MessageCode.FENCING_STARTED.of(a.executor(), name, FencingReach.names(fencing.level(a.level())),
+                                number),
                         job.operation()),
                 () -> turn.event(Severity.ERROR, "FENCING_UNAVAILABLE", "nodes/" + name, Optional.empty(),
-                        "nobody can turn node " + name + " off: " + FencingReach.obstacle(node(turn, name)),
+                        MessageCode.FENCING_UNAVAILABLE.of(name, FencingReach.obstacle(node(turn, name))),
                         job.operation()));
     }
 
@@ -172,19 +172,19 @@ public final class FencingRules {
         var fencing = node.fencing();
         var by = fencing.level(job.assigned().orElseThrow().level());
         Operations.step(turn, job.operation(), Action.FENCE, FencingReach.names(by), Optional.of(c.by()), 0,
-                Optional.of(c.why()));
-        turn.event(Severity.ERROR, "FENCING_FAILED", "nodes/" + c.node(), Optional.of(c.by()), c.by()
-                + " could not turn node " + c.node() + " off, attempt " + job.attempt() + ": " + c.why(),
+                Optional.of(Message.text(c.why())));
+        turn.event(Severity.ERROR, "FENCING_FAILED", "nodes/" + c.node(), Optional.of(c.by()),
+                MessageCode.FENCING_FAILED.of(c.by(), c.node(), job.attempt(), c.why()),
                 job.operation());
         boolean enough = job.operation().isPresent()
                 && job.attempt() >= ROUNDS_WHEN_ASKED * fencing.levels().size();
         if (enough) {
-            over(turn, c.node(), new Progress.Failed(c.why()));
+            over(turn, c.node(), new Progress.Failed(Message.text(c.why())));
         }
         if (!enough || isAwaited(turn.state(), c.node())) {
             var left = new Job(job.incarnation(), job.attempt(), job.order(), job.assigned(), job.failure(),
                     enough ? OptionalLong.empty() : job.operation(), job.since(), job.sinceWall());
-            attempt(turn, c.node(), left, job.attempt() + 1, Optional.of(c.why()));
+            attempt(turn, c.node(), left, job.attempt() + 1, Optional.of(Message.text(c.why())));
         }
     }
 
@@ -209,9 +209,9 @@ public final class FencingRules {
         }
         Operations.step(turn, job.operation(), Action.FENCE, String.join(" and ", level), Optional.of(fenced.by()),
                 fenced.elapsedMillis(), Optional.empty());
-        turn.event(Severity.WARNING, "NODE_FENCED", "nodes/" + node.name(), Optional.of(fenced.by()), "node "
-                + node.name() + " is confirmed to be off by " + String.join(" and ", level) + ", after "
-                + fenced.elapsedMillis() + " ms", job.operation());
+        turn.event(Severity.WARNING, "NODE_FENCED", "nodes/" + node.name(), Optional.of(fenced.by()),
+                MessageCode.NODE_FENCED.of(node.name(), MessageCode.ALL_OF.join(level), fenced.elapsedMillis()),
+                job.operation());
         over(turn, node.name(), new Progress.Succeeded());
     }
 
@@ -233,8 +233,9 @@ public final class FencingRules {
         turn.put(node.withFencing(fencing.withTests(Sorted.with(fencing.tests(), c.device(), test))));
         turn.event(c.failure().isPresent() ? Severity.ERROR : Severity.INFO,
                 c.failure().isPresent() ? "FENCING_DEVICE_FAILED" : "FENCING_DEVICE_OK", "nodes/" + c.node(),
-                Optional.of(c.by()), "fencing device " + c.device() + " of node " + c.node()
-                        + c.failure().map(why -> " would not work: " + why).orElse(" works"),
+                Optional.of(c.by()), MessageCode.DEVICE_TESTED.of(c.device(), c.node(),
+                        c.failure().map(why -> MessageCode.DEVICE_FAILED.of(why)).orElse(
+                        MessageCode.DEVICE_WORKS.of())),
                 OptionalLong.empty());
     }
 
@@ -257,7 +258,7 @@ public final class FencingRules {
                         && assign(turn.state(), node.name(), job.attempt() + 1).isPresent();
                 if (lostExecutor || chance) {
                     attempt(turn, node.name(), job, job.attempt() + 1, lostExecutor
-                            ? Optional.of(changed + " was lost while it tried")
+                            ? Optional.of(MessageCode.EXECUTOR_LOST.of(changed))
                             : job.failure());
                 }
             });
@@ -265,8 +266,8 @@ public final class FencingRules {
     }
 
     static Refused anotherLife(NodeName node, long last, long named) {
-        return Refused.because(ETAG_MISMATCH, "node '" + node + "' is at incarnation " + last + ", not " + named
-                + "; look again before you decide", "expected", Long.toString(named), "actual", Long.toString(last));
+        return Refused.because(ETAG_MISMATCH, MessageCode.REFUSE_OTHER_INCARNATION.of(node, last, named), "expected",
+                Long.toString(named), "actual", Long.toString(last));
     }
 
     private static void put(Turn turn, NodeName name, Job job) {

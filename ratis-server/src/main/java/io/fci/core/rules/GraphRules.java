@@ -8,6 +8,8 @@ import io.fci.core.state.Dependencies;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.Address;
 import io.fci.core.state.ResourceKind.NetworkName;
@@ -85,10 +87,8 @@ final class GraphRules {
         if (spec.takeover() == Takeover.LEASE) {
             spec.resources().stream().filter(r -> r.kind() instanceof FileSystem system && !system.safeWithoutFencing()
                     && !List.of(system.options().split(",", -1)).contains("ro"))
-                    .forEach(r -> wrong.add(invalid("two nodes could write to file system '" + r.name() + "' of group '"
-                            + self + "': the next owner would not wait until a lost one is off; give the group"
-                            + " safety.takeover TAKEOVER_LEASE_AND_FENCE, or the file system safe_without_fencing if its"
-                            + " storage lets only one node write", "spec.safety.takeover")));
+                    .forEach(r -> wrong.add(invalid(MessageCode.REFUSE_UNFENCED_FILE_SYSTEM.of(r.name(), self),
+                            "spec.safety.takeover")));
         }
     }
 
@@ -146,6 +146,10 @@ final class GraphRules {
     }
 
     private static Refused invalid(String message, String field) {
+        return Refused.because(INVALID_FIELD, message, "field", field);
+    }
+
+    private static Refused invalid(Message message, String field) {
         return Refused.because(INVALID_FIELD, message, "field", field);
     }
 

@@ -22,6 +22,8 @@ import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
@@ -54,8 +56,8 @@ public final class GroupRules {
                     "name", c.group().value());
         }
         if (turn.state().groups().size() >= State.MAX_GROUPS) {
-            throw Refused.because(LIMIT_EXCEEDED, "there are " + State.MAX_GROUPS + " groups, the most a cluster holds;"
-                    + " delete one first", "limit", Integer.toString(State.MAX_GROUPS));
+            throw Refused.because(LIMIT_EXCEEDED, MessageCode.REFUSE_TOO_MANY_GROUPS.of(State.MAX_GROUPS), "limit",
+                    Integer.toString(State.MAX_GROUPS));
         }
         SpecRules.check(turn.state(), c.group(), c.spec());
         var versions = new Group.Versions(1, turn.revision(), turn.revision(), turn.wall(), turn.wall(),
@@ -66,12 +68,12 @@ public final class GroupRules {
                 Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE);
         var group = Assignment.fresh(turn, bare);
         turn.put(group);
-        turn.event(Severity.INFO, "GROUP_CREATED", group, Optional.empty(), "group " + c.group() + " is created");
+        turn.event(Severity.INFO, "GROUP_CREATED", group, Optional.empty(), MessageCode.GROUP_CREATED.of(c.group()));
         group = LackRules.foreseen(turn, group, c.lacks());
         if (c.desired() == Desired.ONLINE) {
             requireSomethingToRun(c.group(), c.spec());
             var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
-                    "first start of " + c.group(), OptionalLong.empty());
+                    MessageCode.FIRST_START.of(c.group()), OptionalLong.empty());
             Assignment.place(turn, begun, Placement.best(turn.state(), c.group(), c.spec(), List.of()));
         }
     }
@@ -105,8 +107,8 @@ public final class GroupRules {
                 .withResources(change.resources()).withFormer(change.former())));
         next = ProbeRules.updated(turn, group, next);
         turn.put(next);
-        turn.event(Severity.INFO, "GROUP_UPDATED", next, Optional.empty(), "group " + c.group() + " is at generation "
-                + versions.generation() + change.words(group));
+        turn.event(Severity.INFO, "GROUP_UPDATED", next, Optional.empty(), MessageCode.GROUP_UPDATED.of(c.group(),
+                versions.generation(), change.words(group)));
         LackRules.foreseen(turn, next, c.lacks());
         if (next.ownership() instanceof Unowned(var reason) && reason.isPresent()) {
             WaitingGroups.place(turn);
@@ -143,8 +145,8 @@ public final class GroupRules {
                         OptionalLong.of(turn.now()));
     }
 
-    private static String changed(Group group) {
-        return "the configuration of " + group.name() + " changed";
+    private static Message changed(Group group) {
+        return MessageCode.CONFIGURATION_CHANGED.of(group.name());
     }
 
     public static void delete(Turn turn, Command.DeleteGroup c) {
@@ -161,22 +163,22 @@ public final class GroupRules {
                     + "; take it offline first, or force the deletion", "name", c.group().value());
         }
         var begun = Operations.begin(turn, ResourceRules.all(group, Desired.OFFLINE), Kind.DELETE, Cause.REQUESTED,
-                "deletion of " + c.group(), OptionalLong.empty());
-        stop(turn, begun, new Next.Delete(), "then it is deleted");
+                MessageCode.DELETION.of(c.group()), OptionalLong.empty());
+        stop(turn, begun, new Next.Delete(), MessageCode.THEN_DELETED.of());
     }
 
     /// A group that waits for proof is not stopped by anybody: only what comes after is another thing now.
-    private static void stop(Turn turn, Group group, Next next, String then) {
+    private static void stop(Turn turn, Group group, Next next, Message then) {
         if (group.ownership() instanceof Waiting waiting) {
             turn.put(redirect(group, next));
-            turn.event(Severity.INFO, "GROUP_REDIRECTED", group, Optional.of(waiting.node()), "group " + group.name()
-                    + " still waits until it is certain that " + waiting.node() + " does not run it, " + then);
+            turn.event(Severity.INFO, "GROUP_REDIRECTED", group, Optional.of(waiting.node()),
+                    MessageCode.GROUP_REDIRECTED.of(group.name(), waiting.node(), then));
             return;
         }
         var owned = group.owner().orElseThrow();
         turn.put(redirect(group, next));
         turn.event(Severity.INFO, "GROUP_STOPPING", group, Optional.of(owned.node()),
-                "group " + group.name() + " stops on " + owned.node() + ", " + then, "epoch",
+                MessageCode.GROUP_STOPPING.of(group.name(), owned.node(), then), "epoch",
                 Long.toString(owned.epoch()));
     }
 
@@ -189,16 +191,16 @@ public final class GroupRules {
         switch (group.ownership()) {
             case Unowned(var reason) -> {
                 var begun = Operations.begin(turn, wanted, Kind.ONLINE, Cause.REQUESTED,
-                        c.group() + " was brought online",
+                        MessageCode.BROUGHT_ONLINE.of(c.group()),
                         OptionalLong.empty());
                 Assignment.place(turn, begun, c.node().or(() -> Assignment.home(turn, begun)));
             }
             case Waiting waiting -> {
                 if (!comesBack(waiting.next(), c.node())) {
                     stop(turn, Operations.begin(turn, wanted, Kind.ONLINE, Cause.REQUESTED,
-                            c.group() + " was brought online", OptionalLong.empty()),
+                            MessageCode.BROUGHT_ONLINE.of(c.group()), OptionalLong.empty()),
                             new Next.Assign(c.node(), Optional.empty()),
-                            "then it starts" + c.node().map(n -> " on " + n).orElse(""));
+                            c.node().map(n -> MessageCode.THEN_STARTS_ON.of(n)).orElse(MessageCode.THEN_STARTS.of()));
                 }
             }
             case Owned owned -> {
@@ -207,11 +209,11 @@ public final class GroupRules {
                     }
                     case Intent.Stop(var next) -> {
                         var begun = Operations.begin(turn, wanted, Kind.ONLINE, Cause.REQUESTED,
-                                c.group() + " was brought online while it was stopping on " + owned.node(),
+                                MessageCode.BROUGHT_ONLINE_WHILE_STOPPING.of(c.group(), owned.node()),
                                 OptionalLong.of(turn.now()));
                         var target = c.node().orElse(owned.node());
                         stop(turn, begun, new Next.Assign(Optional.of(target), Optional.empty()),
-                                "then it starts on " + target);
+                                MessageCode.THEN_STARTS_ON.of(target));
                     }
                     case Intent.Run() -> bringBack(turn, ResourceRules.startedAnew(turn, group, new TreeSet<>()), owned,
                             !group.kept().isEmpty(), c);
@@ -240,20 +242,20 @@ public final class GroupRules {
             return;
         }
         turn.state().nodes().get(owned.node()).pauseState().paused().ifPresent(paused -> {
-            throw Refused.because(NODE_NOT_ELIGIBLE, "group '" + c.group() + "' is on " + owned.node()
-                    + ", which starts nothing: it is paused" + paused.words() + "; resume it, or move the group",
+            throw Refused.because(NODE_NOT_ELIGIBLE, MessageCode.REFUSE_OWNER_PAUSED.of(c.group(), owned.node(),
+                    paused.words()),
                     "node",
                     owned.node().value()).suggesting(Remedy.RESUME);
         });
         var resources = Sorted.mapValues(group.resources(),
                 r -> r.abandoned() ? r.anew() : r);
         var begun = Operations.begin(turn, group.withResources(resources).withFailovers(List.of()), Kind.ONLINE,
-                Cause.REQUESTED, c.group() + " was brought online again", OptionalLong.empty());
+                Cause.REQUESTED, MessageCode.BROUGHT_ONLINE_AGAIN.of(c.group()), OptionalLong.empty());
         turn.put(begun);
         boolean failed = !resources.equals(group.resources()) || !Feature.WORDS_THAT_HOLD.isIn(turn.state());
-        turn.event(Severity.INFO, "GROUP_RETRIED", begun, Optional.of(owned.node()), "group " + c.group() + (failed
-                ? " is tried again on " + owned.node() + ", its budgets are full"
-                : " is wanted online as a whole on " + owned.node() + " again"));
+        turn.event(Severity.INFO, "GROUP_RETRIED", begun, Optional.of(owned.node()), failed
+                ? MessageCode.GROUP_RETRIED.of(c.group(), owned.node())
+                : MessageCode.GROUP_FULLY_REQUESTED.of(c.group(), owned.node()));
     }
 
     public static void takeOffline(Turn turn, Command.TakeOffline c) {
@@ -264,14 +266,14 @@ public final class GroupRules {
             case Unowned(var reason) -> {
                 if (reason.isPresent() || group.desired() == Desired.ONLINE) {
                     Assignment.goOffline(turn, Operations.begin(turn, unwanted, Kind.OFFLINE, Cause.REQUESTED,
-                            c.group() + " was taken offline", OptionalLong.empty()));
+                            MessageCode.TAKEN_OFFLINE.of(c.group()), OptionalLong.empty()));
                 }
             }
             case Waiting waiting -> {
                 if (waiting.next() instanceof Next.Assign) {
                     stop(turn, Operations.begin(turn, unwanted, Kind.OFFLINE, Cause.REQUESTED,
-                            c.group() + " was taken offline", OptionalLong.empty()), new Next.GoOffline(),
-                            "then it stays offline");
+                            MessageCode.TAKEN_OFFLINE.of(c.group()), OptionalLong.empty()), new Next.GoOffline(),
+                            MessageCode.THEN_OFFLINE.of());
                 }
             }
             case Owned owned -> {
@@ -280,8 +282,8 @@ public final class GroupRules {
                     return;
                 }
                 stop(turn, Operations.begin(turn, unwanted, Kind.OFFLINE, Cause.REQUESTED,
-                        c.group() + " was taken offline", OptionalLong.empty()), new Next.GoOffline(),
-                        "then it stays offline");
+                        MessageCode.TAKEN_OFFLINE.of(c.group()), OptionalLong.empty()), new Next.GoOffline(),
+                        MessageCode.THEN_OFFLINE.of());
             }
         }
     }
@@ -290,8 +292,8 @@ public final class GroupRules {
         var group = find(turn, c.group(), c.generation());
         var owner = group.owner().map(Owned::node);
         c.expectedOwner().filter(expected -> !owner.equals(Optional.of(expected))).ifPresent(expected -> {
-            throw Refused.because(OWNER_CHANGED, "group '" + c.group() + "' is not on " + expected + " any more but "
-                    + owner.map(n -> "on " + n).orElse("on no node") + "; look again", "expected_owner",
+            throw Refused.because(OWNER_CHANGED, MessageCode.REFUSE_OWNER_CHANGED.of(c.group(), expected,
+                    owner.map(n -> "on " + n).orElse("on no node")), "expected_owner",
                     expected.value(),
                     "owner", owner.map(NodeName::value).orElse(""));
         });
@@ -307,15 +309,16 @@ public final class GroupRules {
         var here = owner.or(group::lastOwner).stream().toList();
         var target = c.node().or(() -> Placement.best(turn.state(), group.name(), group.spec(), here));
         if (target.isEmpty()) {
-            throw Refused.because(NO_ELIGIBLE_NODE, "group '" + c.group() + "' has nowhere to go: "
-                    + Verdicts.obstacles(turn.state(), group.name(), group.spec(), here), "group", c.group().value());
+            throw Refused.because(NO_ELIGIBLE_NODE, MessageCode.REFUSE_NO_TARGET.of(c.group(),
+                    Verdicts.obstacles(turn.state(), group.name(), group.spec(), here)), "group", c.group().value());
         }
-        var message = "move of " + c.group() + " to " + target.get();
+        var message = MessageCode.MOVE.of(c.group(), target.get());
         switch (group.ownership()) {
             case Waiting waiting -> {
                 var begun = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty());
                 Operations.to(turn, begun, target.get());
-                stop(turn, begun, new Next.Assign(target, Optional.empty()), "then it starts on " + target.get());
+                stop(turn, begun, new Next.Assign(target, Optional.empty()),
+                        MessageCode.THEN_STARTS_ON.of(target.get()));
             }
             case Unowned(var reason) when reason.isPresent() -> Assignment.assign(turn,
                     Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty()),
@@ -327,15 +330,15 @@ public final class GroupRules {
                 Operations.to(turn, moved, target.get());
                 Operations.succeed(turn, moved);
                 turn.event(Severity.INFO, "GROUP_MOVED", moved, target,
-                        "group " + c.group() + " is offline and will start on " + target.get() + " next");
+                        MessageCode.OFFLINE_GROUP_MOVED.of(c.group(), target.get()));
             }
             case Owned owned -> {
                 var begun = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message,
                         OptionalLong.of(turn.now()));
                 Operations.to(turn, begun, target.get());
                 turn.put(redirect(begun, new Next.Assign(target, Optional.empty())));
-                turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()), "group " + c.group()
-                        + " stops on " + owned.node() + ", next " + target.get(), "epoch",
+                turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()),
+                        MessageCode.GROUP_MOVING.of(c.group(), owned.node(), target.get()), "epoch",
                         Long.toString(owned.epoch()));
             }
         }
@@ -355,16 +358,15 @@ public final class GroupRules {
     private static void requireWanted(Group group) {
         if (!(group.ownership() instanceof Unowned) && group.desired() == Desired.OFFLINE) {
             var node = group.owner().map(Owned::node).orElseGet(() -> group.waiting().orElseThrow().node());
-            throw Refused.because(OPERATION_IN_PROGRESS, "group '" + group.name() + "' is being stopped on "
-                    + node + " for good; bring it online where you want it, or move it once it is"
-                    + " offline", "group", group.name().value());
+            throw Refused.because(OPERATION_IN_PROGRESS, MessageCode.REFUSE_GROUP_STOPPING.of(group.name(), node),
+                    "group", group.name().value());
         }
     }
 
     private static void requireNothingRunning(Turn turn, Group group, boolean preempt) {
         Operations.running(turn, group).filter(o -> !preempt).ifPresent(o -> {
-            throw Refused.because(OPERATION_IN_PROGRESS, "operation " + o.id() + " of group '" + group.name()
-                    + "' is running (" + o.message() + "); wait for it, or replace it with preempt", "operation",
+            throw Refused.because(OPERATION_IN_PROGRESS, MessageCode.REFUSE_OPERATION_RUNNING.of(o.id(), group.name(),
+                    o.message()), "operation",
                     Long.toString(o.id()), "kind", o.kind().name());
         });
     }
@@ -383,8 +385,8 @@ public final class GroupRules {
                 .findFirst()
                 .ifPresent(v -> {
                     throw Refused.because(NODE_NOT_ELIGIBLE,
-                            "group '" + group.name() + "' cannot run on '" + node + "': it "
-                                    + v.obstacle().orElseThrow(), "node", node.value())
+                            MessageCode.REFUSE_NOT_ELIGIBLE.of(group.name(), node, v.obstacle().orElseThrow()), "node",
+                                    node.value())
                             .suggesting(v.isFirstBlockedBy(Finding.Rule.PAUSED) ? Remedy.RESUME : Remedy.NONE);
                 });
     }

@@ -12,6 +12,8 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Hold;
 import io.fci.core.state.Holds;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.Ownership.Owned;
@@ -20,7 +22,6 @@ import io.fci.core.status.Overlooked;
 import io.fci.core.status.Times;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
 
 /// What persons put their hand on: maintenance, during which health is not looked at, and locks. Neither keeps a group from
 /// being taken over when its node is lost, nor from what its own failures ask for.
@@ -35,62 +36,65 @@ public final class HoldRules {
             case Subject.OfNode(var name) -> {
                 var node = turn.state().node(name).orElseThrow(() -> NodeRules.unknown(turn.state(), name));
                 if (changes(turn, node.maintenance(), c.terms())) {
-                    maintain(turn, node, hold(turn, c.terms()), "");
+                    maintain(turn, node, hold(turn, c.terms()), Message.none());
                 }
             }
             case Subject.OfGroup(var name) -> {
                 var group = GroupRules.find(turn, name, OptionalLong.empty());
                 if (changes(turn, group.holds().maintenance(), c.terms())) {
-                    maintain(turn, group, Optional.empty(), hold(turn, c.terms()), "");
+                    maintain(turn, group, Optional.empty(), hold(turn, c.terms()), Message.none());
                 }
             }
             case Subject.OfResource(var name, var resource) -> {
                 var group = GroupRules.find(turn, name, OptionalLong.empty());
                 requireResource(group, resource);
                 if (changes(turn, Optional.ofNullable(group.holds().maintained().get(resource)), c.terms())) {
-                    maintain(turn, group, Optional.of(resource), hold(turn, c.terms()), "");
+                    maintain(turn, group, Optional.of(resource), hold(turn, c.terms()), Message.none());
                 }
             }
         }
     }
 
-    private static void maintain(Turn turn, Node node, Optional<Hold> hold, String why) {
+    private static void maintain(Turn turn, Node node, Optional<Hold> hold, Message why) {
         turn.put(node.withMaintenance(hold));
         turn.event(Severity.INFO, hold.isPresent() ? "MAINTENANCE_BEGUN" : "MAINTENANCE_OVER", "nodes/" + node.name(),
-                Optional.of(node.name()), "node " + node.name() + words(turn, hold) + why, OptionalLong.empty());
+                Optional.of(node.name()), MessageCode.SEQUENCE.of(MessageCode.NODE.of(node.name()), words(turn, hold),
+                        why), OptionalLong.empty());
     }
 
     private static void maintain(Turn turn, Group group, Optional<ResourceName> resource, Optional<Hold> hold,
-            String why) {
+            Message why) {
         var holds = resource.map(r -> group.holds().withMaintenance(r, hold))
                 .orElseGet(() -> group.holds().withMaintenance(hold));
         var next = group.withHolds(holds);
         turn.put(next);
-        var ended = hold.isPresent() ? "" : ended(turn, next, resource);
-        turn.event(ended.isEmpty() ? Severity.INFO : Severity.WARNING,
+        var ended = hold.isPresent() ? Message.none() : ended(turn, next, resource);
+        turn.event(ended.equals(Message.none()) ? Severity.INFO : Severity.WARNING,
                 hold.isPresent() ? "MAINTENANCE_BEGUN" : "MAINTENANCE_OVER", next, next.owner().map(Owned::node),
-                resource.map(r -> r + " of " + group.name()).orElse("group " + group.name()) + words(turn, hold) + why
-                        + ended);
+                MessageCode.SEQUENCE.of(resource.map(r -> MessageCode.RESOURCE_OF.of(r, group.name())).orElse(
+                        MessageCode.GROUP.of(group.name())), words(turn, hold), why, ended));
     }
 
     /// What is about to be found failed. A person may have started it by hand meanwhile, and it would run twice.
-    private static String ended(Turn turn, Group group, Optional<ResourceName> only) {
+    private static Message ended(Turn turn, Group group, Optional<ResourceName> only) {
         return Feature.ENDED_IN_MAINTENANCE.isIn(turn.state())
-                ? group.resources().keySet().stream().filter(name -> only.map(name::equals).orElse(true))
+                ? MessageCode.SEQUENCE.join(group.resources().keySet().stream().filter(
+                        name -> only.map(name::equals).orElse(true))
                         .filter(name -> !group.holds().maintains(name))
                         .flatMap(name -> Overlooked.of(turn.state(), group, name).stream()
-                                .map(how -> "; " + name + " ended meanwhile: " + how))
-                        .collect(Collectors.joining())
-                : "";
+                                .map(how -> MessageCode.EXITED_MEANWHILE.of(name, how)))
+                        .toList())
+                : Message.none();
     }
 
-    private static String words(Turn turn, Optional<Hold> hold) {
-        return hold.map(h -> " is in maintenance" + h.words() + ends(turn, h) + ": its health is not looked at")
-                .orElse(" is not in maintenance any more: its health is looked at");
+    private static Message words(Turn turn, Optional<Hold> hold) {
+        return hold.map(h -> MessageCode.MAINTENANCE_BEGUN.of(h.words(), ends(turn, h)))
+                .orElse(MessageCode.MAINTENANCE_OVER.of());
     }
 
-    private static String ends(Turn turn, Hold hold) {
-        return hold.until().isPresent() ? " for " + Times.period(hold.until().getAsLong() - turn.now()) : "";
+    private static Message ends(Turn turn, Hold hold) {
+        return hold.until().isPresent() ? MessageCode.FOR_PERIOD.of(Times.period(hold.until().getAsLong() - turn.now()))
+                : Message.none();
     }
 
     public static void lock(Turn turn, Command.LockResource c) {
@@ -98,17 +102,17 @@ public final class HoldRules {
         var group = GroupRules.find(turn, c.group(), OptionalLong.empty());
         requireResource(group, c.resource());
         if (changes(turn, Optional.ofNullable(group.holds().locked().get(c.resource())), c.terms())) {
-            lock(turn, group, c.resource(), hold(turn, c.terms()), "");
+            lock(turn, group, c.resource(), hold(turn, c.terms()), Message.none());
         }
     }
 
-    private static void lock(Turn turn, Group group, ResourceName resource, Optional<Hold> hold, String why) {
+    private static void lock(Turn turn, Group group, ResourceName resource, Optional<Hold> hold, Message why) {
         var next = group.withHolds(group.holds().withLock(resource, hold));
         turn.put(next);
         turn.event(Severity.INFO, hold.isPresent() ? "RESOURCE_LOCKED" : "RESOURCE_UNLOCKED", next,
                 next.owner().map(Owned::node),
-                resource + " of " + group.name() + hold.map(h -> " is locked" + h.words() + ends(turn, h)
-                        + ": nobody may start, stop or move it").orElse(" is not locked any more") + why,
+                MessageCode.LOCK_CHANGED.of(resource, group.name(), hold.map(h -> MessageCode.LOCKED.of(h.words(),
+                        ends(turn, h))).orElse(MessageCode.UNLOCKED.of()), why),
                 "resource", resource.value());
     }
 
@@ -152,8 +156,8 @@ public final class HoldRules {
     /// One locked resource locks its whole group against persons.
     static void requireUnlocked(Group group) {
         group.holds().locked().entrySet().stream().findFirst().ifPresent(e -> {
-            throw Refused.because(LOCKED, "resource '" + e.getKey() + "' of group '" + group.name() + "' is locked"
-                    + e.getValue().words() + "; wait for the end of that, or unlock it", "group",
+            throw Refused.because(LOCKED, MessageCode.REFUSE_LOCKED.of(e.getKey(), group.name(), e.getValue().words()),
+                    "group",
                     group.name().value(), "resource", e.getKey().value(), "by", e.getValue().by());
         });
     }
@@ -162,7 +166,7 @@ public final class HoldRules {
     static void due(Turn turn) {
         for (var node : turn.state().nodes().values()) {
             node.maintenance().filter(h -> h.isOver(turn.now()))
-                    .ifPresent(h -> maintain(turn, node, Optional.empty(), "; its time is over"));
+                    .ifPresent(h -> maintain(turn, node, Optional.empty(), MessageCode.HOLD_EXPIRED.of()));
         }
         for (var group : turn.state().groups().values()) {
             if (!group.holds().equals(Holds.NONE)) {
@@ -174,15 +178,16 @@ public final class HoldRules {
     private static void due(Turn turn, Group group) {
         group.holds().maintenance().filter(h -> h.isOver(turn.now())).ifPresent(
                 h -> maintain(turn, turn.group(group.name()), Optional.empty(), Optional.empty(),
-                        "; its time is over"));
+                        MessageCode.HOLD_EXPIRED.of()));
         group.holds().maintained().forEach((name, hold) -> {
             if (hold.isOver(turn.now())) {
-                maintain(turn, turn.group(group.name()), Optional.of(name), Optional.empty(), "; its time is over");
+                maintain(turn, turn.group(group.name()), Optional.of(name), Optional.empty(),
+                        MessageCode.HOLD_EXPIRED.of());
             }
         });
         group.holds().locked().forEach((name, hold) -> {
             if (hold.isOver(turn.now())) {
-                lock(turn, turn.group(group.name()), name, Optional.empty(), "; its time is over");
+                lock(turn, turn.group(group.name()), name, Optional.empty(), MessageCode.HOLD_EXPIRED.of());
             }
         });
     }

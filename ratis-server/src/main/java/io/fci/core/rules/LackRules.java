@@ -8,6 +8,7 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Need;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
@@ -73,14 +74,14 @@ public final class LackRules {
 
     private static void told(Turn turn, Group group, NodeName node, List<Lack> lacks) {
         if (lacks.isEmpty()) {
-            turn.event(Severity.INFO, "NODE_LACKS_NOTHING", group, Optional.of(node), "node " + node
-                    + " has all that it lacked for group " + group.name());
+            turn.event(Severity.INFO, "NODE_LACKS_NOTHING", group, Optional.of(node),
+                    MessageCode.PREREQUISITES_MET.of(node, group.name()));
         } else {
             boolean again = GroupStates.of(group) == GroupState.ONLINE
                     && group.owner().filter(owned -> owned.node().equals(node)).isPresent();
             turn.event(Severity.WARNING, "NODE_LACKS", group, Optional.of(node),
-                    "node " + node + " could not start group "
-                            + group.name() + (again ? " again" : "") + ": it " + Lack.words(lacks));
+                    (again ? MessageCode.PREREQUISITES_MISSING_FOR_RESTART : MessageCode.PREREQUISITES_MISSING).of(node,
+                            group.name(), Lack.message(lacks)));
         }
     }
 
@@ -103,7 +104,7 @@ public final class LackRules {
             return;
         }
         if (owned.node().equals(node)) {
-            Retries.all(turn, group, node + " has what it lacked");
+            Retries.all(turn, group, MessageCode.PREREQUISITES_RESTORED.of(node));
         } else {
             Retries.elsewhere(turn, group.name());
         }

@@ -8,6 +8,7 @@ import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.LegacyText;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.State;
 import java.util.Optional;
@@ -39,8 +40,7 @@ public final class LevelRules {
             turn.state().nodes().values().forEach(node -> turn.put(withTypedStatus(node)));
         }
         turn.event(Severity.INFO, "LEVEL_RAISED", "cluster", Optional.empty(),
-                "every node knows the rules of feature level "
-                        + c.level() + ": they apply from now on",
+                MessageCode.LEVEL_RAISED.of(c.level()),
                 OptionalLong.empty(), "level", Integer.toString(c.level()));
     }
 

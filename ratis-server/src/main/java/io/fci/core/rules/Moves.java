@@ -2,6 +2,8 @@ package io.fci.core.rules;
 
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
@@ -16,13 +18,13 @@ final class Moves {
 
     /// @param target empty: it stops, and waits for a node
     static void leave(Turn turn, Group group, Owned owned, Optional<NodeName> target, Kind kind, Cause cause,
-            String why) {
+            Message why) {
         var begun = Operations.begin(turn, group, kind, cause, why, OptionalLong.of(turn.now()));
         target.ifPresent(to -> Operations.to(turn, begun, to));
         turn.put(GroupRules.redirect(begun, new Next.Assign(target, Optional.of(owned.node()))));
-        turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()), "group " + group.name()
-                + " stops on " + owned.node() + target.map(to -> ", next " + to).orElse(" and waits for a node that may"
-                        + " run it")
-                + ", because " + why, "epoch", Long.toString(owned.epoch()));
+        turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()),
+                MessageCode.GROUP_LEAVING.of(group.name(), owned.node(),
+                target.map(to -> MessageCode.AND_MOVES_TO.of(to)).orElse(MessageCode.AND_WAITS.of()), why), "epoch",
+                Long.toString(owned.epoch()));
     }
 }

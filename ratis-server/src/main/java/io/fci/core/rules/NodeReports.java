@@ -8,6 +8,7 @@ import io.fci.core.state.Conditions;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Life;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Networks;
 import io.fci.core.state.NodeName;
@@ -40,19 +41,19 @@ public final class NodeReports {
             return;
         }
         turn.put(node.withNetworks(List.copyOf(now)));
-        told(turn, c.node(), Severity.INFO, "NODE_NETWORK_JOINED", "is in", now, before);
-        told(turn, c.node(), Severity.WARNING, "NODE_NETWORK_LOST", "is not any more in", before, now);
+        told(turn, c.node(), Severity.INFO, "NODE_NETWORK_JOINED", MessageCode.NETWORK_JOINED, now, before);
+        told(turn, c.node(), Severity.WARNING, "NODE_NETWORK_LOST", MessageCode.NETWORK_LOST, before, now);
         Severed.back(turn, node);
         Severed.leave(turn);
         WaitingGroups.place(turn);
     }
 
-    private static void told(Turn turn, NodeName node, Severity severity, String reason, String words,
+    private static void told(Turn turn, NodeName node, Severity severity, String reason, MessageCode code,
             SortedSet<String> of, SortedSet<String> without) {
         var networks = of.stream().filter(network -> !without.contains(network)).toList();
         if (!networks.isEmpty()) {
-            turn.event(severity, reason, "nodes/" + node, Optional.of(node), "node " + node + " " + words + " "
-                    + String.join(" and ", networks), OptionalLong.empty());
+            turn.event(severity, reason, "nodes/" + node, Optional.of(node),
+                    code.of(node, MessageCode.ALL_OF.join(networks)), OptionalLong.empty());
         }
     }
 
@@ -70,12 +71,12 @@ public final class NodeReports {
         turn.put(node.withQuiet(quiet));
         if (quiet.isPresent()) {
             turn.event(Severity.WARNING, "GUARD_QUIET", "nodes/" + c.node(), Optional.of(c.node()),
-                    "node " + c.node() + ": " + quiet.get(), OptionalLong.empty());
+                    MessageCode.NODE_WARNING.of(c.node(), quiet.get()), OptionalLong.empty());
         } else {
             turn.event(Severity.INFO, "GUARD_SPEAKS", "nodes/" + c.node(), Optional.of(c.node()),
                     Feature.REPORTS_AGAIN.isIn(turn.state())
-                            ? "node " + c.node() + " reports again"
-                            : "the guard of node " + c.node() + " speaks again",
+                            ? MessageCode.REPORTS_AGAIN.of(c.node())
+                            : MessageCode.GUARD_RESPONDS.of(c.node()),
                     OptionalLong.empty());
             WaitingGroups.place(turn);
         }
@@ -105,10 +106,10 @@ public final class NodeReports {
         turn.put(turn.state().nodes().get(c.node()).withConcerns(c.concerns()));
         now.stream().filter(concern -> !before.contains(concern))
                 .forEach(concern -> turn.event(Severity.WARNING, "NODE_CONCERN", "nodes/" + c.node(),
-                        Optional.of(c.node()), "node " + c.node() + ": " + concern, OptionalLong.empty()));
+                        Optional.of(c.node()), MessageCode.NODE_WARNING.of(c.node(), concern), OptionalLong.empty()));
         before.stream().filter(concern -> !now.contains(concern))
                 .forEach(concern -> turn.event(Severity.INFO, "NODE_CONCERN_OVER", "nodes/" + c.node(),
-                        Optional.of(c.node()), "node " + c.node() + ", not any more: " + concern,
+                        Optional.of(c.node()), MessageCode.WARNING_CLEARED.of(c.node(), concern),
                         OptionalLong.empty()));
     }
 

@@ -12,6 +12,8 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Life;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Progress;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Lives of nodes: who is up under which incarnation, and what proves that one is over.
 public final class NodeRules {
@@ -49,26 +52,26 @@ public final class NodeRules {
                 c.concerns()));
         c.teardown().ifPresent(teardown -> toreDown(turn, c.node(), teardown));
         turn.event(Severity.INFO, "NODE_UP", "nodes/" + c.node(), Optional.of(c.node()),
-                "node " + c.node() + " is up, incarnation " + turn.revision()
-                        + (node.isUp() ? "; incarnation " + node.life().last() + " is over" : ""),
+                MessageCode.NODE_UP.of(c.node(), turn.revision(), node.isUp()
+                        ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last()) : Message.none()),
                 OptionalLong.empty(), "incarnation",
                 Long.toString(turn.revision()));
         ProbeRules.joined(turn, c.node());
         // Its next life is proof that the last one is over, and that life is no longer the one to be fenced.
-        FencingRules.over(turn, c.node(), new Progress.Failed(c.node() + " came back, as incarnation "
-                + turn.revision() + ", before it was confirmed to be off"));
-        TakeoverRules.over(turn, new Loss(c.node(), node.life().last(), Proof.STOPPED, c.node() + ended(turn, node, c),
+        FencingRules.over(turn, c.node(), new Progress.Failed(MessageCode.REJOINED_BEFORE_FENCING.of(c.node(),
+                turn.revision())));
+        TakeoverRules.over(turn, new Loss(c.node(), node.life().last(), Proof.STOPPED, ended(turn, node, c),
                 c.endedMillis(), true));
         Severed.leave(turn);
         WaitingGroups.place(turn);
         FencingRules.reassign(turn, c.node());
     }
 
-    private static String ended(Turn turn, Node node, Command.GuardUp c) {
+    private static Message ended(Turn turn, Node node, Command.GuardUp c) {
         return c.teardown().filter(done -> done.incarnation() == node.life().last()
                 && Feature.REASONS_TO_THE_END.isIn(turn.state()))
-                .map(done -> " came back; its guard had stopped everything: " + done.why())
-                .orElse(" lost its lease or its guard and came back");
+                .map(done -> MessageCode.REJOINED_AFTER_TEARDOWN.of(c.node(), done.why()))
+                .orElse(MessageCode.REJOINED.of(c.node()));
     }
 
     private static void toreDown(Turn turn, NodeName node, Teardown teardown) {
@@ -78,8 +81,8 @@ public final class NodeRules {
             facts.addAll(List.of(step.what() + "_us", Long.toString(step.micros())));
         }
         turn.event(Severity.WARNING, "NODE_TORN_DOWN", "nodes/" + node, Optional.of(node),
-                "the guard of " + node + " stopped everything of incarnation " + teardown.incarnation() + " in "
-                        + Teardown.millis(teardown.micros()) + " because " + teardown.why() + ": " + teardown.shown(),
+                MessageCode.NODE_TORN_DOWN.of(node, teardown.incarnation(), Teardown.millis(teardown.micros()),
+                        teardown.why(), teardown.shown()),
                 OptionalLong.empty(), facts.toArray(String[]::new));
     }
 
@@ -98,16 +101,17 @@ public final class NodeRules {
         var loss = switch (c.evidence()) {
             case Evidence.Attests attests -> {
                 requireMajority(turn.state(), c, attests);
-                yield loss(c, Proof.LEASE_OVER, "not heard "
-                        + (attests.silentMillis() > 0 ? "for " + attests.silentMillis() + " ms " : "") + "by "
-                        + Verdicts.join(List.copyOf(attests.acceptors().keySet())), attests.silentMillis());
+                var witnesses = Verdicts.join(List.copyOf(attests.acceptors().keySet()));
+                yield loss(c, Proof.LEASE_OVER, attests.silentMillis() > 0
+                        ? MessageCode.NO_HEARTBEAT_FOR.of(attests.silentMillis(), witnesses)
+                        : MessageCode.NO_HEARTBEAT.of(witnesses), attests.silentMillis());
             }
             case Evidence.Dead(var reason, var ended) ->
-                loss(c, Proof.STOPPED, "its guard stopped everything: " + reason, ended);
+                loss(c, Proof.STOPPED, MessageCode.GUARD_STOPPED_GROUPS.of(reason), ended);
             case Evidence.Fenced fenced -> {
                 FencingRules.confirmed(turn, node, c.incarnation(), fenced);
-                yield loss(c, Proof.TURNED_OFF, "turned off by " + fenced.by() + " with "
-                        + String.join(" and ", fenced.devices()), 0);
+                yield loss(c, Proof.TURNED_OFF, MessageCode.FENCED_BY.of(fenced.by(),
+                        MessageCode.ALL_OF.join(fenced.devices())), 0);
             }
         };
         down(turn, loss);
@@ -123,7 +127,7 @@ public final class NodeRules {
                 : node;
     }
 
-    private static Loss loss(Command.NodeLost c, Proof proof, String why, long silentMillis) {
+    private static Loss loss(Command.NodeLost c, Proof proof, Message why, long silentMillis) {
         return new Loss(c.node(), c.incarnation(), proof, why, silentMillis, false);
     }
 
@@ -131,19 +135,32 @@ public final class NodeRules {
     static void down(Turn turn, Loss loss) {
         var node = turn.state().nodes().get(loss.node());
         if (node.life() instanceof Life.Down(var last, var why)) {
-            var reasons = why.contains(loss.why()) || why.length() > MOST_REASONS ? why : why + "; " + loss.why();
+            var reasons = withReason(turn, why, loss.why());
             turn.put(node.withLife(new Life.Down(last, reasons), node.lease().since()));
             turn.event(Severity.INFO, "NODE_PROVED_DOWN", "nodes/" + loss.node(), Optional.of(loss.node()),
-                    "node " + loss.node() + " is down for certain: " + loss.why(), OptionalLong.empty(), "incarnation",
+                    MessageCode.NODE_PROVED_DOWN.of(loss.node(), loss.why()), OptionalLong.empty(), "incarnation",
                     Long.toString(loss.incarnation()));
         } else {
-            turn.put(lost(turn, node).withLife(new Life.Down(loss.incarnation(), loss.why()), turn.moment()));
+            turn.put(lost(turn, node).withLife(new Life.Down(loss.incarnation(), turn.stored(loss.why())),
+                    turn.moment()));
             boolean planned = isPlanned(turn.state(), node, loss);
             turn.event(planned ? Severity.INFO : Severity.ERROR, "NODE_LOST", "nodes/" + loss.node(),
                     Optional.of(loss.node()),
-                    "node " + loss.node() + (planned ? " has left after a drain: " : " is lost: ") + loss.why(),
+                    (planned ? MessageCode.NODE_LEFT : MessageCode.NODE_LOST).of(loss.node(), loss.why()),
                     OptionalLong.empty(), "incarnation", Long.toString(loss.incarnation()));
         }
+    }
+
+    private static Message withReason(Turn turn, Message known, Message added) {
+        var reasons = known instanceof Message.Coded list && list.is(MessageCode.CLAUSES)
+                ? list.arguments()
+                : List.of(known);
+        boolean repeated = Feature.CODED_MESSAGES.isIn(turn.state())
+                ? reasons.contains(added)
+                : known.legacyText().contains(added.legacyText());
+        return repeated || known.length() > MOST_REASONS
+                ? known
+                : turn.stored(MessageCode.CLAUSES.join(Stream.concat(reasons.stream(), Stream.of(added)).toList()));
     }
 
     /// The node was drained, by an operator or by its own shutdown, and reported its stop itself.

@@ -2,6 +2,8 @@ package io.fci.core.rules;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.About;
@@ -27,14 +29,14 @@ final class Operations {
     ///
     /// @param outageFrom cluster time since which the service is not available
     /// @return the group, now pointing to it
-    static Group begin(Turn turn, Group group, Kind kind, Cause cause, String message, OptionalLong outageFrom) {
+    static Group begin(Turn turn, Group group, Kind kind, Cause cause, Message message, OptionalLong outageFrom) {
         long id = turn.nextOperation();
         var outage = awaySince(turn, group, outageFrom);
         running(turn, group).ifPresent(
                 old -> turn.put(old.ended(new Progress.Superseded(id), turn.wall(), OptionalLong.empty())));
         var from = group.owner().map(Ownership.Owned::node);
         turn.put(new Operation(id, kind, new About.OfGroup(group.name()),
-                new Trigger(turn.principal(), cause, message), new Route(from, Optional.empty()),
+                new Trigger(turn.principal(), cause, turn.stored(message)), new Route(from, Optional.empty()),
                 Course.begun(turn.moment(), outage)));
         boolean chosen = kind == Kind.MOVE && cause == Cause.REQUESTED && Feature.FAILBACK_LASTS.isIn(turn.state());
         return chosen ? group.withOperation(id).withSettled(turn.revision()) : group.withOperation(id);
@@ -66,10 +68,10 @@ final class Operations {
     /// Begins what is done to a node.
     ///
     /// @return its id
-    static long begin(Turn turn, Kind kind, NodeName node, String message) {
+    static long begin(Turn turn, Kind kind, NodeName node, Message message) {
         long id = turn.nextOperation();
         turn.put(new Operation(id, kind, new About.OfNode(node),
-                new Trigger(turn.principal(), Cause.REQUESTED, message), Route.NONE,
+                new Trigger(turn.principal(), Cause.REQUESTED, turn.stored(message)), Route.NONE,
                 Course.begun(turn.moment(), OptionalLong.empty())));
         return id;
     }
@@ -83,19 +85,21 @@ final class Operations {
     }
 
     static void step(Turn turn, Group group, Action action, String target, Optional<NodeName> node, long elapsedMillis,
-            Optional<String> failure) {
+            Optional<Message> failure) {
         step(turn, group.operation(), action, target, node, elapsedMillis, failure);
     }
 
     static void step(Turn turn, OptionalLong id, Action action, String target, Optional<NodeName> node,
-            long elapsedMillis, Optional<String> failure) {
+            long elapsedMillis, Optional<Message> failure) {
         running(turn, id).ifPresent(
-                o -> turn.put(o.withStep(new Step(action, target, node, turn.wall(), elapsedMillis, failure))));
+                o -> turn.put(o.withStep(new Step(action, target, node, turn.wall(), elapsedMillis,
+                        failure.map(turn::stored)))));
     }
 
     /// Of an operation about a node, which has no outage of its own.
     static void end(Turn turn, OptionalLong id, Progress how) {
-        running(turn, id).ifPresent(o -> turn.put(o.ended(how, turn.wall(), OptionalLong.empty())));
+        var result = how instanceof Progress.Failed(var why) ? new Progress.Failed(turn.stored(why)) : how;
+        running(turn, id).ifPresent(o -> turn.put(o.ended(result, turn.wall(), OptionalLong.empty())));
     }
 
     static void to(Turn turn, Group group, NodeName node) {
@@ -107,26 +111,28 @@ final class Operations {
             var outage = o.outage().from().isPresent() && group.desired() == Group.Desired.ONLINE
                     ? OptionalLong.of(Math.max(0, turn.now() - o.outage().from().getAsLong()))
                     : OptionalLong.empty();
-            turn.put(o.ended(missed(turn, o).<Progress>map(Progress.Failed::new).orElseGet(Progress.Succeeded::new),
+            turn.put(o.ended(missed(turn, o).map(turn::stored).<Progress>map(Progress.Failed::new).orElseGet(
+                    Progress.Succeeded::new),
                     turn.wall(), outage));
         });
     }
 
     /// Why a group that was to be on a certain node is on another one: whoever asked counts on it.
-    private static Optional<String> missed(Turn turn, Operation o) {
+    private static Optional<Message> missed(Turn turn, Operation o) {
         boolean promised = o.kind() == Kind.MOVE && o.cause() == Cause.REQUESTED || o.kind() == Kind.FAILBACK;
         return promised && Feature.OUTCOMES_AS_THEY_ARE.isIn(turn.state())
                 ? o.steps().stream()
                         .filter(step -> step.action() == Action.ASSIGN && step.failure().isPresent()
                                 && !step.node().equals(o.to()))
                         .findFirst()
-                        .map(step -> step.failure().get() + o.to().map(to -> "; it is on " + to + " now").orElse(""))
+                        .map(step -> o.to().map(to -> MessageCode.MOVED_ELSEWHERE.of(step.failure().get(),
+                                to)).orElseGet(step.failure()::get))
                 : Optional.empty();
     }
 
-    static void fail(Turn turn, Group group, String why) {
+    static void fail(Turn turn, Group group, Message why) {
         running(turn, group).ifPresent(o -> {
-            var ended = o.ended(new Progress.Failed(why), turn.wall(), OptionalLong.empty());
+            var ended = o.ended(new Progress.Failed(turn.stored(why)), turn.wall(), OptionalLong.empty());
             turn.put(Feature.OUTCOMES_AS_THEY_ARE.isIn(turn.state()) && GroupStates.serves(group)
                     ? ended.withoutOutage()
                     : ended);

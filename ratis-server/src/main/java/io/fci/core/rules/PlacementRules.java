@@ -5,6 +5,8 @@ import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 import io.fci.core.state.Failback;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import java.util.List;
 
@@ -25,7 +27,7 @@ final class PlacementRules {
         var keys = spec.apart().keys();
         if (keys.size() > MOST_KEYS) {
             wrong.add(
-                    invalid("group '" + self + "' has " + keys.size() + " anti-affinity keys; the most is " + MOST_KEYS,
+                    invalid(MessageCode.REFUSE_TOO_MANY_KEYS.of(self, keys.size(), MOST_KEYS),
                             "spec.placement.anti_affinity_keys"));
         }
         for (var key : keys) {
@@ -43,19 +45,18 @@ final class PlacementRules {
     /// An end that equals the start could mean always or never, so it means neither.
     private static void failback(List<Refused> wrong, GroupName self, Failback failback) {
         if (failback.stableMillis() < 0 || failback.stableMillis() > MOST_STABLE) {
-            wrong.add(invalid("group '" + self + "' waits " + failback.stableMillis()
-                    + " ms before it goes back; give 0 to 30 days", "spec.failback.stable_for"));
+            wrong.add(invalid(MessageCode.REFUSE_STABLE_PERIOD.of(self, failback.stableMillis()),
+                    "spec.failback.stable_for"));
         }
         if (failback.window().isPresent() != (failback.mode() == Failback.Mode.IN_WINDOW)) {
-            wrong.add(invalid("group '" + self + "' " + (failback.window().isPresent()
-                    ? "has a window but goes back " + failback.mode() + "; leave one of them out"
-                    : "goes back in a window; say from when to when"), "spec.failback"));
+            wrong.add(invalid(MessageCode.REFUSE_FAILBACK.of(self, failback.window().isPresent()
+                    ? MessageCode.WINDOW_NOT_USED.of(failback.mode()) : MessageCode.WINDOW_MISSING.of()),
+                    "spec.failback"));
         }
         failback.window().ifPresent(window -> {
             boolean minutes = window.start() >= 0 && window.start() < DAY && window.end() >= 0 && window.end() < DAY;
             if (!minutes || window.start() == window.end()) {
-                wrong.add(invalid("group '" + self + "' goes back in the window " + window
-                        + "; begin and end are different times of a day", "spec.failback.window_start"));
+                wrong.add(invalid(MessageCode.REFUSE_EMPTY_WINDOW.of(self, window), "spec.failback.window_start"));
             }
             if (window.zone().isEmpty() || window.zone().length() > LONGEST_ZONE) {
                 wrong.add(
@@ -66,6 +67,10 @@ final class PlacementRules {
     }
 
     private static Refused invalid(String sentence, String field) {
+        return Refused.because(INVALID_FIELD, sentence, "field", field);
+    }
+
+    private static Refused invalid(Message sentence, String field) {
         return Refused.because(INVALID_FIELD, sentence, "field", field);
     }
 }

@@ -8,6 +8,7 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.MountOrder;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -70,12 +71,12 @@ public final class ProbeRules {
         for (var finding : added) {
             turn.event(finding.blocksStart() ? Severity.ERROR : Severity.WARNING, "PROBE_FINDING", group,
                     Optional.of(node),
-                    finding.resource() + " of " + group.name() + ": " + node + " " + finding.message(),
+                    MessageCode.PROBE_FINDING.of(finding.resource(), group.name(), node, finding.message()),
                     "resource", finding.resource().value(), "kind", finding.kind().name());
         }
         if (after.isEmpty() && !before.isEmpty()) {
             turn.event(Severity.INFO, "PROBE_CLEAR", group, Optional.of(node),
-                    "the probes of group " + group.name() + " pass on " + node + " again");
+                    MessageCode.PROBE_CLEAR.of(group.name(), node));
         }
         resume(turn, turn.group(group.name()));
     }
@@ -231,7 +232,7 @@ public final class ProbeRules {
             // No node is eligible now, so the release that follows leaves the group blocked.
             turn.put(GroupRules.redirect(group, new Next.Assign(Optional.empty(), Optional.empty())));
         } else {
-            Operations.fail(turn, group, "the start is blocked because " + ProbeResults.describe(blocking));
+            Operations.fail(turn, group, MessageCode.START_BLOCKED.of(ProbeResults.describe(blocking)));
         }
     }
 

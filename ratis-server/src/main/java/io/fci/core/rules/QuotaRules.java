@@ -36,7 +36,7 @@ public final class QuotaRules {
             default -> Optional.empty();
         };
         if (refusal.isPresent()) {
-            throw new Refused(refusal.get());
+            throw Refused.of(refusal.get());
         }
         if (Quota.warning(used).isEmpty()) {
             Quota.warning(next).ifPresent(warning -> turn.event(Severity.WARNING, Quota.NEARLY_FULL,

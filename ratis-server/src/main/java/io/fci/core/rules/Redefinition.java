@@ -8,6 +8,8 @@ import io.fci.core.command.Remedy;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -89,29 +91,38 @@ record Redefinition(UpdateEffect effect, boolean mayWait, SortedMap<ResourceName
     /// What follows, after the new generation.
     ///
     /// @param before the group as it was
-    String words(Group before) {
+    Message words(Group before) {
         return switch (effect) {
-            case UpdateEffect.None() -> "";
+            case UpdateEffect.None() -> Message.none();
             case UpdateEffect.Deferred(var later) -> later(later);
-            case UpdateEffect.AtOnce(var started, var removed) -> clause(started, " starts", " start")
-                    + clause(removed, " is removed", " are removed") + later(former.keySet());
+            case UpdateEffect.AtOnce(var started, var removed) -> MessageCode.SEQUENCE.of(starts(started),
+                    removals(removed), later(former.keySet()));
             case UpdateEffect.Part(var restarted, var started, var removed) ->
-                clause(removed, " is removed", " are removed") + clause(restarted, " restarts", " restart")
-                        + clause(started, " starts", " start") + later(former.keySet());
-            case UpdateEffect.Restart() -> " and restarts on " + before.owner().orElseThrow().node();
-            case UpdateEffect.Move() -> " and has to leave " + before.owner().orElseThrow().node();
+                MessageCode.SEQUENCE.of(removals(removed),
+                        clause(restarted, MessageCode.ONE_RESTARTS, MessageCode.SEVERAL_RESTART), starts(started),
+                        later(former.keySet()));
+            case UpdateEffect.Restart() -> MessageCode.AND_RESTARTS_ON.of(before.owner().orElseThrow().node());
+            case UpdateEffect.Move() -> MessageCode.AND_MUST_LEAVE.of(before.owner().orElseThrow().node());
         };
     }
 
-    private static String later(Collection<ResourceName> former) {
-        return clause(former, " changes when it is started next", " change when they are started next");
+    private static Message later(Collection<ResourceName> former) {
+        return clause(former, MessageCode.ONE_DEFERRED, MessageCode.SEVERAL_DEFERRED);
     }
 
-    private static String clause(Collection<ResourceName> names, String one, String several) {
+    private static Message starts(Collection<ResourceName> names) {
+        return clause(names, MessageCode.ONE_STARTS, MessageCode.SEVERAL_START);
+    }
+
+    private static Message removals(Collection<ResourceName> names) {
+        return clause(names, MessageCode.ONE_REMOVED, MessageCode.SEVERAL_REMOVED);
+    }
+
+    private static Message clause(Collection<ResourceName> names, MessageCode one, MessageCode several) {
         return names.isEmpty()
-                ? ""
-                : "; " + String.join(", ", names.stream().map(ResourceName::value).toList())
-                        + (names.size() == 1 ? one : several);
+                ? Message.none()
+                : (names.size() == 1 ? one : several)
+                        .of(String.join(", ", names.stream().map(ResourceName::value).toList()));
     }
 
     static SortedMap<ResourceName, ResourceState> fresh(Turn turn, GroupSpec spec) {
@@ -175,9 +186,7 @@ record Redefinition(UpdateEffect effect, boolean mayWait, SortedMap<ResourceName
     }
 
     static Refused cannotWait(Group group) {
-        return Refused.because(WOULD_DISRUPT, "the change gives group '" + group.name()
-                + "', which runs, other resources"
-                + " or dependencies, and that cannot wait for the next start; allow disruption or take it offline first",
+        return Refused.because(WOULD_DISRUPT, MessageCode.REFUSE_CANNOT_DEFER.of(group.name()),
                 "group", group.name().value());
     }
 }

@@ -4,6 +4,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
@@ -31,7 +32,7 @@ public final class ReleaseRules {
         var stopped = turn.state().group(c.group()).orElseThrow();
         var free = stopped.withOwnership(new Unowned(Optional.empty()));
         turn.event(Severity.INFO, "GROUP_RELEASED", free, Optional.of(c.node()),
-                "group " + c.group() + " is stopped on " + c.node() + ", epoch " + c.epoch() + " is over", "epoch",
+                MessageCode.GROUP_RELEASED.of(c.group(), c.node(), c.epoch()), "epoch",
                 Long.toString(c.epoch()));
         TakeoverRules.settle(turn, stopped, free, next, Assignment::handOver);
     }

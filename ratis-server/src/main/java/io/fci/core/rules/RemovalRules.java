@@ -12,6 +12,7 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -45,10 +46,10 @@ public final class RemovalRules {
                 if (Feature.OUTCOMES_AS_THEY_ARE.isIn(turn.state())) {
                     Operations.step(turn, group, Operation.Action.ASSIGN, node.name().value(), Optional.of(node.name()),
                             0,
-                            Optional.of(node.name() + " is no member any more"));
+                            Optional.of(MessageCode.NOT_A_MEMBER.of(node.name())));
                 }
-                turn.event(Severity.WARNING, "GROUP_DIVERTED", next, Optional.of(node.name()), "group " + group.name()
-                        + " cannot go to " + node.name() + ", which is removed");
+                turn.event(Severity.WARNING, "GROUP_DIVERTED", next, Optional.of(node.name()),
+                        MessageCode.TARGET_REMOVED.of(group.name(), node.name()));
             }
         }
         for (var other : turn.state().nodes().values()) {
@@ -57,8 +58,8 @@ public final class RemovalRules {
                 turn.put(next);
             }
         }
-        turn.event(Severity.INFO, "NODE_REMOVED", "nodes/" + node.name(), Optional.of(node.name()), "node "
-                + node.name() + " is no member any more", OptionalLong.empty());
+        turn.event(Severity.INFO, "NODE_REMOVED", "nodes/" + node.name(), Optional.of(node.name()),
+                MessageCode.NODE_REMOVED.of(node.name()), OptionalLong.empty());
     }
 
     /// With its vote it would go on counting for majorities of nodes that do not know it.
@@ -68,17 +69,16 @@ public final class RemovalRules {
                     + " first", "node", node.name().value());
         }
         if (Waits.isAwaited(turn.state(), node)) {
-            throw Refused.because(OPERATION_IN_PROGRESS, "groups wait until it is certain that node '" + node.name()
-                    + "' is off; confirm that it is down first", "node", node.name().value());
+            throw Refused.because(OPERATION_IN_PROGRESS, MessageCode.REFUSE_NODE_AWAITED.of(node.name()), "node",
+                    node.name().value());
         }
         if (node.voter()) {
-            throw Refused.because(WOULD_LOSE_QUORUM, "node '" + node.name() + "' has one of the cluster's "
-                    + turn.state().nodes().values().stream().filter(Node::voter).count()
-                    + " votes, and votes cannot be taken away yet; drain it to keep it free of groups", "node",
+            throw Refused.because(WOULD_LOSE_QUORUM, MessageCode.REFUSE_VOTER.of(node.name(),
+                    turn.state().nodes().values().stream().filter(Node::voter).count()), "node",
                     node.name().value());
         }
         if (node.fencing().job().isPresent()) {
-            FencingRules.over(turn, node.name(), new Progress.Failed(node.name() + " was removed"));
+            FencingRules.over(turn, node.name(), new Progress.Failed(MessageCode.WAS_REMOVED.of(node.name())));
         }
     }
 

@@ -6,6 +6,7 @@ import static io.fci.core.command.Refusal.Reason.GROUP_ONLINE;
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import java.util.Optional;
@@ -27,17 +28,16 @@ public final class RenameRules {
                     c.to().value());
         }
         if (!(group.ownership() instanceof Unowned)) {
-            throw Refused.because(GROUP_ONLINE, "group '" + c.group() + "' " + group.owner().map(Owned::node)
-                    .map(node -> "is on " + node)
-                    .orElseGet(() -> "may still run on " + group.waiting().orElseThrow().node())
-                    + "; take it offline first, as what runs is kept under its name", "name", c.group().value());
+            throw Refused.because(GROUP_ONLINE, MessageCode.REFUSE_RENAME_ONLINE.of(c.group(),
+                    group.owner().map(Owned::node).map(node -> "is on " + node).orElseGet(() -> "may still run on "
+                    + group.waiting().orElseThrow().node())), "name", c.group().value());
         }
         turn.remove(c.group());
         var renamed = group.named(c.to(), group.versions().next(turn.revision(), turn.wall(), turn.principal()));
         turn.put(renamed);
         comesBackAs(turn, group, renamed);
-        turn.event(Severity.INFO, "GROUP_RENAMED", renamed, Optional.empty(), "group " + c.group() + " is called "
-                + c.to() + " from now on", "former", c.group().value());
+        turn.event(Severity.INFO, "GROUP_RENAMED", renamed, Optional.empty(), MessageCode.GROUP_RENAMED.of(c.group(),
+                c.to()), "former", c.group().value());
     }
 
     /// A node that is drained remembers what it gave away.

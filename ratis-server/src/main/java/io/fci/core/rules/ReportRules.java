@@ -8,6 +8,8 @@ import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Operation.Action;
 import io.fci.core.state.Operation.Kind;
@@ -20,7 +22,6 @@ import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Times;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// What follows from what an owner reports about its resources; of failures [FailurePolicy] says it.
 public final class ReportRules {
@@ -47,7 +48,7 @@ public final class ReportRules {
                 Spares.needed(turn, c.group());
             }
             case Report.Failed failed -> {
-                FailurePolicy.failed(turn, group, owned, resource, c, failed);
+                FailurePolicy.failed(turn, group, owned, resource, c, Message.text(failed.why()), failed.cause());
                 Spares.needed(turn, c.group());
             }
             case Report.Stuck(var why) -> stuck(turn, group, resource, c, why);
@@ -68,12 +69,13 @@ public final class ReportRules {
             return;
         }
         Operations.step(turn, group, Action.STOP, c.resource().value(), Optional.of(c.node()), c.elapsedMillis(),
-                Optional.of(why));
+                Optional.of(Message.text(why)));
         turn.put(group.withResource(c.resource(), new ResourceState(Phase.STUCK, resource.attempt(),
-                resource.abandoned(), resource.restarts(), Optional.of(why), turn.now(), turn.wall(), false,
+                resource.abandoned(), resource.restarts(), Optional.of(Message.text(why)), turn.now(), turn.wall(),
+                        false,
                 resource.past())));
-        turn.event(Severity.CRITICAL, "RESOURCE_NOT_STOPPED", group, Optional.of(c.node()), c.resource() + " of "
-                + c.group() + " cannot be stopped on " + c.node() + ", and the group waits there: " + why, "resource",
+        turn.event(Severity.CRITICAL, "RESOURCE_NOT_STOPPED", group, Optional.of(c.node()),
+                MessageCode.RESOURCE_NOT_STOPPED.of(c.resource(), c.group(), c.node(), why), "resource",
                 c.resource().value());
     }
 
@@ -99,34 +101,33 @@ public final class ReportRules {
         var next = group.withResource(c.resource(), resource.in(Phase.ONLINE, turn.now(), turn.wall())
                 .checked(resource.health()));
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_ONLINE", next, Optional.of(c.node()), c.resource() + " of " + c.group()
-                + " is online on " + c.node() + " after " + c.elapsedMillis() + " ms");
+        turn.event(Severity.INFO, "RESOURCE_ONLINE", next, Optional.of(c.node()),
+                MessageCode.RESOURCE_ONLINE.of(c.resource(), c.group(), c.node(), c.elapsedMillis()));
         var summary = GroupStates.of(next);
         if (summary == GroupState.ONLINE || summary == GroupState.PARTIAL) {
             boolean news = Operations.running(turn, next).isPresent();
             Operations.succeed(turn, next);
             if (news) {
                 turn.event(Severity.INFO, "GROUP_ONLINE", next, Optional.of(c.node()),
-                        "group " + c.group()
-                                + (summary == GroupState.PARTIAL ? " is partially online on " : " is online on ")
-                                + c.node() + outage(turn, next) + cause(turn, next));
+                        (summary == GroupState.PARTIAL ? MessageCode.GROUP_PARTIAL : MessageCode.GROUP_ONLINE).of(
+                                c.group(), c.node(), outage(turn, next), cause(turn, next)));
             }
         }
     }
 
-    private static String outage(Turn turn, Group group) {
+    private static Message outage(Turn turn, Group group) {
         return turn.state()
                 .operation(group.operation().orElse(-1))
                 .filter(o -> o.outage().millis().isPresent())
-                .map(o -> ", outage " + o.outage().millis().getAsLong() + " ms")
-                .orElse("");
+                .map(o -> MessageCode.OUTAGE.of(o.outage().millis().getAsLong()))
+                .orElse(Message.none());
     }
 
-    private static String cause(Turn turn, Group group) {
+    private static Message cause(Turn turn, Group group) {
         return Feature.REASONS_TO_THE_END.isIn(turn.state())
                 ? turn.state().operation(group.operation().orElse(-1)).filter(o -> o.kind() == Kind.FAILOVER)
-                        .map(o -> " (" + o.message() + ")").orElse("")
-                : "";
+                        .map(o -> MessageCode.REMARK.of(o.message())).orElse(Message.none())
+                : Message.none();
     }
 
     private static void stopped(Turn turn, Group group, ResourceState resource, Command.ReportResource c) {
@@ -143,16 +144,16 @@ public final class ReportRules {
                 ? resource.left(turn.now(), turn.wall())
                 : resource.in(stays ? Phase.FAILED : Phase.OFFLINE, turn.now(), turn.wall())));
         turn.event(force.isPresent() ? Severity.WARNING : Severity.INFO, "RESOURCE_OFFLINE", group,
-                Optional.of(c.node()), c.resource() + " of " + c.group() + " is stopped on " + c.node() + " after "
-                        + c.elapsedMillis() + " ms" + force.map(how -> ": it " + how).orElse(""));
+                Optional.of(c.node()), MessageCode.RESOURCE_OFFLINE.of(c.resource(), c.group(), c.node(),
+                        c.elapsedMillis(), force.map(how -> MessageCode.AND_IT.of(how)).orElse(Message.none())));
     }
 
     /// What took all the time that its policy allows did not end by itself.
-    private static Optional<String> byForce(Turn turn, Group group, Command.ReportResource c) {
+    private static Optional<Message> byForce(Turn turn, Group group, Command.ReportResource c) {
         return Feature.ENDS_BY_FORCE.isIn(turn.state()) && !c.report().equals(new Report.Stopped(true))
                 ? group.spec().resource(c.resource()).filter(spec -> spec.kind() instanceof ResourceKind.Program)
                         .map(spec -> spec.policy().stopTimeoutMillis()).filter(most -> c.elapsedMillis() >= most)
-                        .map(most -> "did not end within " + Times.period(most) + " and was ended by force")
+                        .map(most -> MessageCode.KILLED_AFTER_TIMEOUT.of(Times.period(most)))
                 : Optional.empty();
     }
 
@@ -164,8 +165,9 @@ public final class ReportRules {
             // The report that it is online did not arrive before this one took its place.
             online(turn, group, resource, c);
         }
-        turn.event(Severity.WARNING, "RESOURCE_MENDED", group, Optional.of(c.node()), c.resource() + " of " + c.group()
-                + " was mended on " + c.node() + " in " + c.elapsedMillis() + " ms: " + what, "resource",
+        turn.event(Severity.WARNING, "RESOURCE_MENDED", group, Optional.of(c.node()),
+                MessageCode.RESOURCE_REPAIRED.of(c.resource(), c.group(), c.node(), c.elapsedMillis(), what),
+                "resource",
                 c.resource().value());
     }
 
@@ -173,20 +175,18 @@ public final class ReportRules {
     /// the network again by then.
     private static void seen(Turn turn, Group group, Command.ReportResource c, Report.Seen seen) {
         var by = Verdicts.join(seen.by());
-        var here = c.resource() + " of " + c.group() + " on " + c.node() + " (" + Names.abbreviate(seen.hardware())
-                + ")";
+        var here = MessageCode.ADDRESS_AT.of(c.resource(), c.group(), c.node(), Names.abbreviate(seen.hardware()));
         if (seen.otherwise().isEmpty()) {
-            turn.event(Severity.INFO, "ADDRESS_SEEN", group, Optional.of(c.node()), by + (seen.by().size() == 1
-                    ? " sees "
-                    : " see ") + here + " " + c.elapsedMillis() + " ms after it came online", "resource",
+            turn.event(Severity.INFO, "ADDRESS_SEEN", group, Optional.of(c.node()), (seen.by().size() == 1
+                    ? MessageCode.ADDRESS_SEEN_BY_ONE : MessageCode.ADDRESS_SEEN_BY_SEVERAL).of(by, here,
+                    c.elapsedMillis()), "resource",
                     c.resource().value(), "seen_by", by);
         } else {
-            turn.event(Severity.WARNING, "ADDRESS_SEEN_ELSEWHERE", group, Optional.of(c.node()), "not every node sees "
-                    + here + " " + c.elapsedMillis() + " ms after it came online: "
-                    + seen.otherwise().entrySet().stream()
-                            .map(e -> e.getKey() + " " + Names.abbreviate(e.getValue()))
-                            .collect(Collectors.joining(", "))
-                    + (by.isEmpty() ? "" : "; seen there by " + by),
+            turn.event(Severity.WARNING, "ADDRESS_SEEN_ELSEWHERE", group, Optional.of(c.node()),
+                    MessageCode.ADDRESS_SEEN_ELSEWHERE.of(here, c.elapsedMillis(),
+                    MessageCode.ITEMS.join(seen.otherwise().entrySet().stream().map(e -> MessageCode.NODE_IS.of(
+                    e.getKey(), Names.abbreviate(e.getValue()))).toList()), by.isEmpty() ? Message.none()
+                    : MessageCode.SEEN_BY.of(by)),
                     "resource", c.resource().value(), "seen_by", by);
         }
     }

@@ -12,6 +12,8 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Intent;
@@ -19,6 +21,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -64,7 +67,7 @@ public final class ResourceRules {
                 kept.remove(c.resource());
                 kept.removeAll(Dependencies.of(group.spec().resources()).providers(c.resource()));
                 var wanted = Operations.begin(turn, group.withDesired(Desired.ONLINE).withKept(kept), Kind.ONLINE,
-                        Cause.REQUESTED, c.resource() + " of " + group.name() + " was brought online",
+                        Cause.REQUESTED, MessageCode.RESOURCE_BROUGHT_ONLINE.of(c.resource(), group.name()),
                         OptionalLong.empty());
                 Assignment.place(turn, wanted, Assignment.home(turn, wanted));
             }
@@ -87,11 +90,12 @@ public final class ResourceRules {
             next = next.withResource(name, resource.mended(turn.now(), turn.wall()));
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_KEPT_OFFLINE", next, next.owner().map(Owned::node), name + " of "
-                + group.name() + " is kept offline" + needing(turn, next, name), "resource", name.value());
+        turn.event(Severity.INFO, "RESOURCE_KEPT_OFFLINE", next, next.owner().map(Owned::node),
+                MessageCode.RESOURCE_KEPT_OFFLINE.of(name, group.name(), needing(turn, next, name)), "resource",
+                name.value());
     }
 
-    private static String needing(Turn turn, Group group, ResourceName name) {
+    private static Message needing(Turn turn, Group group, ResourceName name) {
         var dependencies = Dependencies.of(group.spec().resources());
         var dependents = new TreeSet<>(dependencies.directDependents(name));
         if (Feature.WORDS_THAT_HOLD.isIn(turn.state())) {
@@ -100,9 +104,9 @@ public final class ResourceRules {
             dependents.removeAll(group.kept());
         }
         return dependents.isEmpty()
-                ? ""
-                : "; what needs it waits (" + dependents.stream().map(ResourceName::value)
-                        .collect(Collectors.joining(", ")) + ")";
+                ? Message.none()
+                : MessageCode.DEPENDENTS_WAIT.of(dependents.stream().map(ResourceName::value).collect(
+                        Collectors.joining(", ")));
     }
 
     private static void online(Turn turn, Group group, ResourceName name) {
@@ -120,12 +124,12 @@ public final class ResourceRules {
             next = next.withResource(name, next.resource(name).anew());
         }
         if (runs(next)) {
-            next = Operations.begin(turn, next, Kind.ONLINE, Cause.REQUESTED, name + " of " + group.name()
-                    + " was brought online", OptionalLong.empty());
+            next = Operations.begin(turn, next, Kind.ONLINE, Cause.REQUESTED,
+                    MessageCode.RESOURCE_BROUGHT_ONLINE.of(name, group.name()), OptionalLong.empty());
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_WANTED", next, next.owner().map(Owned::node), name + " of " + group.name()
-                + " is wanted online again", "resource", name.value());
+        turn.event(Severity.INFO, "RESOURCE_WANTED", next, next.owner().map(Owned::node),
+                MessageCode.RESOURCE_REQUESTED.of(name, group.name()), "resource", name.value());
     }
 
     /// What was kept offline and changed meanwhile starts as what it is now. That has to be another attempt: its owner may have
@@ -141,14 +145,15 @@ public final class ResourceRules {
     }
 
     private static void restart(Turn turn, Group group, ResourceName name) {
-        requireRunning(turn, group, name, "restarted");
+        requireRunning(turn, group, name, MessageCode.ACTION_RESTART.of());
         requireStarts(turn, group, name);
         var next = Operations.begin(turn, interrupted(turn, group, name), Kind.RESTART, Cause.REQUESTED,
-                name + " of " + group.name() + " was restarted", OptionalLong.of(turn
+                MessageCode.RESTART_REQUESTED.of(name, group.name()), OptionalLong.of(turn
                         .now()));
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_RESTARTING", next, next.owner().map(Owned::node), name + " of "
-                + group.name() + " is stopped and started again on " + next.owner().orElseThrow().node(), "resource",
+        turn.event(Severity.INFO, "RESOURCE_RESTARTING", next, next.owner().map(Owned::node),
+                MessageCode.RESOURCE_RESTARTING_ON_REQUEST.of(name, group.name(), next.owner().orElseThrow().node()),
+                "resource",
                 name.value());
     }
 
@@ -174,35 +179,33 @@ public final class ResourceRules {
     }
 
     private static void fail(Turn turn, Group group, ResourceName name) {
-        requireRunning(turn, group, name, "taken for failed");
+        requireRunning(turn, group, name, MessageCode.ACTION_FAIL.of());
         var owned = group.owner().orElseThrow();
-        var who = turn.principal().isEmpty() ? "" : " by " + turn.principal();
-        ReportRules.report(turn, new Command.ReportResource(owned.node(), owned.incarnation(), group.name(),
-                owned.epoch(), name, group.resource(name).attempt(), new Command.Report.Failed(
-                        "taken for failed on request" + who),
-                0));
+        var who = turn.principal().isEmpty() ? Message.none() : MessageCode.BY.of(turn.principal());
+        var report = new Command.ReportResource(owned.node(), owned.incarnation(), group.name(), owned.epoch(), name,
+                group.resource(name).attempt(), new Command.Report.Failed(""), 0);
+        FailurePolicy.failed(turn, group, owned, group.resource(name), report,
+                MessageCode.FAILED_ON_REQUEST.of(who), Optional.empty());
+        Spares.needed(turn, group.name());
     }
 
-    private static void requireRunning(Turn turn, Group group, ResourceName name, String what) {
+    private static void requireRunning(Turn turn, Group group, ResourceName name, Message what) {
         if (Foreign.where(turn.state(), group).contains(name)) {
-            throw Refused.because(NODE_NOT_ELIGIBLE, "resource '" + name + "' of group '" + group.name()
-                    + "' cannot be " + what + ": it is left out on " + group.owner().orElseThrow().node()
-                    + ", which is not in its network", "name", group.name().value());
+            throw Refused.because(NODE_NOT_ELIGIBLE, MessageCode.REFUSE_FOREIGN_RESOURCE.of(name, group.name(), what,
+                    group.owner().orElseThrow().node()), "name", group.name().value());
         }
         if (!runs(group) || group.kept().contains(name)) {
-            throw Refused.because(OPERATION_IN_PROGRESS, "resource '" + name + "' of group '" + group.name()
-                    + "' cannot be " + what + ": " + (group.kept().contains(name)
-                            ? "it is kept offline; bring it online"
-                            : "the group runs nowhere, or stops"),
+            throw Refused.because(OPERATION_IN_PROGRESS, MessageCode.REFUSE_NOT_RUNNING.of(name, group.name(), what,
+                    group.kept().contains(name) ? MessageCode.IS_KEPT_OFFLINE.of()
+                    : MessageCode.GROUP_NOT_RUNNING.of()),
                     "name", group.name().value());
         }
     }
 
     static void requireStarts(Turn turn, Group group, ResourceName name) {
         group.owner().flatMap(o -> turn.state().nodes().get(o.node()).pauseState().paused()).ifPresent(paused -> {
-            throw Refused.because(NODE_NOT_ELIGIBLE, "resource '" + name + "' of group '" + group.name() + "' is on "
-                    + group.owner().orElseThrow().node() + ", which starts nothing: it is paused" + paused.words()
-                    + "; resume it, or move the group", "node",
+            throw Refused.because(NODE_NOT_ELIGIBLE, MessageCode.REFUSE_RESOURCE_OWNER_PAUSED.of(name, group.name(),
+                    group.owner().orElseThrow().node(), paused.words()), "node",
                     group.owner().orElseThrow().node().value()).suggesting(Remedy.RESUME);
         });
     }

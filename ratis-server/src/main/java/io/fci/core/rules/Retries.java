@@ -8,6 +8,8 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
@@ -41,7 +43,7 @@ final class Retries {
                     } else {
                         RetryTarget.of(turn.state(), now, name, turn.now()).ifPresentOrElse(
                                 target -> retryOn(turn, now, name, target),
-                                () -> retry(turn, now, name, "its retry period is over"));
+                                () -> retry(turn, now, name, MessageCode.RETRY_DUE.of()));
                     }
                 }
             }
@@ -56,24 +58,24 @@ final class Retries {
         if (failovers.size() > RetryTarget.maxRecorded(budget)) {
             failovers.removeFirst();
         }
-        var cause = name + " is still failed on " + owned.node() + " after its retry period";
+        var cause = MessageCode.STILL_FAILED.of(name, owned.node());
         var next = Operations.begin(turn, group.withFailovers(failovers), Kind.FAILOVER, Cause.RESOURCE_FAILED, cause,
                 OptionalLong.empty());
         Operations.to(turn, next, target);
         turn.put(GroupRules.redirect(next, new Next.Assign(Optional.of(target), Optional.of(owned.node()))));
-        turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()), "group " + group.name()
-                + " fails over from " + owned.node() + " to " + target + " because " + cause, "epoch",
+        turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()),
+                MessageCode.GROUP_RETRIED_ELSEWHERE.of(group.name(), owned.node(), target, cause), "epoch",
                 Long.toString(owned.epoch()));
     }
 
     /// A group that can be reached again on its node: what was given up may have failed for no other reason, and would else wait
     /// for its retry period.
     static void reachable(Turn turn, Group group) {
-        all(turn, group, "the network of its clients is back");
+        all(turn, group, MessageCode.NETWORK_RESTORED.of());
     }
 
     /// Whatever waits for its retry period.
-    static void all(Turn turn, Group group, String why) {
+    static void all(Turn turn, Group group, Message why) {
         for (var name : group.resources().keySet()) {
             if (Deadlines.retry(turn.state(), group, name).isPresent()) {
                 retry(turn, turn.group(group.name()), name, why);
@@ -98,22 +100,23 @@ final class Retries {
                     && Deadlines.retry(turn.state(), group, resource.name()).isPresent();
             if (moves) {
                 Placement.afterFailure(turn.state(), name, group.spec(), group.owner().get().node(), false)
-                        .ifPresent(to -> retry(turn, turn.group(name), resource.name(), to + " may run it now"));
+                        .ifPresent(to -> retry(turn, turn.group(name), resource.name(),
+                                MessageCode.NODE_NOW_ELIGIBLE.of(to)));
             }
         }
     }
 
-    static void retry(Turn turn, Group group, ResourceName name, String why) {
+    static void retry(Turn turn, Group group, ResourceName name, Message why) {
         var node = group.owner().orElseThrow().node();
         boolean spare = group.resource(name).phase() == Phase.SPARE;
         var next = group.withResource(name, group.resource(name).retried());
         if (Operations.running(turn, next).isEmpty() && !(spare && GroupStates.of(next) == GroupState.ONLINE)) {
-            next = Operations.begin(turn, next, Kind.RESTART, Cause.RESOURCE_FAILED, name + " is tried again, after it"
-                    + " was given up", OptionalLong.empty());
+            next = Operations.begin(turn, next, Kind.RESTART, Cause.RESOURCE_FAILED, MessageCode.RETRY.of(name),
+                    OptionalLong.empty());
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_RETRIED", next, Optional.of(node), name + " of " + group.name()
-                + " is tried again on " + node + ": " + why, "resource", name.value());
+        turn.event(Severity.INFO, "RESOURCE_RETRIED", next, Optional.of(node), MessageCode.RESOURCE_RETRIED.of(name,
+                group.name(), node, why), "resource", name.value());
     }
 
     /// It is left alone from now on, longer than the last time.

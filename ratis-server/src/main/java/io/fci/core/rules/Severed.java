@@ -5,6 +5,8 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
@@ -44,7 +46,7 @@ final class Severed {
     }
 
     /// @param why its node is no place for the group
-    private record WayOut(NodeName to, String why) {
+    private record WayOut(NodeName to, Message why) {
         void take(Turn turn, Group group, Owned owned) {
             Moves.leave(turn, group, owned, Optional.of(to), Kind.FAILOVER, Cause.NODE_LOST, why);
         }
@@ -54,7 +56,7 @@ final class Severed {
     private static Optional<WayOut> wayOut(Turn turn, Group group, Node from) {
         return Foreign.cause(turn.state(), from, group.inEffect()).filter(_ -> mayGo(group, from))
                 .flatMap(why -> Placement.afterFailure(turn.state(), group.name(), group.spec(), from.name(), false)
-                        .map(to -> new WayOut(to, from.name() + " " + why)));
+                        .map(to -> new WayOut(to, MessageCode.NODE_IS.of(from.name(), why))));
     }
 
     private static Optional<ResourceName> waiting(Group group) {
@@ -65,8 +67,8 @@ final class Severed {
     private static void await(Turn turn, Group group, Node from, WayOut out) {
         var name = Foreign.on(from, group.inEffect()).first();
         turn.put(group.withResource(name, group.resource(name).cutOff(OptionalLong.of(turn.now()))));
-        turn.event(Severity.WARNING, "GROUP_CUT_OFF", group, Optional.of(from.name()), "group " + group.name()
-                + " goes to " + out.to() + " unless that loses the network, too: " + out.why());
+        turn.event(Severity.WARNING, "GROUP_CUT_OFF", group, Optional.of(from.name()),
+                MessageCode.GROUP_CUT_OFF.of(group.name(), out.to(), out.why()));
     }
 
     /// The others have had their time.
@@ -76,8 +78,8 @@ final class Severed {
         var owned = known.owner().orElseThrow();
         wayOut(turn, known, turn.state().nodes().get(owned.node())).ifPresentOrElse(
                 out -> out.take(turn, known, owned),
-                () -> turn.event(Severity.INFO, "GROUP_STAYS", known, Optional.of(owned.node()), "group " + known.name()
-                        + " stays on " + owned.node() + ": no other node that may run it has the network"));
+                () -> turn.event(Severity.INFO, "GROUP_STAYS", known, Optional.of(owned.node()),
+                        MessageCode.GROUP_STAYS.of(known.name(), owned.node())));
     }
 
     /// @param before the node, as it was connected until now

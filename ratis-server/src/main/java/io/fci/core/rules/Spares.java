@@ -7,6 +7,8 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
@@ -49,20 +51,19 @@ final class Spares {
                 && !providers.contains(e.getKey()) && e.getValue().phase() == Phase.ONLINE);
     }
 
-    static void rest(Turn turn, Group group, ResourceState resource, Command.ReportResource c, String why) {
+    static void rest(Turn turn, Group group, ResourceState resource, Command.ReportResource c, Message why) {
         var past = Retries.rest(turn, group, c.resource(), resource).past();
         var next = group.withResource(c.resource(), new ResourceState(Phase.SPARE, resource.attempt() + 1, false,
-                resource.restarts(), Optional.of(why), turn.now(), turn.wall(), false, past));
+                resource.restarts(), Optional.of(turn.stored(why)), turn.now(), turn.wall(), false, past));
         turn.put(next);
         if (GroupStates.of(next) == GroupState.ONLINE) {
             // Whoever asked for its start waits for nothing else.
-            Operations.fail(turn, next, c.resource() + " failed: " + why);
+            Operations.fail(turn, next, MessageCode.FAILED.of(c.resource(), why));
         }
         var retry = Deadlines.retry(turn.state(), next, c.resource());
-        turn.event(Severity.WARNING, "RESOURCE_LEFT_OUT", next, Optional.of(c.node()), "group " + c.group()
-                + " goes on without " + c.resource() + (retry.isPresent()
-                        ? ", which is tried again in " + Times.period(retry.getAsLong() - turn.now())
-                        : ""),
+        turn.event(Severity.WARNING, "RESOURCE_LEFT_OUT", next, Optional.of(c.node()),
+                MessageCode.RESOURCE_LEFT_OUT.of(c.group(), c.resource(), retry.isPresent()
+                ? MessageCode.WHICH_IS_RETRIED_IN.of(Times.period(retry.getAsLong() - turn.now())) : Message.none()),
                 "resource", c.resource().value());
     }
 
@@ -73,7 +74,7 @@ final class Spares {
                 .ifPresent(group -> group.resources().forEach((spare, its) -> {
                     if (its.phase() == Phase.SPARE && !group.kept().contains(spare)
                             && !isSpare(turn.state(), turn.group(name), spare)) {
-                        Retries.retry(turn, turn.group(name), spare, "it is needed now");
+                        Retries.retry(turn, turn.group(name), spare, MessageCode.NOW_NEEDED.of());
                     }
                 }));
     }

@@ -4,11 +4,12 @@ import static io.fci.core.command.Refusal.Reason.ADDRESS_IN_USE;
 import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 import static io.fci.core.command.Refusal.Reason.NODE_NOT_FOUND;
 
-import io.fci.core.command.Refusal;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Networks;
 import io.fci.core.state.ResourceKind;
@@ -32,19 +33,14 @@ public final class SpecRules {
 
     /// @param self the group the specification is for; its own names and addresses do not count as taken
     static void check(State state, GroupName self, GroupSpec spec) {
-        var wrong = wrong(state, self, spec);
+        var wrong = objections(state, self, spec);
         if (!wrong.isEmpty()) {
             throw wrong.getFirst();
         }
     }
 
-    /// Everything that is wrong, each as it would be refused.
-    public static List<Refusal> objections(State state, GroupName self, GroupSpec spec) {
-        return wrong(state, self, spec).stream().map(Refused::refusal).toList();
-    }
-
     /// Everything that is wrong, the first thing first. What cannot be judged while something else is wrong is left out.
-    private static List<Refused> wrong(State state, GroupName self, GroupSpec spec) {
+    public static List<Refused> objections(State state, GroupName self, GroupSpec spec) {
         var wrong = new ArrayList<Refused>();
         nodes(wrong, state, self, spec);
         limits(wrong, self, spec);
@@ -95,13 +91,13 @@ public final class SpecRules {
     /// Every restart and failover within its period is remembered in the state.
     private static void limits(List<Refused> wrong, GroupName self, GroupSpec spec) {
         if (spec.failover().max().orElse(0) > MAX_ATTEMPTS) {
-            wrong.add(invalid("group '" + self + "' may fail over " + spec.failover().max().getAsInt()
-                    + " times; the most is " + MAX_ATTEMPTS, "spec.failover.max_failovers"));
+            wrong.add(invalid(MessageCode.REFUSE_MAX_FAILOVERS.of(self, spec.failover().max().getAsInt(), MAX_ATTEMPTS),
+                    "spec.failover.max_failovers"));
         }
         for (var resource : spec.resources()) {
             if (resource.policy().maxRestarts() > MAX_ATTEMPTS) {
-                wrong.add(invalid("resource '" + resource.name() + "' of group '" + self + "' may be restarted "
-                        + resource.policy().maxRestarts() + " times; the most is " + MAX_ATTEMPTS,
+                wrong.add(invalid(MessageCode.REFUSE_MAX_RESTARTS.of(resource.name(), self,
+                        resource.policy().maxRestarts(), MAX_ATTEMPTS),
                         "spec.resources.policy.max_restarts"));
             }
         }
@@ -224,14 +220,17 @@ public final class SpecRules {
         }
         if (possible.stream().allMatch(n -> Foreign.obstacle(n, spec).isPresent())) {
             var first = possible.getFirst();
-            wrong.add(invalid("no node that may run group '" + self + "' can carry its addresses: " + first.name() + " "
-                    + Foreign.obstacle(first, spec).orElseThrow()
-                    + "; use an address of these networks, or name an interface and allow_foreign_subnet",
+            wrong.add(invalid(MessageCode.REFUSE_NO_NETWORK.of(self, first.name(), Foreign.obstacle(first,
+                    spec).orElseThrow()),
                     "spec.resources.ip_address.address"));
         }
     }
 
     private static Refused invalid(String message, String field) {
+        return Refused.because(INVALID_FIELD, message, "field", field);
+    }
+
+    private static Refused invalid(Message message, String field) {
         return Refused.because(INVALID_FIELD, message, "field", field);
     }
 }

@@ -11,6 +11,8 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Action;
 import io.fci.core.state.Operation.Cause;
@@ -36,9 +38,9 @@ public final class TakeoverRules {
     /// @param why one clause about the node
     /// @param silentMillis how long it had not been heard
     /// @param isBack its next life begins in the same entry
-    record Loss(NodeName node, long incarnation, Proof proof, String why, long silentMillis, boolean isBack) {
-        String sentence() {
-            return isBack ? why : node + " was lost: " + why;
+    record Loss(NodeName node, long incarnation, Proof proof, Message why, long silentMillis, boolean isBack) {
+        Message sentence() {
+            return isBack ? why : MessageCode.WAS_LOST.of(node, why);
         }
     }
 
@@ -101,12 +103,11 @@ public final class TakeoverRules {
                 next, turn.now(), turn.wall()));
         turn.put(waiting);
         turn.event(Severity.CRITICAL, "GROUP_WAITING", waiting, Optional.of(loss.node()),
-                "group " + group.name() + " waits, because " + loss.node() + " may still run it: "
-                        + switch (takeover) {
-                            case LEASE_AND_FENCE -> "until it is confirmed to be off by fencing or by a person";
-                            case MANUAL -> "until a person confirms that it is down";
+                MessageCode.GROUP_WAITING.of(group.name(), loss.node(), switch (takeover) {
+                            case LEASE_AND_FENCE -> MessageCode.UNTIL_FENCED.of();
+                            case MANUAL -> MessageCode.UNTIL_CONFIRMED.of();
                             case LEASE -> throw new IllegalStateException("the end of a lease is enough for LEASE");
-                        });
+                        }));
     }
 
     private static void resume(Turn turn, Group group, Waiting waiting, Loss loss) {
@@ -189,11 +190,12 @@ public final class TakeoverRules {
                         .filter(v -> v.node().equals(missed))
                         .findFirst())
                 .flatMap(Verdict::obstacle)
-                .orElse("is not there any more");
-        Operations.step(turn, group, Action.ASSIGN, missed.value(), Optional.of(missed), 0, Optional.of(missed + " "
-                + why));
-        turn.event(Severity.WARNING, "GROUP_DIVERTED", group, Optional.of(missed), "group " + group.name()
-                + " cannot go to " + missed + ", which " + why + choice.map(n -> "; it goes to " + n).orElse(""));
+                .orElse(MessageCode.NO_LONGER_EXISTS.of());
+        Operations.step(turn, group, Action.ASSIGN, missed.value(), Optional.of(missed), 0,
+                Optional.of(MessageCode.NODE_IS.of(missed, why)));
+        turn.event(Severity.WARNING, "GROUP_DIVERTED", group, Optional.of(missed),
+                MessageCode.GROUP_DIVERTED.of(group.name(), missed, why,
+                choice.map(n -> MessageCode.MOVES_TO_INSTEAD.of(n)).orElse(Message.none())));
     }
 
     /// A person's word is taken for a life that a majority has given up on already, and for no other.
@@ -208,18 +210,18 @@ public final class TakeoverRules {
         }
         if (node.isUp()) {
             throw Refused.because(NODE_NOT_DOWN,
-                    "node '" + c.node() + "' is not down: a majority of the nodes hears it;"
-                            + " fence it, or turn the machine off and look again",
+                    MessageCode.REFUSE_NODE_UP.of(c.node()),
                     "node", c.node().value());
         }
         if (!Waits.isAwaited(turn.state(), node)) {
             return;
         }
-        var who = turn.principal().isEmpty() ? "somebody" : turn.principal();
-        var why = "confirmed to be down by " + who + (c.comment().isEmpty() ? "" : " (" + c.comment() + ")");
+        var who = turn.principal().isEmpty() ? MessageCode.UNKNOWN_OPERATOR.of() : Message.text(turn.principal());
+        var why = MessageCode.CONFIRMED_DOWN.of(who, c.comment().isEmpty() ? Message.none()
+                : MessageCode.REMARK.of(c.comment()));
         var loss = new Loss(c.node(), c.incarnation(), Proof.CONFIRMED, why, 0, false);
         NodeRules.down(turn, loss);
-        FencingRules.over(turn, c.node(), new Progress.Failed("the node was " + why));
+        FencingRules.over(turn, c.node(), new Progress.Failed(MessageCode.NODE_WAS.of(why)));
         over(turn, loss);
     }
 }

@@ -5,6 +5,7 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Message;
 import io.fci.core.state.Moment;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
@@ -163,19 +164,28 @@ public final class Turn {
     }
 
     /// @param facts name, value, name, value, ...
-    void event(Severity severity, String reason, Group group, Optional<NodeName> node, String message,
+    void event(Severity severity, String reason, Group group, Optional<NodeName> node, Message message,
             String... facts) {
         event(severity, reason, "groups/" + group.name(), node, message, group.operation(), facts);
     }
 
-    void event(Severity severity, String reason, String subject, Optional<NodeName> node, String message,
+    void event(Severity severity, String reason, String subject, Optional<NodeName> node, Message message,
             OptionalLong operation, String... facts) {
         var map = new TreeMap<String, String>();
         for (int i = 0; i < facts.length; i += 2) {
             map.put(facts[i], bounded(facts[i + 1]));
         }
-        events.add(new Event(revision, events.size(), wall, severity, reason, subject, node, bounded(message),
+        events.add(new Event(revision, events.size(), wall, severity, reason, subject, node, bounded(stored(message)),
                 operation, map));
+    }
+
+    /// The message as the state stores it at the present feature level. Every stored message passes through here.
+    Message stored(Message message) {
+        return Feature.CODED_MESSAGES.isIn(state) ? message : Message.text(message.legacyText());
+    }
+
+    private Message bounded(Message message) {
+        return Feature.STATE_QUOTA.isIn(state) ? message.within(Quota.MAX_EVENT_CHARACTERS) : message;
     }
 
     private String bounded(String text) {

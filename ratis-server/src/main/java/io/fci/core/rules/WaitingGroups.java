@@ -4,6 +4,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
@@ -35,10 +36,10 @@ public final class WaitingGroups {
             var choice = group.spec().startsByItself()
                     ? Assignment.home(turn, group)
                     : Optional.<NodeName>empty();
-            var why = Optional.of(Verdicts.idle(turn.state(), group));
+            var why = Optional.of(turn.stored(Verdicts.idle(turn.state(), group)));
             if (choice.isPresent()) {
                 var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
-                        group.name() + " waited for a node that may run it", OptionalLong.empty());
+                        MessageCode.NODE_BECAME_ELIGIBLE.of(group.name()), OptionalLong.empty());
                 Assignment.assign(turn, begun, choice.get());
             } else if (!reason.equals(why)) {
                 turn.put(group.withOwnership(new Unowned(why)));

@@ -13,7 +13,7 @@ import java.util.SortedSet;
 /// @param failure why it ended before everything was away; empty while it runs, and when it is done
 /// @param moved what it sent away so far, for the way back
 public record Drain(Optional<NodeName> target, boolean force, int maxParallel, OptionalLong operation,
-        Status status, Optional<String> failure, SortedSet<GroupName> moved) {
+        Status status, Optional<Message> failure, SortedSet<GroupName> moved) {
     public static final int DEFAULT_PARALLEL = 4;
     public static final int MOST_PARALLEL = 100;
 
@@ -37,7 +37,7 @@ public record Drain(Optional<NodeName> target, boolean force, int maxParallel, O
         return new Drain(target, force, maxParallel, operation, status, failure, next);
     }
 
-    public Drain ended(Status how, Optional<String> why) {
+    public Drain ended(Status how, Optional<Message> why) {
         return new Drain(target, force, maxParallel, operation, how, why, moved);
     }
 }

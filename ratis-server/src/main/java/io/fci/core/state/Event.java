@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /// @param subject what it is about: "groups/orders", "nodes/n1", "groups/orders/resources/ip"
 /// @param node where it was seen
 public record Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
-        Optional<NodeName> node, String message, OptionalLong operation, SortedMap<String, String> facts) {
+        Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts) {
     public Event {
         facts = Sorted.copyOf(facts);
     }

@@ -70,7 +70,9 @@ public enum Feature {
     /// Rules read a node's shutdown and its [Conditions] from typed fields instead of parsing [LegacyText].
     TYPED_NODE_STATUS(3),
     /// A refusal that has several possible remedies names the right one in a fact.
-    REMEDY_FACTS(3);
+    REMEDY_FACTS(3),
+    /// The state stores each [Message] as a code with arguments instead of its legacy text.
+    CODED_MESSAGES(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -50,7 +50,7 @@ public record Fencing(long generation, List<Device> devices, SortedMap<String, T
     /// @param failure of the attempt before
     /// @param operation of the person who asked for it; empty: groups wait for it
     /// @param since cluster time at which this attempt began
-    public record Job(long incarnation, int attempt, long order, Optional<Assigned> assigned, Optional<String> failure,
+    public record Job(long incarnation, int attempt, long order, Optional<Assigned> assigned, Optional<Message> failure,
             OptionalLong operation, long since, long sinceWall) {}
 
     /// @param level whose devices are used

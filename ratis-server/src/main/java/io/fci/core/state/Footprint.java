@@ -59,15 +59,23 @@ public record Footprint(long bytes, long values) {
     }
 
     public static Footprint of(Operation operation) {
-        return GROUP.plus(text(operation.message()))
-                .plus(operation.progress() instanceof Operation.Progress.Failed(var why) ? text(why) : ZERO)
+        return GROUP.plus(message(operation.message()))
+                .plus(operation.progress() instanceof Operation.Progress.Failed(var why) ? message(why) : ZERO)
                 .plus(sum(operation.steps(),
-                        step -> RECORD.plus(text(step.target())).plus(optional(step.failure()))));
+                        step -> RECORD.plus(text(step.target())).plus(step.failure()
+                                .filter(why -> !why.equals(Message.none())).map(Footprint::message).orElse(ZERO))));
     }
 
     public static Footprint of(List<Fencing.Device> devices) {
         return sum(devices, device -> RESOURCE.plus(text(device.id())).plus(text(device.agent()))
                 .plus(entries(device.parameters())).plus(sum(device.runOn(), node -> text(node.value()))));
+    }
+
+    private static Footprint message(Message message) {
+        return switch (message) {
+            case Message.Text(var text) -> text(text);
+            case Message.Coded(var code, var arguments) -> text(code).plus(sum(arguments, Footprint::message));
+        };
     }
 
     private static Footprint lack(Lack lack) {

@@ -36,20 +36,20 @@ public final class Foreign {
     }
 
     /// Why the node is no place for the group; empty: it is, with some of its addresses at least.
-    public static Optional<String> obstacle(Node node, GroupSpec spec) {
+    public static Optional<Message> obstacle(Node node, GroupSpec spec) {
         return unplaceable(node, spec).map(resource -> words(node, spec, resource));
     }
 
     /// Like [#obstacle], but tells a network that has failed from one that is missing.
-    public static Optional<String> cause(State state, Node node, GroupSpec spec) {
+    public static Optional<Message> cause(State state, Node node, GroupSpec spec) {
         return unplaceable(node, spec).map(resource -> cause(state, node, spec, resource));
     }
 
     /// Why a foreign resource cannot be on the node, in words that follow the node's name.
-    public static String cause(State state, Node node, GroupSpec spec, ResourceSpec resource) {
+    public static Message cause(State state, Node node, GroupSpec spec, ResourceSpec resource) {
         return Feature.ISOLATION_NAMED.isIn(state) && resource.kind() instanceof ResourceKind.Address address
                 ? Conditions.of(state, node).isolating(address)
-                        .map(network -> "is cut off from " + network + " although the link is up")
+                        .map(network -> MessageCode.NETWORK_ISOLATED.of(network))
                         .orElseGet(() -> words(node, spec, resource))
                 : words(node, spec, resource);
     }
@@ -68,13 +68,12 @@ public final class Foreign {
     }
 
     /// To follow the node's name.
-    private static String words(Node node, GroupSpec spec, ResourceSpec resource) {
+    private static Message words(Node node, GroupSpec spec, ResourceSpec resource) {
         var network = resource.kind() instanceof ResourceKind.Address address
                 ? address.ifaceNetwork()
                 : Optional.<String>empty();
-        return "has no interface in "
-                + network.orElseGet(() -> "the network of " + spec.ip(resource).orElse(resource.name().value()))
-                + " (its networks: " + String.join(", ", node.networks()) + ")";
+        return MessageCode.NO_INTERFACE.of(network.map(Message::text).orElseGet(() -> MessageCode.NETWORK_OF.of(
+                spec.ip(resource).orElse(resource.name().value()))), String.join(", ", node.networks()));
     }
 
     /// What is to be on an interface by its name is taken there: which interfaces a node has, it does not tell.

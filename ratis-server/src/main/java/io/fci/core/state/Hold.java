@@ -18,9 +18,10 @@ public record Hold(String reason, String by, long since, long sinceWall, Optiona
     }
 
     /// To follow the name of what is done: " (disk check, by alice)".
-    public String words() {
-        var who = by.isEmpty() ? "" : "by " + by;
-        var both = reason.isEmpty() ? who : who.isEmpty() ? reason : reason + ", " + who;
-        return both.isEmpty() ? "" : " (" + both + ")";
+    public Message words() {
+        if (by.isEmpty()) {
+            return reason.isEmpty() ? Message.none() : MessageCode.REMARK.of(reason);
+        }
+        return reason.isEmpty() ? MessageCode.REMARK_BY.of(by) : MessageCode.REMARK_AND_BY.of(reason, by);
     }
 }

@@ -16,6 +16,10 @@ public record Lack(Need need, String words) {
         return new Lack(need, words.length() <= LONGEST ? words : words.substring(0, LONGEST - 3) + "...");
     }
 
+    public static Message message(List<Lack> lacks) {
+        return MessageCode.ALL_OF.join(lacks.stream().map(Lack::words).toList());
+    }
+
     /// All of a node.
     public static String words(List<Lack> lacks) {
         return lacks.stream().map(Lack::words).collect(Collectors.joining(" and "));

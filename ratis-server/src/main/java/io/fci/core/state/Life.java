@@ -10,7 +10,7 @@ public sealed interface Life {
     record Up(long incarnation) implements Life {}
 
     /// That incarnation is over for ever: the node runs nothing until its next GuardUp.
-    record Down(long lastIncarnation, String why) implements Life {}
+    record Down(long lastIncarnation, Message why) implements Life {}
 
     /// What the next GuardUp must name as its predecessor; 0 before the first.
     default long last() {

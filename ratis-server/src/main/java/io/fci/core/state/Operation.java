@@ -32,7 +32,7 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
     ///
     /// @param message one sentence with the facts that caused it
     /// @param initiator who asked; empty for automatic ones
-    public record Trigger(String initiator, Cause cause, String message) {}
+    public record Trigger(String initiator, Cause cause, Message message) {}
 
     /// Between which nodes a group changes hands, as far as it is known.
     public record Route(Optional<NodeName> from, Optional<NodeName> to) {
@@ -63,7 +63,7 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
 
         record Succeeded() implements Progress {}
 
-        record Failed(String why) implements Progress {}
+        record Failed(Message why) implements Progress {}
 
         /// A later operation of the same group took over.
         record Superseded(long by) implements Progress {}
@@ -79,7 +79,7 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
     /// @param endedWall wall clock of the leader when it was recorded; for people
     /// @param elapsedMillis measured on the node that did it
     public record Step(Action action, String target, Optional<NodeName> node, long endedWall, long elapsedMillis,
-            Optional<String> failure) {}
+            Optional<Message> failure) {}
 
     /// Empty: it is about a node.
     public Optional<GroupName> group() {
@@ -90,7 +90,7 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
         return trigger.cause();
     }
 
-    public String message() {
+    public Message message() {
         return trigger.message();
     }
 

@@ -8,7 +8,7 @@ public sealed interface Ownership {
     /// Nobody may run it.
     ///
     /// @param reason why, in words, when the group is wanted online; empty when it is simply offline
-    record Unowned(Optional<String> reason) implements Ownership {}
+    record Unowned(Optional<Message> reason) implements Ownership {}
 
     /// Nobody may run it yet: its owner's lease is over, but the group's takeover policy asks for more than that.
     ///

@@ -31,8 +31,9 @@ public sealed interface PauseState {
         }
 
         /// "by anna: kernel update", to follow "it is paused".
-        public String words() {
-            return (by.isEmpty() ? "" : " by " + by) + (reason.isEmpty() ? "" : ": " + reason);
+        public Message words() {
+            return MessageCode.SEQUENCE.of(by.isEmpty() ? Message.none() : MessageCode.BY.of(by),
+                    reason.isEmpty() ? Message.none() : MessageCode.DETAIL.of(reason));
         }
     }
 

@@ -18,12 +18,12 @@ public final class Quota {
     private Quota() {}
 
     /// Empty while usage is below the warning threshold.
-    public static Optional<String> warning(Footprint used) {
+    public static Optional<Message> warning(Footprint used) {
         long percent = Math.max(100 * used.bytes() / LIMIT.bytes(), 100 * used.values() / LIMIT.values());
         return percent < WARNING_PERCENT
                 ? Optional.empty()
-                : Optional.of("groups use " + percent + "% of the state quota (" + describe(used)
-                        + "); growth beyond it is refused, so delete or shrink groups");
+                : Optional.of(MessageCode.QUOTA_NEARLY_FULL.of(percent, used.bytes(), LIMIT.bytes(), used.values(),
+                        LIMIT.values()));
     }
 
     public static String describe(Footprint used) {

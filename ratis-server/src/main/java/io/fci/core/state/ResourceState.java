@@ -16,18 +16,18 @@ import java.util.OptionalLong;
 /// @param vacated it was online until it was stopped to be handed over, and was not started since: until then nobody else can
 ///        have had its address
 /// @param health what its checks say of the present attempt; empty: it has none, or they said nothing yet
-public record ResourceState(Phase phase, int attempt, boolean abandoned, List<Long> restarts, Optional<String> failure,
+public record ResourceState(Phase phase, int attempt, boolean abandoned, List<Long> restarts, Optional<Message> failure,
         long since, long sinceWall, boolean vacated, Past past, Optional<HealthReport> health) {
     public ResourceState {
         restarts = List.copyOf(restarts);
     }
 
-    public ResourceState(Phase phase, int attempt, boolean abandoned, List<Long> restarts, Optional<String> failure,
+    public ResourceState(Phase phase, int attempt, boolean abandoned, List<Long> restarts, Optional<Message> failure,
             long since, long sinceWall, boolean vacated, Past past) {
         this(phase, attempt, abandoned, restarts, failure, since, sinceWall, vacated, past, Optional.empty());
     }
 
-    public ResourceState(Phase phase, int attempt, boolean abandoned, List<Long> restarts, Optional<String> failure,
+    public ResourceState(Phase phase, int attempt, boolean abandoned, List<Long> restarts, Optional<Message> failure,
             long since, long sinceWall, boolean vacated) {
         this(phase, attempt, abandoned, restarts, failure, since, sinceWall, vacated, Past.NONE);
     }

@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Message;
 import io.fci.core.state.Moment;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.Progress;
@@ -37,7 +38,7 @@ class OperationsTest {
 
     private static Operation operation(long id, Progress progress) {
         return new Operation(id, Operation.Kind.MOVE, new Operation.About.OfGroup(new GroupName("sql")),
-                new Operation.Trigger("", Operation.Cause.REQUESTED, ""), Operation.Route.NONE,
+                new Operation.Trigger("", Operation.Cause.REQUESTED, Message.none()), Operation.Route.NONE,
                 new Operation.Course(progress, List.of(), new Moment(0, 0), 0,
                         new Operation.Outage(OptionalLong.empty(), OptionalLong.empty())));
     }

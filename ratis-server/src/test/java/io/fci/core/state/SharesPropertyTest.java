@@ -48,7 +48,7 @@ class SharesPropertyTest {
     }
 
     private static Event event(String subject, String message) {
-        return new Event(1, 0, 0, Event.Severity.INFO, "SOMETHING", subject, Optional.empty(), message,
+        return new Event(1, 0, 0, Event.Severity.INFO, "SOMETHING", subject, Optional.empty(), Message.text(message),
                 OptionalLong.empty(), Sorted.empty());
     }
 }
