@@ -51,7 +51,6 @@ import org.slf4j.event.Level;
 /// are [Work] and come back as news, so nothing here ever waits for a resource.
 public final class Monitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
-    private static final Duration END = Duration.ofSeconds(1);
     /// How long that stands in the notes of this node: it is an event for ever.
     private static final long NOTABLE_MILLIS = 60_000;
     private static final long AGAIN_NANOS = 100_000_000;
@@ -477,13 +476,6 @@ public final class Monitor implements AutoCloseable {
     public void close() {
         open = false;
         subscription.close();
-        loop.interrupt();
-        try {
-            if (!loop.join(END)) {
-                LOG.warn("the monitor did not end within {} ms", END.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        LoopThreads.stop(loop);
     }
 }

@@ -20,7 +20,6 @@ import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.LeaseStanding;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,7 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeLife implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
     private static final long DECISION_SECONDS = 10;
-    private static final Duration END = Duration.ofSeconds(1);
 
     private final NodeName self;
     private final Journal journal;
@@ -333,13 +331,6 @@ public final class NodeLife implements AutoCloseable {
     public void close() {
         open = false;
         subscription.close();
-        loop.interrupt();
-        try {
-            if (!loop.join(END)) {
-                LOG.warn("the node's life is still looked after {} ms after the end", END.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        LoopThreads.stop(loop);
     }
 }
