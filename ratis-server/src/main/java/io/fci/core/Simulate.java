@@ -66,7 +66,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
         incidents.stream().filter(Incident.NodeReturned.class::isInstance).forEach(run::happens);
         incidents.forEach(run::losing);
         if (!run.lost.isEmpty() && !Majority.remains(run.state, run.lost)) {
-            var why = "without a majority everything stops: " + Majority.missing(run.state, run.lost);
+            var why = "without a quorum everything stops: " + Majority.missing(run.state, run.lost);
             var stops = state.groups().values().stream().flatMap(group -> group.owner().stream()
                     .map(owned -> new Move(group.name(), Optional.of(owned.node()), Optional.empty(), why))).toList();
             return new Simulate(state, run.state, stops, Optional.of(why), run.refused);
@@ -182,7 +182,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                     return;
                 }
             }
-            refused.add("it does not come to rest");
+            refused.add("the simulation does not converge");
         }
 
         /// Groups that prefer a node that is back return to it when it was back for long enough. What was given up before is not taken

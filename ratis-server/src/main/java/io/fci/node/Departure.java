@@ -79,7 +79,7 @@ public final class Departure implements AutoCloseable {
                 journal.propose(Proposal.of(new Command.ResumeNode(self, Command.ResumeNode.Back.STAY)))
                         .get(DECISION_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("this node takes no groups yet: {}", e.getMessage());
+                LOG.debug("Resume not committed: error={}", e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -92,7 +92,7 @@ public final class Departure implements AutoCloseable {
     public synchronized void begin(Duration within) {
         if (!begun) {
             begun = true;
-            LOG.info("this node is shutting down; its groups have at most {} s to stop", within.toSeconds());
+            LOG.info("Node is shutting down: timeout={}s", within.toSeconds());
             Thread.ofPlatform().daemon().name("departure").start(() -> run(within));
         }
     }
@@ -116,14 +116,14 @@ public final class Departure implements AutoCloseable {
             }
             var next = Shutdown.next(state, self, now - told, since);
             if (next == Shutdown.Next.END && (isTold() || since.orElse(TELLING_MILLIS) >= TELLING_MILLIS)) {
-                LOG.info("nothing runs here any more, and nobody needs this node");
+                LOG.info("Shutdown drain finished");
                 finish();
                 return;
             }
             if (stopped.isEmpty() ? monitor.isStopping() : Shutdown.isPeerStopping(journal.state(), self)) {
                 progressed = now;
             } else if (now - progressed >= STALLED_MILLIS) {
-                LOG.warn("the shutdown made no progress for {} s; the guard kills what is left",
+                LOG.warn("Shutdown stalled, so the guard kills the remaining resources: stalled={}s",
                         STALLED_MILLIS / 1_000);
                 finish();
                 return;

@@ -49,7 +49,7 @@ public final class GuardVoice {
         journal.propose(Proposal.of(new Command.ReportGuard(self, node.guard().get().guardUuid(), words)))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
-                        LOG.debug("what is known of the guard is not decided yet: {}", failure.getMessage());
+                        LOG.debug("Guard report not committed: error={}", failure.getMessage());
                     }
                     telling.set(false);
                 });
@@ -59,6 +59,6 @@ public final class GuardVoice {
         return WORDS.stream()
                 .filter(since -> quiet.compareTo(since.quiet()) >= 0)
                 .findFirst()
-                .map(since -> "its guard has said nothing for " + since.words());
+                .map(since -> "its guard has not responded for " + since.words());
     }
 }

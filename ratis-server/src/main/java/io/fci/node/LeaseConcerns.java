@@ -68,20 +68,20 @@ final class LeaseConcerns {
             lately("acknowledgements came so late that less than a quarter of the lease was left", now);
         }
         if (health.longGaps() > before.longGaps()) {
-            lately("the guard stood still for more than half a lease: this machine is overloaded or was paused", now);
+            lately("the guard stalled for more than half a lease: this machine is overloaded or was paused", now);
         }
         if (many(health.strangers() - before.strangers(), passed)) {
-            lately("somebody who is no node sends to the lease plane (UDP port PORT)", now);
+            lately("a host that is not a member sends packets to the lease port (UDP port PORT)", now);
         }
         var earlier = before.peers().stream().collect(Collectors.toMap(LeaseHealth.Peer::name, peer -> peer));
         for (var peer : health.peers()) {
             var then = earlier.getOrDefault(peer.name(), peer);
             if (many(peer.dropped() - peer.misnamed() - then.dropped() + then.misnamed(), passed)) {
-                lately("somebody sends from the address of " + peer.name() + " what it has not said, or not now"
+                lately("forged or replayed packets arrive from the address of " + peer.name()
                         + " (UDP port PORT)", now);
             }
             if (peer.misnamed() > then.misnamed()) {
-                lately("the address of " + peer.name() + " speaks in another name on the lease plane (UDP port PORT)",
+                lately("the address of " + peer.name() + " sends lease packets under another node name (UDP port PORT)",
                         now);
             }
         }

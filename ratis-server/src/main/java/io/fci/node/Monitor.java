@@ -215,7 +215,7 @@ public final class Monitor implements AutoCloseable {
             return hands.withoutSecrets(new GroupClaim(owner.get().incarnation(), key.group().value(), key.epoch()),
                     resource, text);
         } catch (HandsRefused e) {
-            LOG.info("what {} of {} printed last is not told: {}", resource, key, e.getMessage());
+            LOG.info("Could not read the last output: resource={} group={} error={}", resource, key, e.getMessage());
             return "";
         }
     }
@@ -229,7 +229,8 @@ public final class Monitor implements AutoCloseable {
     }
 
     public void addressLost(String group, long epoch, String resource, String address) {
-        LOG.warn("address {} of {} in {} was removed by something else, or its interface is down", address, resource,
+        LOG.warn("Address removed externally, or its interface is down: address={} resource={} group={}", address,
+                resource,
                 group);
         inputs.add(new Input.AddressLost(key(group, epoch), new ResourceName(resource)));
     }
@@ -262,7 +263,7 @@ public final class Monitor implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             // Only close() interrupts.
-            LOG.debug("the monitor ends");
+            LOG.debug("Monitor stopped");
         } finally {
             work.clear();
         }
@@ -315,7 +316,7 @@ public final class Monitor implements AutoCloseable {
                 upkeep.timeoutExtended(key, resource, millis, now());
             case Input.AddressLost(var key, var resource) -> upkeep.suspect(key, resource, now());
             case Input.Told(var subject, var decided, var refusal) -> {
-                refusal.ifPresent(why -> LOG.info("the log does not take what was reported of {}: {}", subject, why));
+                refusal.ifPresent(why -> LOG.info("Resource report rejected: subject={} reason={}", subject, why));
                 upkeep.answered(subject, decided, refusal.isPresent(), now());
             }
             case Input.EndsAt(var millis) -> upkeep.endsAt(millis);
@@ -330,7 +331,7 @@ public final class Monitor implements AutoCloseable {
                 inputs.add(new Input.Found(Inherited.ask(hands, incarnation), unattended));
                 return;
             } catch (HandsRefused e) {
-                LOG.info("what runs here is not known yet: {}", e.getMessage());
+                LOG.info("Could not list the running resources: error={}", e.getMessage());
             }
             LockSupport.parkNanos(AGAIN_NANOS);
         }
@@ -354,8 +355,8 @@ public final class Monitor implements AutoCloseable {
             var sentence = "its daemon was away for " + tenths / 10.0 + " s"
                     + (what.resources().isEmpty()
                             ? ""
-                            : ", and what ran here went on");
-            LOG.warn("{}", sentence);
+                            : ", and its resources kept running");
+            LOG.warn("Node warning: message={}", sentence);
             notable.add(new Notable(sentence, now()));
         }
         early.forEach(this::take);
@@ -447,13 +448,14 @@ public final class Monitor implements AutoCloseable {
             agent.stop();
             agent.forced().ifPresent(how -> {
                 var sentence = name + " of " + claim.group() + " " + how;
-                LOG.warn("{}", sentence);
+                LOG.warn("Node warning: message={}", sentence);
                 notable.add(new Notable(sentence, now()));
             });
             return agent.forced().isPresent() ? new Result.Forced() : Result.done();
         } catch (HandsRefused e) {
             if (stop.last() && e.reason() == HandsRefused.Reason.NOT_STOPPED) {
-                LOG.error("{} of {} does not stop: this node is to fence itself", name, claim.group());
+                LOG.error("Resource cannot be stopped, so this node fences itself: resource={} group={}", name,
+                        claim.group());
                 hands.fence(claim, name.value());
             }
             throw e;

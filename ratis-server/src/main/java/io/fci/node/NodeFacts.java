@@ -88,7 +88,7 @@ final class NodeFacts {
             return;
         }
         concernsNotBefore = now + CONCERNS_MILLIS;
-        reporter.report(new Command.ReportConcerns(self, incarnation, concerns, typed), "the concerns of this node");
+        reporter.report(new Command.ReportConcerns(self, incarnation, concerns, typed), "warnings");
     }
 
     /// Of a node that cannot hold a lease.
@@ -126,7 +126,7 @@ final class NodeFacts {
         }
         if (!present.equals(known)) {
             reporter.report(new Command.ReportNetworks(self, incarnation, List.copyOf(present)),
-                    "the networks of this node");
+                    "networks");
         }
         return true;
     }

@@ -72,7 +72,7 @@ public final class NodeLife implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         Superseded() {
-            super("a newer daemon of this node is connected to the guard, so this one ends");
+            super("a newer daemon of this node is connected to the guard, so this one exits");
         }
     }
 
@@ -185,7 +185,7 @@ public final class NodeLife implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             // Only close() interrupts.
-            LOG.debug("the node's life is not kept any more");
+            LOG.debug("Incarnation loop stopped");
         }
     }
 
@@ -225,9 +225,10 @@ public final class NodeLife implements AutoCloseable {
             }
             case Deed.SayOver over -> {
                 var why = NodeFacts.takesNothing(node(state), over.reach().unanswered());
-                LOG.warn("incarnation {} is over, and no other is asked for: {}", over.incarnation(), why);
+                LOG.warn("Incarnation ended, and no new one is requested: incarnation={} reason={}", over.incarnation(),
+                        why);
                 propose(over.command(why, surroundings.ended().applyAsLong(over.incarnation())),
-                        "that this node is over");
+                        "node-lost");
                 yield OwnLife.AGAIN_MILLIS;
             }
             case Deed.StayOut(var incarnation, var reach) -> {
@@ -239,7 +240,7 @@ public final class NodeLife implements AutoCloseable {
             case Deed.RefuseLease(var incarnation, var reason) -> {
                 if (!reason.equals(loggedRefusal)) {
                     loggedRefusal = reason;
-                    LOG.error("Member list mismatch: {}", reason);
+                    LOG.error("Member list mismatch: reason={}", reason);
                 }
                 facts.reportConcerns(state, incarnation, Optional.of(reason), now());
                 yield OwnLife.IDLE_MILLIS;
@@ -278,7 +279,7 @@ public final class NodeLife implements AutoCloseable {
         } catch (HandsRefused e) {
             return switch (e.reason()) {
                 case TIMEOUT, UNREACHABLE, BUSY -> {
-                    LOG.warn("it is not known whether the guard has taken incarnation {}: {}", incarnation,
+                    LOG.warn("Guard did not confirm the incarnation: incarnation={} error={}", incarnation,
                             e.getMessage());
                     yield Answer.UNKNOWN;
                 }
@@ -286,7 +287,7 @@ public final class NodeLife implements AutoCloseable {
                 case NOT_CURRENT, NO_LEASE, RELEASED, NOT_RUNNING, ALREADY_RUNNING, ADDRESS_IN_USE, ADDRESS_ON_NODE,
                         NO_INTERFACE,
                         NOT_LOOPBACK, NOT_STOPPED, NOT_ADOPTED, INVALID, SYSTEM -> {
-                    LOG.warn("the guard does not take incarnation {}: {}", incarnation, e.getMessage());
+                    LOG.warn("Guard rejected the incarnation: incarnation={} reason={}", incarnation, e.getMessage());
                     yield Answer.NEVER;
                 }
             };
@@ -299,11 +300,11 @@ public final class NodeLife implements AutoCloseable {
             var outcome = journal.propose(Proposal.of(request.command(facts.networks(), ended(request))))
                     .get(DECISION_SECONDS, TimeUnit.SECONDS);
             if (outcome instanceof Outcome.Refused(var refusal)) {
-                LOG.info("asked for a life and was refused: {}", refusal.message());
+                LOG.info("Request for a new incarnation rejected: reason={}", refusal.message());
                 return true;
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("asking for a life was not decided: {}", e.getMessage());
+            LOG.debug("Request for a new incarnation not committed: error={}", e.getMessage());
         }
         return false;
     }
@@ -312,9 +313,9 @@ public final class NodeLife implements AutoCloseable {
     private void propose(Command command, String what) {
         journal.propose(Proposal.of(command)).whenComplete((outcome, failure) -> {
             if (failure != null) {
-                LOG.debug("not decided: {}: {}", what, failure.getMessage());
+                LOG.debug("Report not committed: report={} error={}", what, failure.getMessage());
             } else if (outcome instanceof Outcome.Refused(var refusal)) {
-                LOG.info("not accepted: {}: {}", what, refusal.message());
+                LOG.info("Report rejected: report={} reason={}", what, refusal.message());
             }
         });
     }

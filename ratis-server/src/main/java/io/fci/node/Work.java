@@ -54,9 +54,9 @@ final class Work {
         } catch (HandsRefused e) {
             return Refusals.of(e.reason(), e.getMessage());
         } catch (InterruptedException e) {
-            return Refusals.of(Reason.TIMEOUT, "it was given up");
+            return Refusals.of(Reason.TIMEOUT, "it was cancelled");
         } catch (RuntimeException e) {
-            LOG.error("a step of {} failed by a mistake of this program", what, e);
+            LOG.error("Step failed with an internal error: subject={}", what, e);
             return new Result.Failed("internal error: " + e, Optional.empty());
         }
     }

@@ -173,7 +173,7 @@ class HandoverPropertyTest {
         var view = new View(state, a, false, followers, silent(), PATIENCE);
         assertThat(Handover.wish(view)).hasValueSatisfying(wish -> {
             assertThat(wish.to()).isEqualTo(c);
-            assertThat(wish.why()).isEqualTo("it does not hear b, which the others hear");
+            assertThat(wish.why()).isEqualTo("it receives no heartbeats from b, but the other nodes do");
         });
         // The same over the lease plane.
         var doubting = silent();

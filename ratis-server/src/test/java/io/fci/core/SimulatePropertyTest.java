@@ -148,7 +148,7 @@ class SimulatePropertyTest {
             var next = Explain.of(state, group, state.clusterTime()).next();
             var clause = Arrays.stream(next.split("; ")).filter(words -> words.contains("everything stops"))
                     .findFirst();
-            assertThat(clause.filter(words -> words.startsWith("without a majority")
+            assertThat(clause.filter(words -> words.startsWith("without a quorum")
                     || words.replaceFirst(" is lost.*", "")
                             .matches(".*\\b" + group.owner().orElseThrow().node() + "\\b.*"))
                     .isPresent()).as(next).isEqualTo(stops);
@@ -166,7 +166,7 @@ class SimulatePropertyTest {
             for (var incident : List.<Incident>of(new Incident.NodeDrained(node), new Incident.NodeReturned(node),
                     new Incident.NodeLost(node))) {
                 var simulated = Simulate.of(state, List.of(incident));
-                assertThat(simulated.refused()).doesNotContain("it does not come to rest");
+                assertThat(simulated.refused()).doesNotContain("the simulation does not converge");
                 assertThat(Invariants.broken(simulated.after())).isEmpty();
             }
         }

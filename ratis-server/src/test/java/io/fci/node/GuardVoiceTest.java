@@ -26,9 +26,9 @@ class GuardVoiceTest {
         for (int millis = 0; millis < 5_000; millis += 50) {
             voice.look(Duration.ofMillis(millis));
         }
-        assertThat(told()).containsExactly(Optional.of("its guard has said nothing for 1 s"),
-                Optional.of("its guard has said nothing for 3 s"));
-        assertThat(node().quiet()).contains("its guard has said nothing for 3 s");
+        assertThat(told()).containsExactly(Optional.of("its guard has not responded for 1 s"),
+                Optional.of("its guard has not responded for 3 s"));
+        assertThat(node().quiet()).contains("its guard has not responded for 3 s");
         assertThat(Verdicts.of(station.journal.state(), station.group().name(), station.group().spec()))
                 .filteredOn(v -> v.node().equals(Station.N1)).allMatch(v -> !v.eligible());
         voice.look(Duration.ZERO);

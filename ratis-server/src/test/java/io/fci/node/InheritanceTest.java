@@ -59,7 +59,7 @@ class InheritanceTest {
         station.hands.leaveAlone();
         back();
         assertThat(station.monitor.notable())
-                .containsExactly("its daemon was away for 1.5 s, and what ran here went on");
+                .containsExactly("its daemon was away for 1.5 s, and its resources kept running");
         station.pass(20_000);
         assertThat(lives()).isEqualTo(1);
         assertThat(station.owned()).isEqualTo(owned);

@@ -55,7 +55,7 @@ class LeaseConcernsTest {
         concerns.hear(of(8, 8, 1_000, N2), 2_000);
         assertThat(concerns.sentences("7402", _ -> true, 60_999)).containsExactly(
                 "acknowledgements came so late that less than a quarter of the lease was left",
-                "the guard stood still for more than half a lease: this machine is overloaded or was paused");
+                "the guard stalled for more than half a lease: this machine is overloaded or was paused");
         assertThat(concerns.sentences("7402", _ -> true, 61_999)).hasSize(1);
         assertThat(concerns.sentences("7402", _ -> true, 62_000)).isEmpty();
     }
@@ -65,17 +65,17 @@ class LeaseConcernsTest {
         concerns.hear(WELL, 0);
         concerns.hear(of(0, 0, 101, N2, peer("n3", 20)), 1_000);
         assertThat(concerns.sentences("7402", _ -> true, 1_000))
-                .containsExactly("somebody who is no node sends to the lease plane (UDP port 7402)");
+                .containsExactly("a host that is not a member sends packets to the lease port (UDP port 7402)");
         concerns.forget();
         concerns.hear(WELL, 0);
         concerns.hear(of(0, 0, 0, new LeaseHealth.Peer("n2", 20, 0, 40, 40, 21, 0, 0)), 1_000);
         assertThat(concerns.sentences("7402", _ -> true, 1_000)).containsExactly(
-                "somebody sends from the address of n2 what it has not said, or not now (UDP port 7402)");
+                "forged or replayed packets arrive from the address of n2 (UDP port 7402)");
         concerns.forget();
         concerns.hear(WELL, 0);
         concerns.hear(of(0, 0, 0, new LeaseHealth.Peer("n2", 20, 0, 0, 0, 0, 1, 0)), 1_000);
         assertThat(concerns.sentences("7402", _ -> true, 1_000)).containsExactly(
-                "the address of n2 speaks in another name on the lease plane (UDP port 7402)");
+                "the address of n2 sends lease packets under another node name (UDP port 7402)");
     }
 
     private static LeaseHealth of(long nearMisses, long longGaps, long strangers, LeaseHealth.Peer... peers) {

@@ -195,7 +195,7 @@ public final class GroupWriter {
                 case Owned owned -> GroupStates.stuck(group)
                         .map(name -> OperationWriter.failure("RESOURCE_NOT_STOPPED", "resource '" + name
                                 + "' cannot be stopped on " + owned.node() + ", and the group waits there: "
-                                + group.resource(name).failure().map(Wording::of).orElse("it does not end")))
+                                + group.resource(name).failure().map(Wording::of).orElse("it does not exit")))
                         .or(() -> GroupStates.unknown(state, group)
                                 .map(why -> OperationWriter.failure("OWNER_QUIET", why)));
             };
@@ -205,7 +205,7 @@ public final class GroupWriter {
                     .filter(e -> e.getValue().abandoned())
                     .findFirst()
                     .map(e -> OperationWriter.failure("RESOURCE_FAILED",
-                            "resource '" + e.getKey() + "' was given up: "
+                            "resource '" + e.getKey() + "' remains failed: "
                                     + e.getValue().failure().map(Wording::of).orElse("it failed")));
             case ONLINE -> group.owner().flatMap(owner -> state.node(owner.node()))
                     .flatMap(node -> Foreign.cause(state, node, group.inEffect()).map(why -> node.name() + " "

@@ -28,7 +28,7 @@ final class WaitWriter {
                 .toBuilder()
                 .putMetadata("node", waiting.node().value())
                 .addSuggestions(Suggestion.newBuilder()
-                        .setText("if you have seen that " + waiting.node() + " is off")
+                        .setText("if you have verified that " + waiting.node() + " is off")
                         .setCommand("fci node confirm-down " + waiting.node()))
                 .build();
     }

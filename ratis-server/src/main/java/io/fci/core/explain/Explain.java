@@ -105,7 +105,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String headline(State state, Group group) {
         var name = group.name();
         var why = lastOperation(state, group).map(o -> ": " + Wording.of(o.message())
-                + (o.trigger().initiator().isEmpty() ? "" : ", asked for by " + o.trigger().initiator())).orElse("");
+                + (o.trigger().initiator().isEmpty() ? "" : ", requested by " + o.trigger().initiator())).orElse("");
         return switch (GroupStates.of(state, group)) {
             case ONLINE -> name + " is online on " + owner(group) + why;
             case PARTIAL -> name + " is partially online on " + owner(group) + ": " + String.join(", ", group.kept()
@@ -115,12 +115,12 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                     ? group.kept().isEmpty()
                             ? ", because there is nothing to run: it has no resources"
                             : ", because an operator keeps everything offline"
-                    : ", as it is wanted" + why);
+                    : ", as requested" + why);
             case STARTING -> name + " starts on " + owner(group) + why;
             case STOPPING -> name + " stops on " + owner(group) + why;
             case FAILED -> name + " has failed on " + owner(group) + ": " + failures(group);
             case BLOCKED -> blocked(state, group);
-            case RECOVERING -> name + " waits for certainty about its last owner: "
+            case RECOVERING -> name + " waits for proof that its last owner has stopped it: "
                     + Waits.sentence(state, group.waiting().orElseThrow());
         };
     }
@@ -139,9 +139,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 + Wording.of(hold.words())));
         group.holds().locked().forEach((name, hold) -> clauses.add(name + " is locked" + Wording.of(hold.words())));
         group.resources().forEach((name, r) -> r.health().filter(health -> !health.well())
-                .ifPresent(health -> clauses.add(name + " does not pass a check: " + health.words())));
-        group.former().keySet().forEach(name -> clauses.add(name + " was changed and runs as it was until it is started"
-                + " next"));
+                .ifPresent(health -> clauses.add(name + " does not pass a health check: " + health.words())));
+        group.former().keySet().forEach(name -> clauses.add(name + " keeps its previous configuration until its next"
+                + " start"));
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
     }
 
@@ -179,13 +179,13 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String next(State state, Group group, long now) {
         var order = Placement.next(state, group);
         return switch (group.ownership()) {
-            case Waiting waiting -> "once that is certain, " + then(waiting.next(), order);
+            case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
             case Unowned(var reason) -> reason.isEmpty()
                     ? "nothing" + order.stream().findFirst()
                             .map(n -> "; brought online it would start on " + n).orElse("")
                     : group.spec().startsByItself()
                             ? "it starts as soon as a node may run it"
-                            : "nothing before a person brings it online: its priority is 0";
+                            : "nothing until an operator brings it online: its priority is 0";
             case Owned owned -> owned(state, group, owned, order, now);
         };
     }
@@ -193,7 +193,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String owned(State state, Group group, Owned owned, List<NodeName> order, long now) {
         return switch (owned.intent()) {
             case Intent.Stop(var next) -> GroupStates.stuck(group).isPresent()
-                    ? "it stays where it is until that is stopped or " + owned.node() + " is over"
+                    ? "it stays where it is until that is stopped or " + owned.node() + " is down"
                     : "once everything is stopped there" + awaited(state, group, now) + ", " + then(next, order);
             case Intent.Run() -> ifLost(state, group, owned.node(), order, now);
         };
@@ -217,7 +217,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String goesBack(State state, Group group, long now) {
         return Failbacks.of(state, group).map(back -> {
             var wait = back.due() > now ? "in " + Times.about(back.due() - now) : "now";
-            return "it goes back to " + back.to() + " " + group.spec().failback().window()
+            return "it fails back to " + back.to() + " " + group.spec().failback().window()
                     .map(window -> (back.due() > now ? "not before " + wait.substring(3) + " from now, and " : "")
                             + "between " + window)
                     .orElse(wait)
@@ -232,11 +232,11 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var retry = group.resources().keySet().stream().map(name -> Deadlines.retryAnywhere(state, group, name))
                 .filter(OptionalLong::isPresent).mapToLong(OptionalLong::getAsLong).min();
         return retry.isPresent()
-                ? "what was given up is tried again in " + Times.about(Math.max(0, retry.getAsLong() - now))
+                ? "the failed resources are retried in " + Times.about(Math.max(0, retry.getAsLong() - now))
                         + group.resources().keySet().stream()
                                 .flatMap(name -> RetryTarget.of(state, group, name, retry.getAsLong()).stream())
                                 .findFirst().map(node -> ", on " + node).orElse("")
-                : "nothing before somebody brings it online again or clears its failures";
+                : "nothing until an operator brings it online again or clears its failures";
     }
 
     private static String ifLost(State state, Group group, NodeName owner, List<NodeName> order, long now) {
@@ -246,7 +246,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 ? ""
                 : (Majority.remains(state, List.of())
                         ? "if " + Majority.list(pillars, "or") + " is lost"
-                        : "without a majority")
+                        : "without a quorum")
                         + ", everything stops: " + Majority.missing(state, List.of());
         return failed + goesBack(state, group, now) + (pillars.contains(owner)
                 ? stops
@@ -256,13 +256,13 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     private static String takenOver(Group group, NodeName owner, List<NodeName> order) {
         if (!group.spec().startsByItself()) {
-            return "it waits until a person brings it online: its priority is 0";
+            return "it waits until an operator brings it online: its priority is 0";
         }
         return order.stream().findFirst()
                 .map(n -> n + " takes over" + switch (group.spec().takeover()) {
                     case LEASE -> "";
                     case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
-                    case MANUAL -> " once a person has confirmed that " + owner + " is down";
+                    case MANUAL -> " once an operator has confirmed that " + owner + " is down";
                 })
                 .orElse("no node can take over");
     }

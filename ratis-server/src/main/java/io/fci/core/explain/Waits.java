@@ -26,11 +26,11 @@ public final class Waits {
     public static String sentence(State state, Waiting waiting) {
         var node = waiting.node();
         return switch (waiting.takeover()) {
-            case MANUAL -> node + " may still run it; a person has to look and confirm that " + node + " is down";
-            case LEASE_AND_FENCE -> node + " may still run it and has to be turned off: "
+            case MANUAL -> node + " may still run it; an operator must check and confirm that " + node + " is down";
+            case LEASE_AND_FENCE -> node + " may still run it and must be fenced: "
                     + state.node(node).map(n -> n.fencing().job().map(job -> progress(n, job))
                             .orElseGet(() -> Wording.of(FencingReach.obstacle(n))))
-                            .orElse("the node is not known any more");
+                            .orElse("the node is no longer a member");
             case LEASE -> throw new IllegalStateException("the end of a lease is enough for LEASE");
         };
     }
@@ -38,9 +38,9 @@ public final class Waits {
     /// How far the turning off of a node is.
     public static String progress(Node node, Job job) {
         var now = job.assigned()
-                .map(a -> a.executor() + " tries it with " + FencingReach.names(node.fencing().level(a.level()))
+                .map(a -> a.executor() + " is fencing it with " + FencingReach.names(node.fencing().level(a.level()))
                         + ", attempt " + job.attempt())
                 .orElseGet(() -> Wording.of(FencingReach.obstacle(node)));
-        return now + job.failure().map(why -> "; before: " + Wording.of(why)).orElse("");
+        return now + job.failure().map(why -> "; previous failure: " + Wording.of(why)).orElse("");
     }
 }

@@ -91,8 +91,9 @@ public final class TurningOff {
                 yield tells && !seenOn.test(device()) ? new Step.Look(device(), true) : onward(wanted);
             }
             case Answer.Plug(var on) -> phase == Phase.PROOF ? known(on, wanted) : confirmed(on, wanted);
-            case Answer.Heard(var still) when still && wanted -> new Step.Over(Optional.of("everything is off, and "
-                    + order.target() + " is still heard: another machine was turned off, or " + order.target()
+            case Answer.Heard(var still) when still && wanted -> new Step.Over(
+                    Optional.of("all devices report off, but "
+                    + order.target() + " still sends heartbeats: another machine was powered off, or " + order.target()
                     + " has power from elsewhere"));
             case Answer.Heard(var still) -> still ? unwanted() : new Step.Over(Optional.empty());
             // After a pause the same is asked again.
@@ -111,7 +112,7 @@ public final class TurningOff {
     }
 
     public static String unknownPlug(NodeName target) {
-        return "its plug is off, and nobody has seen it on: that it is the plug of " + target + " is not known";
+        return "its plug is off and has never been seen on, so it may not be the plug of " + target;
     }
 
     private Step confirmed(boolean on, boolean wanted) {
@@ -121,7 +122,7 @@ public final class TurningOff {
         looks++;
         return looks < LOOKS
                 ? new Step.Pause()
-                : failed("off was reported to be done, but status says that " + order.target() + " is on");
+                : failed("the off action succeeded, but the status action reports that " + order.target() + " is on");
     }
 
     private Step onward(boolean wanted) {
@@ -144,7 +145,7 @@ public final class TurningOff {
     }
 
     private static Step unwanted() {
-        return new Step.Over(Optional.of("the order does not stand any more"));
+        return new Step.Over(Optional.of("the fencing request is no longer current"));
     }
 
     private Step failed(String why) {

@@ -141,7 +141,7 @@ public final class Doubts {
         var why = state.node(about.node()).filter(node -> Shutdown.isMarked(state, node))
                 .map(node -> node.name() + " is shutting down")
                 .or(() -> ended.filter(own -> own.about().equals(about)).map(Ended::why))
-                .orElse("it was told to end, or lost its lease, its daemon or its guard");
+                .orElse("it was shut down, or lost its lease, its daemon or its guard");
         note(state, about).ifPresent(heard -> heard.dead = Optional.of(why));
     }
 
@@ -187,7 +187,7 @@ public final class Doubts {
                 ? Optional.empty()
                 : silences.state().node(subject.node()).filter(node -> node.isUp() && node.quiet().isEmpty())
                         .flatMap(Node::guard)
-                        .map(guard -> new Deed.Avoid(subject, guard.guardUuid(), "not heard for "
+                        .map(guard -> new Deed.Avoid(subject, guard.guardUuid(), "no heartbeat received for "
                                 + millis.getAsLong() / 1_000 + " s by "
                                 + Verdicts.join(List.copyOf(silences.others(subject).keySet()))));
     }

@@ -134,9 +134,10 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
 
     private static String why(View view, NodeName to, Reason reason) {
         return switch (reason) {
-            case GUARD_QUIET -> "its guard does not speak";
+            case GUARD_QUIET -> "its guard does not respond";
             case NOT_UP -> isUp(view.state(), view.self()) ? "its node is shutting down" : "its node is not up";
-            case DEAF -> "it does not hear " + Verdicts.join(List.copyOf(unheard(view))) + ", which the others hear";
+            case DEAF -> "it receives no heartbeats from " + Verdicts.join(List.copyOf(unheard(view)))
+                    + ", but the other nodes do";
             case FEWER_GROUPS -> "it owns more groups (" + view.state().groups().countOwnedBy(view.self()) + ") than "
                     + to + " (" + view.state().groups().countOwnedBy(to) + ")";
         };

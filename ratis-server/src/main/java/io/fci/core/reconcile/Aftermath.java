@@ -43,7 +43,7 @@ final class Aftermath {
                 held.busy = false;
                 held.opened = ended.result() instanceof Result.Done;
                 if (!held.opened) {
-                    again(Subject.of(s), "opening it", ended);
+                    again(Subject.of(s), "open", ended);
                 }
             });
             case Step.Start s -> picture.resource(key, s.resource().name()).ifPresent(r -> started(s, r, ended));
@@ -55,7 +55,7 @@ final class Aftermath {
                     picture.close(key);
                     return;
                 }
-                again(Subject.of(s), "closing it", ended);
+                again(Subject.of(s), "close", ended);
                 if (ended.result() instanceof Result.Refused(var consequence, _, _)
                         && consequence == Result.Consequence.LEFT) {
                     picture.stopAgain(key, ended.now());
@@ -93,7 +93,7 @@ final class Aftermath {
             r.enter(Phase.BROKEN, ended.now());
         } else if (excused) {
             r.enter(Phase.BROKEN, ended.now());
-            again(Subject.of(s), "starting it", ended);
+            again(Subject.of(s), "start", ended);
         } else {
             broken(s.owned(), r, ended.result().why(), ended.result().cause(), ended.elapsedMillis(), ended.now());
         }
@@ -122,7 +122,7 @@ final class Aftermath {
                 r.stuckSince = Math.max(1, ended.now());
                 tell(s.owned(), r, new Command.Report.Stuck(ended.result().why()), ended.elapsedMillis(), ended.now());
             }
-            again(Subject.of(s), "stopping it", ended);
+            again(Subject.of(s), "stop", ended);
         }
     }
 
@@ -163,7 +163,7 @@ final class Aftermath {
                 }
             }
             case Result.Refused(_, _, var why) -> {
-                note(Subject.of(s) + " was not checked: " + why, false);
+                note("Health check skipped: subject=" + Subject.of(s) + " reason=" + why, false);
                 r.nextCheck = ended.now() + Math.min(AGAIN_MILLIS, interval);
             }
         }
@@ -174,7 +174,7 @@ final class Aftermath {
         if (r.phase == Phase.UNREADY && verdict != Checkup.Verdict.AWAITED) {
             ready(key, r, ended.now());
         } else if (r.phase == Phase.RUNNING && verdict == Checkup.Verdict.FAILED) {
-            var why = (asked.way() instanceof HealthCheck.Itself ? "" : "it does not pass a check any more: ")
+            var why = (asked.way() instanceof HealthCheck.Itself ? "" : "it failed a health check: ")
                     + r.checkup.words();
             if (ended.orders().maintains(key, r.spec.name())) {
                 overlook(key, r, why, ended.now());
@@ -208,7 +208,7 @@ final class Aftermath {
 
     private void again(Subject subject, String what, Ended ended) {
         underWay.rest(subject, ended.now() + AGAIN_MILLIS);
-        note(subject + ": " + what + " is tried again: " + ended.result().why(), true);
+        note("Retrying a step: subject=" + subject + " step=" + what + " error=" + ended.result().why(), true);
     }
 
     /// Its process has ended. While it is starting that is looked at when the start is over.
@@ -230,7 +230,8 @@ final class Aftermath {
 
     /// In maintenance nothing follows from it; the first check after that tells how it is then.
     private void overlook(EpochKey key, Picture.Resource r, String why, long now) {
-        note(r.spec.name() + " of " + key + " is in maintenance, so nothing follows: " + why, false);
+        note("Failure ignored during maintenance: group=" + key + " resource=" + r.spec.name() + " reason=" + why,
+                false);
         r.suspected = true;
         r.nextCheck = now;
     }
@@ -241,11 +242,12 @@ final class Aftermath {
         boolean excused = r.excused && r.phase == Phase.RUNNING;
         r.enter(Phase.BROKEN, now);
         if (excused) {
-            note(r.spec.name() + " of " + key + " is restarted without counting a failure: " + why, false);
+            note("Restarting without counting a failure: group=" + key + " resource=" + r.spec.name() + " reason="
+                    + why, false);
             return;
         }
         r.failed = true;
-        note(r.spec.name() + " of " + key + " failed: " + why, false);
+        note("Resource failed: group=" + key + " resource=" + r.spec.name() + " reason=" + why, false);
         tell(key, r, new Command.Report.Failed(why, cause), elapsedMillis, now);
     }
 

@@ -157,7 +157,7 @@ final class Checkup {
         var unwell = all.stream().filter(series -> !series.well()).toList();
         var shown = unwell.isEmpty() ? all : unwell;
         var words = String.join("; ", shown.stream().map(series -> series.words().orElse(series.check().way().words()
-                + " was not asked yet")
+                + " has not run yet")
                 + (ready && series.passed() && series.missed() > 0 && series.check().failures() > 1
                         ? " (" + series.missed() + " of " + series.check().failures() + ")"
                         : "")).toList());

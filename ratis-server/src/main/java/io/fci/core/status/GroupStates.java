@@ -67,7 +67,8 @@ public final class GroupStates {
     public static Optional<String> unknown(State state, Group group) {
         return group.owner()
                 .flatMap(owner -> state.node(owner.node()))
-                .flatMap(node -> node.quiet().map(quiet -> "what " + node.name() + " runs is not known: " + quiet));
+                .flatMap(node -> node.quiet().map(quiet -> "the state of the groups on " + node.name() + " is unknown: "
+                        + quiet));
     }
 
     /// The first resource that cannot be stopped.

@@ -78,7 +78,7 @@ public final class Inspection implements AutoCloseable {
                 tell(candidacy.news(journal.state()));
             }
         } catch (InterruptedException e) {
-            LOG.debug("nobody looks any more what this machine lacks");
+            LOG.debug("Prerequisite checks stopped");
         }
     }
 
@@ -102,12 +102,12 @@ public final class Inspection implements AutoCloseable {
     private static boolean accepted(CompletableFuture<Outcome> decision) throws InterruptedException {
         try {
             if (decision.get(DECISION_SECONDS, TimeUnit.SECONDS) instanceof Outcome.Refused(var refusal)) {
-                LOG.debug("what this machine lacks is not on record: {}", refusal.message());
+                LOG.debug("Prerequisite report rejected: reason={}", refusal.message());
                 return false;
             }
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("what this machine lacks was not decided: {}", e.getMessage());
+            LOG.debug("Prerequisite report not committed: error={}", e.getMessage());
             return false;
         }
     }

@@ -41,7 +41,7 @@ public final class Stock {
                     ? running(need.name())
                     : hands.lack(need.kind().name(), need.name()).or(() -> cutOff(need)));
         } catch (HandsRefused e) {
-            LOG.debug("it is not known whether {} is here: {}", need, e.getMessage());
+            LOG.debug("Could not check a prerequisite: prerequisite={} error={}", need, e.getMessage());
         }
     }
 

@@ -88,7 +88,7 @@ public final class Survey implements AutoCloseable {
                     .forEachRemaining(reply -> said.put(reply.getIndex(), reply.getWords()));
             return true;
         } catch (StatusRuntimeException e) {
-            LOG.info("{} does not say beforehand what it lacks: {}", node.name(), e.getMessage());
+            LOG.info("Preflight check of a peer failed: node={} error={}", node.name(), e.getMessage());
             channels.forget(node.addresses().api());
             return false;
         }
