@@ -181,7 +181,7 @@ class AddressesIT {
             Measured.millis("an address that was removed by hand, until it is there again", millis);
             assertThat(millis).isLessThan(Measured.BEFORE_TIMEOUTS_MS);
             var events = lab.fci("history", "healed").orFail().out();
-            assertThat(events).contains("ip of healed was mended on " + owner.owner(), "something else removed it");
+            assertThat(events).contains("ip of healed was repaired on " + owner.owner(), "something else removed it");
             assertThat(lab.online("healed")).as("nothing was restarted").isEqualTo(owner);
             try (var second = reader(address)) {
                 lab.fci("move", "healed").orFail();

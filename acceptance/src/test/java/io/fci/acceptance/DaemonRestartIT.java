@@ -96,7 +96,7 @@ class DaemonRestartIT {
         assertThat(lab.seen().node(before.owner()).incarnation()).as("the same life of its lease")
                 .isEqualTo(incarnation);
         assertThat(lab.fci("history", "--since", "5m").orFail().out()).contains("node " + before.owner()
-                + ": its daemon was away for ").contains(", and what ran here went on");
+                + ": its daemon was away for ").contains(", and its resources kept running");
         assertThat(lab.fci("explain", "orders").orFail().out()).startsWith("orders is online on " + before.owner());
         // The next daemon looks after it.
         for (var pid : processes) {

@@ -68,7 +68,7 @@ class FencingIT {
                     s -> s.group("sql").orElseThrow().state().equals("STATE_RECOVERING"));
             assertThat(seen.group("sql").orElseThrow().owner()).isEmpty();
             assertThat(lab.fci("status").orFail().out()).contains("sql is recovering since",
-                    before.owner() + " may still run it and has to be turned off",
+                    before.owner() + " may still run it and must be fenced",
                     "fci node confirm-down " + before.owner());
             assertThat(lab.fci("node", "confirm-down", before.owner(), "--confirm", "n9").code()).isEqualTo(2);
             long confirmed = BootTime.now();
@@ -78,7 +78,7 @@ class FencingIT {
             var after = sql.onlineAfter(before.epoch(), SOON);
             assertThat(after.owner()).isNotEqualTo(before.owner());
         }
-        assertThat(lab.fci("get", "nodes").orFail().out()).contains("turned off by");
+        assertThat(lab.fci("get", "nodes").orFail().out()).contains("powered off by");
         lab.start(before.owner());
         lab.fci("delete", "sql", "--force").orFail();
     }
@@ -92,7 +92,7 @@ class FencingIT {
                 .as("a majority hears it").isEqualTo(5);
         lab.kill(before.owner());
         lab.await("lic waits", SOON, s -> s.group("lic").orElseThrow().state().equals("STATE_RECOVERING"));
-        assertThat(lab.fci("status").orFail().out()).contains("a person has to look and confirm");
+        assertThat(lab.fci("status").orFail().out()).contains("an operator must check and confirm");
         assertThat(lab.fci("node", "confirm-down", before.owner()).code()).as("nobody is there to be asked")
                 .isEqualTo(2);
         lab.fci("node", "confirm-down", before.owner(), "--confirm", before.owner(), "-c", "seen in the rack").orFail();

@@ -51,7 +51,7 @@ class ForetoldIT {
         lab.await("web is where it was foretold", SOON,
                 s -> s.group("web").orElseThrow().owner().equals(foretold.get("web")));
         assertThat(lab.fci("explain", "sql").orFail().out()).contains("sql is online on " + foretold.get("sql"), home
-                + " was lost: not heard for", home + "  is down");
+                + " was lost: no heartbeat received for", home + "  is down");
         var told = lab.fci("history", "sql").orFail().out();
         assertThat(told).contains("group sql starts on " + foretold.get("sql"),
                 "failover sql " + home + " -> " + foretold.get("sql") + " (" + home + " was lost: ",

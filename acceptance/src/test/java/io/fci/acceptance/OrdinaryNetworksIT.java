@@ -101,7 +101,7 @@ class OrdinaryNetworksIT {
             awaitAnswers(address);
         }
         assertThat(lab.online("flushed")).isEqualTo(before);
-        assertThat(history("flushed")).contains("was mended").doesNotContain("failed", "restarts");
+        assertThat(history("flushed")).contains("was repaired").doesNotContain("failed", "restarts");
     }
 
     private void awaitAnswers(String address) {
@@ -128,7 +128,7 @@ class OrdinaryNetworksIT {
                 + before.owner().substring(1) + "/24 dev clients").orFail();
         eventually("it is there again", LIMIT, () -> lab.onNode(before.owner(), "ip", "-o", "addr", "show", "to",
                 "10.79.0.50").orFail().out(), shown -> shown.contains("10.79.0.50"));
-        eventually("that is on record", LIMIT, () -> history("leased"), history -> history.contains("was mended"));
+        eventually("that is on record", LIMIT, () -> history("leased"), history -> history.contains("was repaired"));
         assertThat(lab.online("leased")).isEqualTo(before);
         assertThat(history("leased")).doesNotContain("failed", "restarts");
     }
@@ -145,7 +145,7 @@ class OrdinaryNetworksIT {
                         .contains("in use by " + node + " (hardware address " + lab.hardwareAddress(node) + ")")
                         && history.contains("ip addr del " + address + "/24 dev eth0"));
         eventually("it was given up", LIMIT, () -> history("typed"),
-                history -> history.contains("no other node could have it either"));
+                history -> history.contains("the address conflict would affect every node"));
         assertThat(history("typed")).as("it does not go from node to node").doesNotContain("fails over");
         lab.onNode(node, "ip", "addr", "del", address + "/24", "dev", "eth0").orFail();
         lab.online("typed");

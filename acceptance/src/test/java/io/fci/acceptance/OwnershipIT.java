@@ -207,7 +207,7 @@ class OwnershipIT {
     }
 
     private static boolean quiet(Seen seen, String node) {
-        return seen.node(node).concerns().stream().anyMatch(c -> c.startsWith("its guard has said nothing for"));
+        return seen.node(node).concerns().stream().anyMatch(c -> c.startsWith("its guard has not responded for"));
     }
 
     private static void assertNeverTwo(Sampler.Samples samples) {

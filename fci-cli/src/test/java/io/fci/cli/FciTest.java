@@ -390,6 +390,22 @@ class FciTest {
     }
 
     @Test
+    void aHintFollowsTheRemedyAndOnlyWithoutOneTheMessage() {
+        assertThat(errorOfMove("n2 is unavailable", Map.of("node", "n2", "remedy", "resume")))
+                .contains("fci resume n2");
+        assertThat(errorOfMove("n2 lacks 'it is paused'", Map.of("node", "n2", "remedy", "none")))
+                .doesNotContain("fci resume");
+        assertThat(errorOfMove("n2 takes no groups: it is paused", Map.of("node", "n2"))).contains("fci resume n2");
+    }
+
+    private String errorOfMove(String message, Map<String, String> facts) {
+        cluster.refusal = Optional.of(FakeCluster.refusal(Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_NODE_NOT_ELIGIBLE, message, facts));
+        assertThat(fci("move", "orders", "n2")).isEqualTo(5);
+        return err.toString().lines().toList().getLast();
+    }
+
+    @Test
     void aRefusalNamesTheOptionOfThisCommandThatAllowsIt() {
         cluster.refusal = Optional
                 .of(FakeCluster.refusal(Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_GROUP_ONLINE,

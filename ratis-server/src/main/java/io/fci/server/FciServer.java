@@ -16,6 +16,7 @@ import io.fci.consensus.ratis.RaftJournal;
 import io.fci.consensus.ratis.leader.LeaderDuties;
 import io.fci.consensus.ratis.settings.CannotStart;
 import io.fci.core.Cluster;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Node;
 import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
@@ -134,8 +135,9 @@ public final class FciServer implements AutoCloseable {
             var life = keepLife(shared, losses, () -> Stream.of(dns.concerns(),
                     publishing.map(Publishing::concerns).orElse(List.of()),
                     shared.credentials().map(Credentials::concerns).orElse(List.of()), monitor.notable(),
-                    monitor.overlooked(), shared.networks().concerns(),
-                    followers.concerns(), rivals.concerns()).flatMap(List::stream).toList());
+                    shared.networks().concerns(),
+                    followers.concerns(), rivals.concerns()).flatMap(List::stream).toList(),
+                    () -> new Conditions(monitor.overlooked(), shared.networks().isolated()));
             shared.networks().start(life::network, ending::because);
             var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
             leading.tell(losses::leading);
@@ -207,14 +209,15 @@ public final class FciServer implements AutoCloseable {
                         ending::because)));
     }
 
-    private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns) {
+    private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns,
+            Supplier<Conditions> conditions) {
         var settling = new Settling();
         var interfaces = new Interfaces(config.demoLoopback());
         return keep(new NodeLife(config.node(), shared.journal(), shared.guard(), clock,
                 () -> Interfaces.forGroups(
                         shared.networks().reachable(settling.with(interfaces.working(), clock.monotonicNanos())),
                         config.network().internal(), config.address()),
-                concerns, new NodeLife.Surroundings(losses::decides,
+                concerns, conditions, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis()),
                 ending::because));
     }

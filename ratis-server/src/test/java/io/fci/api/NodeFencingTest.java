@@ -125,10 +125,10 @@ class NodeFencingTest {
         assertThat(status.getWait().getNode()).isEqualTo("nodes/n1");
         assertThat(status.getWait().getTakeover()).isEqualTo(SafetyPolicy.Takeover.TAKEOVER_LEASE_AND_FENCE);
         assertThat(status.getWait().hasSince()).isTrue();
-        assertThat(status.getFailure().getMessage()).contains("n2 tries it with ipmi, attempt 1");
+        assertThat(status.getFailure().getMessage()).contains("n2 is fencing it with ipmi, attempt 1");
         assertThat(status.getFailure().getSuggestions(0).getCommand()).isEqualTo("fci node confirm-down n1");
         assertThat(n1().getStatus().getState()).isEqualTo(NodeStatus.State.STATE_FENCING);
-        assertThat(n1().getStatus().getDownReason()).contains("not heard for 412 ms");
+        assertThat(n1().getStatus().getDownReason()).contains("no heartbeat received for 412 ms");
     }
 
     @Test
@@ -162,7 +162,7 @@ class NodeFencingTest {
                 .getOperation();
         assertThat(begun.getKind()).isEqualTo(Operation.Kind.KIND_FENCE);
         assertThat(begun.getTargetsList()).containsExactly("nodes/n1");
-        assertThat(begun.getMessage()).isEqualTo("node n1 is to be turned off: smoke");
+        assertThat(begun.getMessage()).isEqualTo("fencing of node n1 is requested: smoke");
         assertThat(nodes.fenceNode(FenceNodeRequest.newBuilder().setName("n1").build()).getOperation().getName())
                 .as("asked twice, done once").isEqualTo(begun.getName());
     }

@@ -3,6 +3,7 @@ package io.fci.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.cluster.leader.Timekeeper;
+import io.fci.core.wording.Wording;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.node.GuardVoice;
 import io.fci.time.SystemClock;
@@ -33,7 +34,7 @@ class GuardNewsTest {
             long pid = station.hands.pid("orders", "web").orElseThrow();
             news.exited("orders", station.owner().epoch(), "web", pid, status, signal);
             station.await("the log knows", () -> station.resource("web").failure().isPresent());
-            return station.resource("web").failure().orElseThrow();
+            return station.resource("web").failure().map(Wording::of).orElseThrow();
         }
     }
 }

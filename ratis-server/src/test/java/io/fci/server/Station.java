@@ -9,6 +9,7 @@ import io.fci.core.Beginning;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -47,7 +48,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /// Node n1 of three, wired as the daemon is, over a log in memory and a guard without a machine. Time stands still until
 /// the test moves it.
@@ -92,8 +92,7 @@ public final class Station implements AutoCloseable {
         // It has listened for a while.
         clock.advance(2_000);
         life = new NodeLife(N1, journal, hands, clock, () -> List.of("10.77.0.0/24"),
-                () -> Stream.concat(monitor.notable().stream(),
-                        monitor.overlooked().stream()).toList(),
+                monitor::notable, () -> new Conditions(monitor.overlooked(), List.of()),
                 new NodeLife.Surroundings(() -> true,
                         incarnation -> losses.endedMillis(N1, incarnation), OptionalLong.empty()),
                 faults::add);

@@ -171,7 +171,7 @@ class PostgresIT {
             disk.awaitRelease(before.owner());
             Measured.millis("cut off, until the file system is unmounted", (System.nanoTime() - cut) / 1e6);
             eventually("it is said what it waits for", LIMIT, () -> lab.fci("status").orFail().out(),
-                    said -> said.contains(before.owner() + " may still run it and has to be turned off"));
+                    said -> said.contains(before.owner() + " may still run it and must be fenced"));
             assertThat(mounts.firstAfter(cut)).isEmpty();
         } finally {
             power.answers(true);

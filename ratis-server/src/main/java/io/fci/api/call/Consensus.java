@@ -7,6 +7,7 @@ import io.fci.consensus.NotDecided;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Quota;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.QuotaUsage;
 import io.fci.v1.ReadOptions;
@@ -59,7 +60,8 @@ public final class Consensus {
         var header = streamHeader(revision).setQuota(QuotaUsage.newBuilder()
                 .setUsedBytes(used.bytes()).setMaxBytes(Quota.LIMIT.bytes())
                 .setUsedValues(used.values()).setMaxValues(Quota.LIMIT.values()));
-        Quota.warning(used).ifPresent(text -> header.addNoticesBuilder().setReason(Quota.NEARLY_FULL).setMessage(text));
+        Quota.warning(used).map(Wording::of)
+                .ifPresent(text -> header.addNoticesBuilder().setReason(Quota.NEARLY_FULL).setMessage(text));
         return header.build();
     }
 

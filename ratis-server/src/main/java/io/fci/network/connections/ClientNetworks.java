@@ -95,6 +95,11 @@ public final class ClientNetworks implements AutoCloseable {
         return networks.stream().filter(network -> !excluded.contains(network)).toList();
     }
 
+    /// The networks that this node is cut off from although their links are up.
+    public List<String> isolated() {
+        return with(Verdict.CUT_OFF).stream().sorted().toList();
+    }
+
     public List<String> concerns() {
         return Stream.concat(named(with(Verdict.CUT_OFF)).map(Isolation::concern),
                 named(with(Verdict.SILENT)).map(networks -> "no other node and no router answers in " + networks

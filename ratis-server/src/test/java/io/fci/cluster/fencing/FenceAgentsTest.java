@@ -64,7 +64,7 @@ class FenceAgentsTest {
                 "status n1", "status n1");
         var liar = AgentScripts.device("fence_liar", 30_000);
         assertThatThrownBy(() -> devices().turnOff(order(good, liar), members.n1(), () -> true))
-                .hasMessage("device ipmi: off was reported to be done, but status says that n1 is on");
+                .hasMessage("device ipmi: the off action succeeded, but the status action reports that n1 is on");
     }
 
     @Test
@@ -151,7 +151,7 @@ class FenceAgentsTest {
         scripts.write("fence_good", AgentScripts.GOOD);
         assertThatThrownBy(
                 () -> devices().turnOff(order(AgentScripts.device("fence_good", 30_000)), members.n1(), () -> false))
-                .hasMessageContaining("does not stand any more");
+                .hasMessageContaining("is no longer current");
         assertThat(scripts.asked()).doesNotContain("off n1");
     }
 
@@ -176,7 +176,7 @@ class FenceAgentsTest {
         devices().turnOff(order(device), members.n1(), () -> true);
         members.tested(device, Optional.of("no route to host"));
         assertThatThrownBy(() -> devices().turnOff(order(device), members.n1(), () -> true)).hasMessage(
-                "device ipmi: its plug is off, and nobody has seen it on: that it is the plug of n1 is not known");
+                "device ipmi: its plug is off and has never been seen on, so it may not be the plug of n1");
         Files.writeString(scripts.directory.resolve("power"), "on\n");
         devices().turnOff(order(device), members.n1(), () -> true);
         assertThat(members.seenOn).containsExactly(device);
@@ -189,7 +189,8 @@ class FenceAgentsTest {
         var device = AgentScripts.device("fence_good", 30_000);
         assertThatThrownBy(() -> devices().turnOff(order(device), members.n1(), () -> true))
                 .hasMessage(
-                        "everything is off, and n1 is still heard: another machine was turned off, or n1 has power from"
+                        "all devices report off, but n1 still sends heartbeats: another machine was powered off,"
+                                + " or n1 has power from"
                                 + " elsewhere");
         var patient = new Switch(scripts.agents(), Duration.ofMillis(10), Duration.ofSeconds(30));
         var death = Thread.ofVirtual().start(() -> members.lose(Members.N1));

@@ -15,6 +15,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Takeover;
+import io.fci.core.wording.Wording;
 import io.fci.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,8 +88,8 @@ class FencerTest {
         until("the group has its next owner", () -> group().owner().isPresent());
         assertThat(scripts.power()).isEqualTo("off");
         assertThat(group().owner().orElseThrow().node()).isEqualTo(Members.N2);
-        assertThat(((Life.Down) members.node(Members.N1).life()).why())
-                .contains("turned off by n2 with ipmi");
+        assertThat(Wording.of(((Life.Down) members.node(Members.N1).life()).why()))
+                .contains("powered off by n2 with ipmi");
     }
 
     @Test
@@ -97,8 +98,8 @@ class FencerTest {
         configure("fence_liar");
         members.lose(Members.N1);
         until("the lie is in the log", () -> job().flatMap(Fencing.Job::failure).isPresent());
-        assertThat(job().orElseThrow().failure()).hasValue(
-                "device ipmi: off was reported to be done, but status says that n1 is on");
+        assertThat(job().orElseThrow().failure().map(Wording::of)).hasValue(
+                "device ipmi: the off action succeeded, but the status action reports that n1 is on");
         assertThat(group().waiting()).isPresent();
     }
 
@@ -109,7 +110,7 @@ class FencerTest {
         configure("fence_port");
         members.lose(Members.N1);
         until("it is in the log", () -> job().flatMap(Fencing.Job::failure).isPresent());
-        assertThat(job().orElseThrow().failure())
+        assertThat(job().orElseThrow().failure().map(Wording::of))
                 .hasValue("device ipmi: the agent fence_port only cuts a machine off from"
                         + " something and leaves it running; give a device that turns it off");
         assertThat(group().waiting()).isPresent();
@@ -148,7 +149,7 @@ class FencerTest {
         until("n3 is off", () -> scripts.asked().contains("off n3"));
         members.lose(Members.N3);
         until("that is in the log",
-                () -> ((Life.Down) members.node(Members.N3).life()).why().contains("turned off by n2"));
+                () -> Wording.of(((Life.Down) members.node(Members.N3).life()).why()).contains("powered off by n2"));
         assertThat(scripts.asked()).doesNotContain("off n1");
         assertThat(group().waiting()).isPresent();
     }

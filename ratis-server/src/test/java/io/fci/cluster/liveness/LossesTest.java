@@ -149,7 +149,7 @@ class LossesTest {
         answers(N2);
         losses.silent("n1", acceptor(N1), "n3", station.incarnation(N3), Duration.ofSeconds(38));
         losses.dead("n1", station.incarnation());
-        assertThat(told()).containsExactly("n3: not heard for 38 s by n1");
+        assertThat(told()).containsExactly("n3: no heartbeat received for 38 s by n1");
         assertThat(station.journal.state().node(N3).orElseThrow().quiet()).isPresent();
         assertThat(lost()).extracting(Command.NodeLost::node).containsExactly(N1);
     }

@@ -2,11 +2,11 @@ package io.fci.network.arp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.core.state.Event;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourcePolicy.OnFailure;
 import io.fci.core.state.ResourceState.Phase;
+import io.fci.core.wording.Wording;
 import io.fci.server.Station;
 import java.util.List;
 import java.util.OptionalLong;
@@ -59,8 +59,8 @@ class RivalsTest {
             station.pass(100);
             return station.group().resource(new ResourceName("ip")).phase() == Phase.ONLINE;
         });
-        assertThat(station.journal.state().events().values()).extracting(Event::message).contains(
-                "the failures of orders/ip are forgotten, its budgets are full, and what was given up is tried again:"
+        assertThat(station.journal.state().events().values().stream().map(Wording::of)).contains(
+                "the failures of orders/ip are cleared, and its failed resources are retried:"
                         + " no other host has 10.77.0.50 any more");
     }
 }

@@ -8,6 +8,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import io.fci.server.Station;
 import io.fci.transport.guard.Seen;
 import java.net.InetAddress;
@@ -97,7 +98,7 @@ class SightsTest {
         sees.put(Station.N2, RIGHT);
         sees.put(Station.N3, new Seen(Optional.of(HERE), Optional.of(HERE)));
         station.up().create();
-        assertThat(awaitEvent("ADDRESS_SEEN").message())
+        assertThat(Wording.of(awaitEvent("ADDRESS_SEEN")))
                 .startsWith("n2, n3 see ip of orders on n1 (" + HERE + ")")
                 .endsWith(" after it came online");
         assertThat(announced()).isZero();
@@ -118,7 +119,7 @@ class SightsTest {
             return announced() >= 2;
         });
         sees.put(Station.N2, RIGHT);
-        assertThat(awaitEvent("ADDRESS_SEEN").message()).startsWith("n2, n3 see ip");
+        assertThat(Wording.of(awaitEvent("ADDRESS_SEEN"))).startsWith("n2, n3 see ip");
         assertThat(event("ADDRESS_SEEN_ELSEWHERE")).isEmpty();
     }
 
@@ -127,7 +128,7 @@ class SightsTest {
         sees.put(Station.N2, new Seen(Optional.of(HERE), Optional.of("02:00:00:00:00:09")));
         sees.put(Station.N3, RIGHT);
         station.up().create();
-        assertThat(awaitEvent("ADDRESS_SEEN_ELSEWHERE").message())
+        assertThat(Wording.of(awaitEvent("ADDRESS_SEEN_ELSEWHERE")))
                 .contains(": n2 remembers it at 02:00:00:00:00:09; seen there by n3");
         assertThat(announced()).isEqualTo(5);
     }
