@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <artifactId>fci-guard</artifactId>
   <!-- Nothing at run time but the JDK: what keeps a node's lease must not depend on anybody's release. -->
   <dependencies>

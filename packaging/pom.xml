@@ -1,12 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <artifactId>fci-packaging</artifactId>
   <packaging>pom</packaging>
   <!-- Lays out the three programs in dist/, from which scripts/lib/package builds the packages. -->
   <properties>
     <dist>${project.basedir}/../dist</dist>
+    <jars>${project.build.directory}/jars</jars>
   </properties>
   <dependencies>
     <dependency><groupId>io.fci</groupId><artifactId>fci-guard</artifactId><scope>runtime</scope></dependency>
@@ -23,6 +24,13 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration><includeScope>runtime</includeScope><outputDirectory>${dist}/lib</outputDirectory></configuration>
           </execution>
+          <execution>
+            <!-- The origin of each jar in dist/lib: for removing stale jars, and for the third-party notices. -->
+            <id>jars</id>
+            <phase>package</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><includeScope>runtime</includeScope><outputFile>${jars}</outputFile></configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -35,7 +43,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>sh</executable>
-              <arguments><argument>layout</argument><argument>${dist}</argument><argument>${project.version}</argument></arguments>
+              <arguments><argument>layout</argument><argument>${dist}</argument><argument>${project.version}</argument><argument>${jars}</argument></arguments>
             </configuration>
           </execution>
         </executions>
@@ -46,4 +54,32 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Fetches the man page generator for "scripts/dev package". It is not shipped. -->
+    <profile>
+      <id>man-pages</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>man-page-generator</id>
+                <phase>package</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version></artifactItem>
+                  </artifactItems>
+                  <stripVersion>true</stripVersion>
+                  <overWriteReleases>true</overWriteReleases>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

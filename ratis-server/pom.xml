@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>0.1.0</version></parent>
+  <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <!-- Not 'ratis-server': Apache's jar of that name lies in the same lib/. -->
   <artifactId>fci-server</artifactId>
   <properties><test.picked>false</test.picked></properties>

@@ -19,7 +19,9 @@ final class VersionCommand implements Callable<Integer>, IVersionProvider {
     @Override
     public String[] getVersion() {
         var version = Fci.class.getPackage().getImplementationVersion();
-        return new String[]{"fci " + (version == null ? "development build" : version)};
+        // Set by the start script.
+        var commit = System.getProperty("fci.commit", "unknown");
+        return new String[]{"fci " + (version == null ? "development build" : version) + " (" + commit + ")"};
     }
 
     @Override

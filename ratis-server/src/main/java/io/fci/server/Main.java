@@ -1,5 +1,6 @@
 package io.fci.server;
 
+import io.fci.config.BuildInfo;
 import io.fci.config.GuardSettings;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeFile;
@@ -8,27 +9,52 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/// `fcid --config FILE` runs the daemon until it is told to end; `fcid --guard-settings --config FILE` checks the node file
-/// and prints what the guard needs of it; `fcid --check [--config FILE]` lists what would prevent a start;
-/// `fcid --new-id` prints a new cluster id;
-/// `fcid --stop-time --config FILE` prints after how many seconds a node that is told to end has ended at the latest;
-/// `fcid --warm-up --config FILE` serves
-/// until its input ends, so that a build can record which classes a daemon needs. Whatever is wrong is one sentence on
-/// stderr. Exit codes: 64 wrong arguments, 78 wrong node file, 69 something the node needs is not to be had, 70 the replica
-/// had to stop, 75 start it again: a newer daemon of this node has its guard, or it had lost its log, has caught up, and votes
-/// only in its next process.
+/// The entry point of `fcid`; [#HELP] describes its arguments and exit codes. The build also uses
+/// `fcid --warm-up --config FILE`, which runs until its input is closed, to record the classes that a daemon needs.
 public final class Main {
     private static final int USAGE = 64;
     private static final int UNAVAILABLE = 69;
     private static final int CONFIG = 78;
     private static final String DEFAULT_FILE = "/etc/fci/node.yaml";
-    private static final String SYNOPSIS = "usage: fcid [--guard-settings | --check | --stop-time | --warm-up]"
-            + " --config FILE, fcid --check, or fcid --new-id";
+    private static final String SYNOPSIS = "usage: fcid [--check | --stop-time | --guard-settings] --config FILE;"
+            + " see fcid --help";
+    private static final String HELP = """
+            Usage: fcid [--check | --stop-time | --guard-settings] --config FILE
+                   fcid --check | --new-id | --version | --help
+
+            The FCI node daemon. Start a node with "systemctl start fci" or with fci-node,
+            which run fcid under the guard.
+
+            Options:
+              --config FILE      The node's configuration file.
+              --check            Validate the configuration, keys and certificates, and exit.
+                                 Reads /etc/fci/node.yaml unless --config is given.
+              --new-id           Print a new cluster ID.
+              --stop-time        Print how many seconds a graceful shutdown may take.
+              --guard-settings   Print the settings that fci-node passes to the guard.
+              -V, --version      Print the version and commit.
+              -h, --help         Print this help.
+
+            Exit codes:
+              64  invalid arguments
+              69  a required port, file or directory is unavailable
+              70  the Raft replica had to stop
+              75  restart needed: a newer daemon took over, or the node recovered its log
+              78  invalid configuration
+            """;
 
     private Main() {}
 
     public static void main(String[] args) throws InterruptedException {
         var arguments = List.of(args);
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            System.out.print(HELP);
+            return;
+        }
+        if (arguments.contains("--version") || arguments.contains("-V")) {
+            System.out.println("fcid " + BuildInfo.versionAndCommit());
+            return;
+        }
         if (arguments.equals(List.of("--new-id"))) {
             System.out.println(UUID.randomUUID());
             return;
@@ -50,7 +76,7 @@ public final class Main {
             case "--check" -> check(file);
             case "--guard-settings" -> System.out.print(GuardSettings.of(read(file), daemonCommand(file)));
             case "--stop-time" -> System.out.println(read(file).endSeconds());
-            default -> leave(USAGE, "fcid does not know the argument '" + rest.getFirst() + "'; " + SYNOPSIS);
+            default -> leave(USAGE, "unknown argument '" + rest.getFirst() + "'; " + SYNOPSIS);
         }
     }
 
@@ -77,7 +103,7 @@ public final class Main {
     private static List<String> daemonCommand(Path file) {
         var home = System.getProperty("fci.home");
         if (home == null) {
-            leave(USAGE, "start fcid by the program in bin/, which says where it is installed (fci.home)");
+            leave(USAGE, "the system property fci.home is not set; start the daemon with bin/fcid");
         }
         return List.of(Path.of(home, "bin", "fcid").normalize().toString(), "--config", file.toString());
     }
