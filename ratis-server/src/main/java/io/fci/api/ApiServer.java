@@ -15,11 +15,13 @@ import io.fci.api.service.HistoryCalls;
 import io.fci.api.service.HoldCalls;
 import io.fci.api.service.InstanceCalls;
 import io.fci.api.service.NodeCalls;
+import io.fci.api.service.NodeVersions;
 import io.fci.api.service.OperationCalls;
 import io.fci.api.service.OutputCalls;
 import io.fci.api.service.OwnLease;
 import io.fci.api.service.ResourceCalls;
 import io.fci.api.service.ResourceTypes;
+import io.fci.api.service.VersionCalls;
 import io.fci.api.validation.AddressProbe;
 import io.fci.api.validation.FencingCheck;
 import io.fci.api.validation.LackProbe;
@@ -29,10 +31,12 @@ import io.fci.api.validation.SiteChecks;
 import io.fci.api.validation.WireCheck;
 import io.fci.api.watch.Feed;
 import io.fci.api.watch.WatchCalls;
+import io.fci.config.BuildInfo;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal;
 import io.fci.resource.logs.Outputs;
 import io.fci.resource.ocf.AgentsOfNodes;
+import io.fci.transport.PeerChannels;
 import io.fci.transport.tls.Credentials;
 import io.fci.transport.tls.NodeCertificates;
 import io.fci.v1.OptionsProto;
@@ -51,23 +55,29 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// The listening end of the API on one node. Started once its journal is there, stopped before the journal is closed.
 public final class ApiServer implements AutoCloseable {
     private static final int MOST_HEADER_BYTES = 8 << 10;
     private static final int MOST_CALLS_PER_CONNECTION = 100;
+    /// Well below the two seconds after which a client abandons an attempt.
+    private static final Duration MAX_VERSION_WAIT = Duration.ofMillis(500);
 
     private final Server server;
     private final Feed feed;
     private final Health health;
     private final OutputCalls output;
+    private final NodeVersions versions;
     private final ExecutorService calls;
 
-    private ApiServer(Server server, Feed feed, Health health, OutputCalls output, ExecutorService calls) {
+    private ApiServer(Server server, Feed feed, Health health, OutputCalls output, NodeVersions versions,
+            ExecutorService calls) {
         this.server = server;
         this.feed = feed;
         this.health = health;
         this.output = output;
+        this.versions = versions;
         this.calls = calls;
     }
 
@@ -93,6 +103,11 @@ public final class ApiServer implements AutoCloseable {
         var feed = new Feed(consensus);
         var health = new Health(consensus);
         var output = new OutputCalls(consensus, outputs);
+        var version = BuildInfo.version().orElse("");
+        var addresses = config.nodes().keySet().stream()
+                .collect(Collectors.toMap(node -> node, node -> config.addressesOf(node).api()));
+        var versions = new NodeVersions(clusterId, config.node(), version, addresses,
+                new PeerChannels(Credentials.forPeers(credentials)), MAX_VERSION_WAIT);
         var calls = Executors.newVirtualThreadPerTaskExecutor();
         var builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(config.address(), config.ports().api()))
@@ -116,7 +131,7 @@ public final class ApiServer implements AutoCloseable {
                 new SiteChecks(new ServedZone(config.clusterName(), config.dns().zone(),
                         config.dns().update().map(NodeConfig.DnsUpdate::zone)),
                         new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe), lacks)),
-                new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing),
+                new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing, versions),
                 new InstanceCalls(answers, consensus, config.node(), lease), new OperationCalls(answers, consensus),
                 new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),
                 new HistoryCalls(answers, consensus),
@@ -124,10 +139,11 @@ public final class ApiServer implements AutoCloseable {
                 new WatchCalls(feed), output)
                 .forEach(service -> builder.addService(withRoles(service.bindService())));
         builder.addService(health.service()).addService(ProtoReflectionServiceV1.newInstance());
+        builder.addService(new VersionCalls(clusterId, version));
         more.forEach(builder::addService);
         try {
             var server = builder.build().start();
-            return new ApiServer(server, feed, health, output, calls);
+            return new ApiServer(server, feed, health, output, versions, calls);
         } catch (IOException e) {
             health.close();
             feed.close();
@@ -158,6 +174,7 @@ public final class ApiServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         calls.shutdownNow();
+        versions.close();
     }
 
     /// The node file was checked for it already. Here is where it would hurt.

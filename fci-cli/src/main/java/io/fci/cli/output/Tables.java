@@ -23,18 +23,31 @@ public final class Tables {
 
     public static List<String> nodes(String indent, List<Node> nodes, String leader) {
         var table = new Table(indent, "NODES", "STATE", "SINCE", "GROUPS", "NOTE");
+        nodes.forEach(node -> table.row(cells(node, leader).toArray(String[]::new)));
+        return table.lines();
+    }
+
+    /// VERSION follows the free text of NOTE, so that the older columns keep their positions. It is always one word.
+    public static List<String> nodesWithVersions(List<Node> nodes) {
+        var table = new Table("", "NODES", "STATE", "SINCE", "GROUPS", "NOTE", "VERSION");
         for (var node : nodes) {
-            var status = node.getStatus();
-            var leads = node.getName().equals(leader) || leader.isEmpty() && status.getLeader();
-            var held = status.hasMaintenance() ? Words.of("maintenance", status.getMaintenance()) : "";
-            var notes = Stream.of(Stream.of(status.getDownReason()), drain(node).stream(), Stream.of(held),
-                    status.getConcernsList().stream()).flatMap(s -> s);
-            var note = notes.filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
-            table.row(ShortNames.of(node.getName()) + (leads ? " *" : ""), Words.of(node),
-                    status.hasSince() ? since(status.getSince()) : "", Integer.toString(status.getOwnedGroupsCount()),
-                    note);
+            var version = node.getStatus().getVersion();
+            table.row(Stream.concat(cells(node, ""), Stream.of(version.isEmpty() ? "unknown" : version))
+                    .toArray(String[]::new));
         }
         return table.lines();
+    }
+
+    private static Stream<String> cells(Node node, String leader) {
+        var status = node.getStatus();
+        var leads = node.getName().equals(leader) || leader.isEmpty() && status.getLeader();
+        var held = status.hasMaintenance() ? Words.of("maintenance", status.getMaintenance()) : "";
+        var notes = Stream.of(Stream.of(status.getDownReason()), drain(node).stream(), Stream.of(held),
+                status.getConcernsList().stream()).flatMap(s -> s);
+        var note = notes.filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
+        return Stream.of(ShortNames.of(node.getName()) + (leads ? " *" : ""), Words.of(node),
+                status.hasSince() ? since(status.getSince()) : "", Integer.toString(status.getOwnedGroupsCount()),
+                note);
     }
 
     private static Optional<String> drain(Node node) {
@@ -49,7 +62,7 @@ public final class Tables {
 
     /// With what the nodes' guards count, as far as the node that answered knows it.
     public static List<String> nodesWithLeases(List<Node> nodes) {
-        var lines = new ArrayList<>(nodes("", nodes, ""));
+        var lines = new ArrayList<>(nodesWithVersions(nodes));
         for (var node : nodes) {
             if (node.getStatus().hasLease()) {
                 lines.add("");

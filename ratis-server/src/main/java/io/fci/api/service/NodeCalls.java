@@ -54,21 +54,24 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final OwnLease lease;
     private final Mutations mutations;
     private final FencingCheck fencing;
+    private final NodeVersions versions;
 
     /// @param self the node that answers
     public NodeCalls(UnaryCalls answers, Consensus consensus, NodeName self, OwnLease lease, Mutations mutations,
-            FencingCheck fencing) {
+            FencingCheck fencing, NodeVersions versions) {
         this.answers = answers;
         this.consensus = consensus;
         this.self = self;
         this.lease = lease;
         this.mutations = mutations;
         this.fencing = fencing;
+        this.versions = versions;
     }
 
     /// With what only the node itself knows, when it is this one.
-    private io.fci.v1.Node write(State state, Node node, Optional<NodeName> leader) {
+    private io.fci.v1.Node write(State state, Node node, Optional<NodeName> leader, String version) {
         var written = NodeWriter.write(state, node, leader).toBuilder();
+        written.getStatusBuilder().setVersion(version);
         if (node.name().equals(self)) {
             lease.health().ifPresent(health -> written.getStatusBuilder().setLease(LeaseStatuses.of(health)));
         }
@@ -83,7 +86,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             var node = find(state, name);
             return GetNodeResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
-                    .setNode(write(state, node, consensus.leader()))
+                    .setNode(write(state, node, consensus.leader(), versions.of(List.of(node)).get(name)))
                     .build();
         });
     }
@@ -107,7 +110,8 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                     .setHeader(consensus.header(state.revision()))
                     .setNextPageToken(page.nextToken());
             var leader = consensus.leader();
-            page.items().forEach(node -> response.addNodes(write(state, node, leader)));
+            var known = versions.of(page.items());
+            page.items().forEach(node -> response.addNodes(write(state, node, leader, known.get(node.name()))));
             return response.build();
         });
     }

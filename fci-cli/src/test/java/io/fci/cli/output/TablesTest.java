@@ -1,0 +1,22 @@
+package io.fci.cli.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.v1.Node;
+import io.fci.v1.NodeStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TablesTest {
+    @Test
+    void theVersionIsTheLastWordOfEachRow() {
+        var up = NodeStatus.newBuilder().setState(NodeStatus.State.STATE_UP);
+        var nodes = List.of(Node.newBuilder().setName("n1").setStatus(up.clone().setVersion("0.2.0")).build(),
+                Node.newBuilder().setName("n2").setStatus(up.clone().addConcerns("slow disk")).build());
+
+        assertThat(Tables.nodesWithVersions(nodes)).containsExactly(
+                "NODES  STATE  SINCE  GROUPS  NOTE       VERSION",
+                "n1     up     -      0       -          0.2.0",
+                "n2     up     -      0       slow disk  unknown");
+    }
+}
