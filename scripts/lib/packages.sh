@@ -26,10 +26,12 @@ need() {
   rm -f "$log"
 }
 
+jvm_directory=/usr/lib/jvm
+
 # Prints the home of a JDK 25 or newer.
 jdk25() {
   local home version
-  for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+  for home in "${JAVA_HOME:-}" "$jvm_directory"/*; do
     version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release" 2> /dev/null) || continue
     if [ "${version:-0}" -ge 25 ] && [ -x "$home/bin/javac" ]; then
       echo "$home"
@@ -39,12 +41,53 @@ jdk25() {
   return 1
 }
 
+# Prints the command that installs a JDK 25 from the repositories that this machine already uses, if they have one.
+jdk_install_command() {
+  local package
+  if command -v apt-get > /dev/null; then
+    for package in openjdk-25-jdk-headless temurin-25-jdk; do
+      case $(LC_ALL=C apt-cache policy "$package" 2> /dev/null) in
+        *'Candidate: '[0-9]*) echo "apt-get install -y --no-install-recommends $package" && return ;;
+      esac
+    done
+  elif command -v dnf > /dev/null; then
+    for package in java-25-openjdk-devel temurin-25-jdk java-25-amazon-corretto-devel; do
+      ! dnf -q info "$package" < /dev/null > /dev/null 2>&1 || { echo "dnf install -y $package" && return; }
+    done
+  fi
+  return 1
+}
+
+# Installs a JDK 25 as root. Otherwise, or if no package is available, prints the commands to run and fails.
+install_jdk() {
+  local install output sudo='sudo ' architecture
+  [ "$(id -u)" != 0 ] || sudo=
+  # The package lists may be missing or out of date.
+  if ! install=$(jdk_install_command) && [ -z "$sudo" ] && command -v apt-get > /dev/null; then
+    apt-get update < /dev/null > /dev/null || echo "${0##*/}: apt-get update failed" >&2
+    install=$(jdk_install_command) || install=
+  fi
+  if [ -n "$install" ] && [ -n "$sudo" ]; then
+    printf '%s: FCI needs JDK 25 or newer. Install it, then try again:\n  sudo %s\n' "${0##*/}" "$install" >&2
+    return 1
+  elif [ -n "$install" ]; then
+    echo "installing ${install##* }"
+    ! output=$(DEBIAN_FRONTEND=noninteractive $install 2>&1 < /dev/null) || ! jdk25 > /dev/null || return 0
+    echo "${0##*/}: '$install' did not install a JDK 25 under $jvm_directory:" >&2
+    tail -n 5 <<< "$output" >&2
+  else
+    echo "${0##*/}: FCI needs JDK 25 or newer, and no package of it was found in this machine's repositories." >&2
+  fi
+  architecture=$(uname -m)
+  printf '%s\n' "Set JAVA_HOME to such a JDK, or install Eclipse Temurin with these commands, then try again:" \
+    "  curl -fL -o jdk25.tar.gz https://api.adoptium.net/v3/binary/latest/25/ga/linux/${architecture/x86_64/x64}/jdk/hotspot/normal/eclipse" \
+    "  ${sudo}mkdir -p $jvm_directory" \
+    "  ${sudo}tar --no-same-owner -xzf jdk25.tar.gz -C $jvm_directory" >&2
+  return 1
+}
+
 # What the build needs. Maven itself may run on an older Java than the one it compiles for.
 need_build() {
-  if ! jdk25 > /dev/null; then
-    echo "${0##*/}: FCI needs a JDK 25 or newer, which Debian 12 does not have as a package; unpack one under /usr/lib/jvm" \
-      "(for instance Temurin from https://adoptium.net) or set JAVA_HOME to it" >&2
-    return 1
-  fi
+  jdk25 > /dev/null || install_jdk || return 1
   need mvn:maven python3:python3
 }
