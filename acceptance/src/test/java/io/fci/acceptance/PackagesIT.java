@@ -58,6 +58,34 @@ class PackagesIT {
 
     @Test
     @Order(2)
+    void thePackageNamesItsVersionAndCarriesItsDocumentation() {
+        var release = release();
+        assertThat(on("n1", "fci --version; fci version; fcid --version").orFail().out().lines())
+                .containsExactly("fci " + release, "fci " + release, "fcid " + release);
+        assertThat(on("n1", "fcid --help").orFail().out()).contains("--check");
+        assertThat(on("n1", "cd / && md5sum --quiet -c var/lib/dpkg/info/fci.md5sums").orFail().out()).isEmpty();
+        assertThat(on("n1", "cd /usr/share/man && zcat man1/fci.1.gz man1/fci-move.1.gz man8/fcid.8.gz").orFail().out())
+                .contains(".TH \"FCI\" \"1\"", "MOVE\" \"1\"", ".TH \"FCID\" \"8\"");
+        on("n1", "bash -c '. /usr/share/bash-completion/completions/fci && complete -p fci'").orFail();
+        assertThat(on("n1", "cat /usr/share/doc/fci/CHANGELOG.md").orFail().out()).contains("## " + version());
+        var libraries = on("n1", "cd /usr/lib/fci/lib && ls *.jar | grep -v ^fci-").orFail().out().lines().toList();
+        assertThat(libraries).noneMatch(jar -> jar.contains("codegen"));
+        assertThat(on("n1", "cat /usr/share/doc/fci/THIRD-PARTY-NOTICES").orFail().out()).contains(libraries)
+                .contains("OpenJDK");
+    }
+
+    private String version() {
+        return on("n1", "dpkg-query -W -f '${Version}' fci").orFail().out();
+    }
+
+    /// The version and the commit, as the package's metadata gives them.
+    private String release() {
+        return version() + " (" + on("n1", "dpkg -s fci | sed -n 's/^ Built from commit \\(.*\\)\\.$/\\1/p'").orFail()
+                .out().strip() + ")";
+    }
+
+    @Test
+    @Order(3)
     void theExampleWithThreeAddressesIsACluster() {
         machines.cluster();
         on("n1", "fci create web --ip 10.77.0.50/24 --name web.fci.example"
@@ -69,10 +97,13 @@ class PackagesIT {
                 .strip())
                 .as("processes are below the unit's control group").isNotEqualTo("0");
         assertThat(groups).contains("fci.service");
+        var suffix = " " + version();
+        eventually("every node shows its version", LIMIT, () -> on("n1", "fci get nodes").out(),
+                nodes -> nodes.lines().filter(line -> line.endsWith(suffix)).count() == NODES.size());
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void aStoppedUnitGivesItsProcessesTheTimeOfTheNodeFileAndNotThatOfTheUnit() throws IOException {
         Files.writeString(DebianMachines.PACKAGES.resolve("db"), """
                 trap 'sleep 4; echo written; exit 0' TERM
@@ -92,7 +123,7 @@ class PackagesIT {
 
     /// When systemd-networkd configures an interface it takes away every address that it did not set itself.
     @Test
-    @Order(4)
+    @Order(5)
     void aNetworkServiceThatConfiguresAnInterfaceAnewRestartsNothing() {
         var node = machines.owner("n1", "web");
         var number = NODES.indexOf(node) + 11;
@@ -113,7 +144,7 @@ class PackagesIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void aCrashedMachinesInstanceGoesOnElsewhere() {
         var crashed = machines.owner("n1", "web");
         machines.powerOff(crashed);
@@ -123,7 +154,7 @@ class PackagesIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void aKilledLauncherIsStartedAgainAtOnceAndForEver() {
         var node = NODES.stream().filter(each -> on(each, "true").code() == 0).findFirst().orElseThrow();
         for (int i = 0; i < 7; i++) {
@@ -133,6 +164,21 @@ class PackagesIT {
                     now -> !now.equals("0") && !now.equals(killed));
         }
         answers();
+    }
+
+    @Test
+    @Order(8)
+    void aReinstalledNodeRunsAgainAndAPurgeListsWhatRemains() {
+        var node = NODES.stream().filter(each -> on(each, "true").code() == 0).findFirst().orElseThrow();
+        on(node, "dpkg --remove fci").orFail();
+        assertThat(launcher(node)).isEqualTo("0");
+        on(node, "dpkg --force-unsafe-io -i /packages/fci.deb").orFail();
+        on(node, "systemctl is-enabled fci && systemctl is-active fci").orFail();
+        answers();
+
+        assertThat(on(node, "dpkg --purge fci").orFail().out()).contains("These remain", "/etc/fci", "user");
+        on(node, "test -e /etc/fci/node.yaml && test ! -e /var/lib/fci").orFail();
+        assertThat(on(node, "find /etc/systemd/system -name 'fci*'").orFail().out()).isEmpty();
     }
 
     private String launcher(String node) {
