@@ -4,7 +4,13 @@ modules:
 lint:
   use: [STANDARD, COMMENTS]
   ignore_only:
-    # Log entries and snapshots are ours alone and say what they are by their names.
+    # The private format of log entries and peer requests needs no reference documentation, and its released names
+    # cannot change.
     COMMENTS: [src/main/proto/fci/journal]
+    ENUM_VALUE_PREFIX: [src/main/proto/fci/journal]
+    ENUM_ZERO_VALUE_SUFFIX: [src/main/proto/fci/journal]
+    RPC_REQUEST_STANDARD_NAME: [src/main/proto/fci/journal]
+    RPC_RESPONSE_STANDARD_NAME: [src/main/proto/fci/journal]
+    SERVICE_SUFFIX: [src/main/proto/fci/journal]
 breaking:
   use: [FILE]
