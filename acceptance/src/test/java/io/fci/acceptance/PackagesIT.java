@@ -174,7 +174,8 @@ class PackagesIT {
         assertThat(launcher(node)).isEqualTo("0");
         on(node, "dpkg --force-unsafe-io -i /packages/fci.deb").orFail();
         on(node, "systemctl is-enabled fci && systemctl is-active fci").orFail();
-        answers();
+        eventually("the node has rejoined", LIMIT, () -> on(node, "fci status").out(),
+                status -> status.contains("2 of 3 nodes up"));
 
         assertThat(on(node, "dpkg --purge fci").orFail().out()).contains("These remain", "/etc/fci", "user");
         on(node, "test -e /etc/fci/node.yaml && test ! -e /var/lib/fci").orFail();
