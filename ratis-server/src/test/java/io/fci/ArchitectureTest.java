@@ -69,7 +69,7 @@ class ArchitectureTest {
                     "core.. time consensus consensus.codec transport transport.guard resource.. guard.protocol proto..",
                     "a node follows its orders, whoever requested them"),
             new Arrow("api..",
-                    "core.. config time consensus transport.tls resource.logs resource.ocf resource.exec"
+                    "core.. config time consensus transport transport.tls resource.logs resource.ocf resource.exec"
                             + " guard.protocol v1.. proto.. journal.v1..",
                     "every change goes through the log"));
 

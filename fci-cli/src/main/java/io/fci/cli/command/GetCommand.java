@@ -91,7 +91,7 @@ public final class GetCommand implements Callable<Integer> {
     /// Nodes that were asked for by name with what their guards did last.
     private List<String> nodes(List<Node> nodes) {
         if (names.isEmpty()) {
-            return Tables.nodes("", nodes, "");
+            return Tables.nodesWithVersions(nodes);
         }
         var lines = new ArrayList<>(Tables.nodesWithLeases(nodes));
         var teardowns = Tables.teardowns(nodes);
