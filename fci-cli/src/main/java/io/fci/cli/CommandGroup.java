@@ -31,11 +31,7 @@ import picocli.CommandLine.Command;
 
 /// All top-level commands, grouped by task in the order of `fci --help`.
 enum CommandGroup {
-    INSPECT("Inspect"),
-    DEFINE("Define groups"),
-    CONTROL("Control groups"),
-    NODES("Manage nodes"),
-    OTHER("Other");
+    INSPECT("Inspect"), DEFINE("Define groups"), CONTROL("Control groups"), NODES("Manage nodes"), OTHER("Other");
 
     private final String title;
 

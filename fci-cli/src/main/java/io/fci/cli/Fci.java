@@ -25,9 +25,8 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The command itself: what there is to do, and how every failure ends.
-@Command(name = "fci", description = "Manage an FCI high-availability cluster.", synopsisSubcommandLabel = "COMMAND",
-        mixinStandardHelpOptions = true, versionProvider = VersionCommand.class,
-        footer = {"  fci status", "  fci create web --ip 10.77.0.50/24 --unit nginx"})
+@Command(name = "fci", description = "Manage an FCI high-availability cluster.", synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true, versionProvider = VersionCommand.class, footer = {
+        "  fci status", "  fci create web --ip 10.77.0.50/24 --unit nginx"})
 public final class Fci implements Runnable {
     /// Options whose value is a command line.
     private static final Set<String> COMMANDS_OF_OTHERS = Set.of("--process", "--check", "--stop-command");
@@ -158,7 +157,8 @@ public final class Fci implements Runnable {
         int first = args.indexOf(unmatched.getUnmatched().getFirst());
         return first >= 2 && COMMANDS_OF_OTHERS.contains(args.get(first - 2))
                 ? Optional
-                        .of(". Quote a command that contains spaces: " + args.get(first - 2) + " '" + args.get(first - 1) + " "
+                        .of(". Quote a command that contains spaces: " + args.get(first - 2) + " '"
+                                + args.get(first - 1) + " "
                                 + args.get(first) + " ...'")
                 : Optional.empty();
     }

@@ -7,8 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
 /// `fci version`.
-@Command(name = "version", mixinStandardHelpOptions = true, description = "Print the version of fci.",
-        footer = "  fci version")
+@Command(name = "version", mixinStandardHelpOptions = true, description = "Print the version of fci.", footer = "  fci version")
 final class VersionCommand implements Callable<Integer>, IVersionProvider {
     private final Terminal terminal;
 

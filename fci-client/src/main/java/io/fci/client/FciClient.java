@@ -137,7 +137,8 @@ public final class FciClient implements AutoCloseable {
 
         public FciClient build() {
             if (endpoints.isEmpty()) {
-                throw new IllegalArgumentException("no endpoint is configured; give the host:port of at least one node");
+                throw new IllegalArgumentException(
+                        "no endpoint is configured; give the host:port of at least one node");
             }
             if (tls.isPresent() == plaintext) {
                 throw new IllegalArgumentException("give either the TLS files or plaintext, not "

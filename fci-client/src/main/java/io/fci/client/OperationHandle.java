@@ -73,7 +73,8 @@ public final class OperationHandle {
                 var event = watch.next(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
                 if (event.isEmpty()) {
                     throw new WaitTimedOutException(name() + " did not finish within " + atMost.toMillis() / 1_000.0
-                            + " s; it is still running" + watch.trouble().map(t -> " (" + t.getMessage() + ")").orElse(""),
+                            + " s; it is still running"
+                            + watch.trouble().map(t -> " (" + t.getMessage() + ")").orElse(""),
                             latest);
                 }
                 take(event.get()).ifPresent(progress);

@@ -29,7 +29,8 @@ public final class StartFailed extends Exception {
         }
         if (why.contains("assign")) {
             return new StartFailed("the API cannot listen on " + where + ": this machine does not have the address;"
-                    + " correct the address of node " + config.node() + " in the configuration file, or add it to an interface",
+                    + " correct the address of node " + config.node()
+                    + " in the configuration file, or add it to an interface",
                     e);
         }
         return new StartFailed("the API cannot listen on " + where + ": " + why, e);

@@ -88,7 +88,7 @@ final class GuardNews implements GuardEvents {
     public void tornDown(long incarnation, String why, List<Step> steps) {
         LOG.warn("The guard stopped all groups: incarnation={} reason={} steps={}", incarnation, why,
                 steps.stream().map(s -> s.what() + " " + s.took().toNanos() / 1_000 + " us")
-                .collect(Collectors.joining(", ")));
+                        .collect(Collectors.joining(", ")));
         concerned().monitor().leaseLost();
         concerned().losses().tornDown(incarnation, why);
         concerned().life()

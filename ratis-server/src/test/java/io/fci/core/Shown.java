@@ -129,7 +129,8 @@ public final class Shown {
     private static String pauseState(PauseState pauseState) {
         return pauseState.paused().map(paused -> "; paused" + Wording.of(paused.words())
                 + paused.drain().map(drain -> ", drain "
-                + small(drain.status()) + drain.failure().map(why -> ": " + Wording.of(why)).orElse("")).orElse(""))
+                        + small(drain.status()) + drain.failure().map(why -> ": " + Wording.of(why)).orElse(""))
+                        .orElse(""))
                 .orElse("");
     }
 

@@ -47,7 +47,8 @@ class LogLayoutTest {
         var value = "a\n<0>b\r<0>c\0<0>d\033[2K" + (char) 0x2028;
         assertThat(format(true, Level.INFO, "name={}.", value))
                 .isEqualTo("<6>Part: name=a\n<6>  | <0>b\\u000d<0>c\\u0000<0>d\\u001b[2K\\u2028.\n");
-        assertThat(format(false, Level.INFO, "name={}", "a\n2026-01-01 ERROR b")).endsWith("\n  | 2026-01-01 ERROR b\n");
+        assertThat(format(false, Level.INFO, "name={}", "a\n2026-01-01 ERROR b"))
+                .endsWith("\n  | 2026-01-01 ERROR b\n");
     }
 
     @Test

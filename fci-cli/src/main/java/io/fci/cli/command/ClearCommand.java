@@ -11,11 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci clear`.
-@Command(name = "clear", mixinStandardHelpOptions = true,
-        description = "Reset the failure counts of a group and retry its failed resources.",
-        footer = {
-            "  fci clear orders",
-            "  fci clear orders process"})
+@Command(name = "clear", mixinStandardHelpOptions = true, description = "Reset the failure counts of a group and retry its failed resources.", footer = {
+        "  fci clear orders",
+        "  fci clear orders process"})
 public final class ClearCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -25,8 +23,7 @@ public final class ClearCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "RESOURCE", defaultValue = "",
-            description = "Clear only this resource.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "RESOURCE", defaultValue = "", description = "Clear only this resource.")
     private String resource;
 
     ClearCommand(Terminal terminal) {

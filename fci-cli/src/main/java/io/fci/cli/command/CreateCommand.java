@@ -29,14 +29,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /// `fci create`: the classic instance in one step, from its addresses to what clients use.
-@Command(name = "create", customSynopsis = {"fci create NAME [OPTION]...", "       fci create -f FILE [OPTION]...", ""},
-        mixinStandardHelpOptions = true, sortOptions = false, description = "Create a group and bring it online.",
-        footer = {
-            "  fci create orders --ip 10.77.0.50/24 --name orders.fci.test \\",
-            "    --user nobody --check http:8080/ --process \\",
-            "    '/usr/bin/python3 -m http.server 8080 --directory /usr/share/doc'",
-            "  fci create web --ip 10.77.0.51/24 --unit nginx",
-            "  fci create -f orders.yaml"})
+@Command(name = "create", customSynopsis = {"fci create NAME [OPTION]...", "       fci create -f FILE [OPTION]...",
+        ""}, mixinStandardHelpOptions = true, sortOptions = false, description = "Create a group and bring it online.", footer = {
+                "  fci create orders --ip 10.77.0.50/24 --name orders.fci.test \\",
+                "    --user nobody --check http:8080/ --process \\",
+                "    '/usr/bin/python3 -m http.server 8080 --directory /usr/share/doc'",
+                "  fci create web --ip 10.77.0.51/24 --unit nginx",
+                "  fci create -f orders.yaml"})
 public final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -61,13 +60,12 @@ public final class CreateCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the group.")
     private String name;
 
-    @Option(names = {"-f", "--file"}, paramLabel = "FILE",
-            description = "Read the group from a YAML or JSON file instead of NAME and options. Use 'fci"
+    @Option(names = {"-f",
+            "--file"}, paramLabel = "FILE", description = "Read the group from a YAML or JSON file instead of NAME and options. Use 'fci"
                     + " validate-group' to check the file first.")
     private Path file;
 
-    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "",
-            description = "Free-form description of the group.")
+    @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "Free-form description of the group.")
     private String description;
 
     @Option(names = "--offline", description = "Create the group without starting it.")

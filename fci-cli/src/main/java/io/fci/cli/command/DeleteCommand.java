@@ -13,10 +13,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci delete`.
-@Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete an offline group.",
-        footer = {
-            "  fci delete orders",
-            "  fci delete orders --force"})
+@Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete an offline group.", footer = {
+        "  fci delete orders",
+        "  fci delete orders --force"})
 public final class DeleteCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -14,13 +14,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci drain`.
-@Command(name = "drain", mixinStandardHelpOptions = true,
-        description = {
-            "Move all groups off a node and keep new ones away.",
-            "The node stays drained until you run 'fci resume NODE'."},
-        footer = {
-            "  fci drain n1 --comment 'kernel upgrade'",
-            "  fci drain n1 --to n2 --dry-run"})
+@Command(name = "drain", mixinStandardHelpOptions = true, description = {
+        "Move all groups off a node and keep new ones away.",
+        "The node stays drained until you run 'fci resume NODE'."}, footer = {
+                "  fci drain n1 --comment 'kernel upgrade'",
+                "  fci drain n1 --to n2 --dry-run"})
 public final class DrainCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -30,23 +28,20 @@ public final class DrainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "Node to drain.")
     private String node;
 
-    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
-            description = "Reason for the drain, shown with the node's status.")
+    @Option(names = {"-c",
+            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "Reason for the drain, shown with the node's status.")
     private String reason;
 
-    @Option(names = "--to", paramLabel = "NODE", defaultValue = "",
-            description = "Move all groups to this node. Default: the best node for each group.")
+    @Option(names = "--to", paramLabel = "NODE", defaultValue = "", description = "Move all groups to this node. Default: the best node for each group.")
     private String target;
 
     @Option(names = "--keep-groups", description = "Only keep new groups away; leave running groups on the node.")
     private boolean keepGroups;
 
-    @Option(names = "--force",
-            description = "Stop groups that no other node can run. They restart when a node becomes eligible.")
+    @Option(names = "--force", description = "Stop groups that no other node can run. They restart when a node becomes eligible.")
     private boolean force;
 
-    @Option(names = "--parallel", paramLabel = "N", defaultValue = "4",
-            description = "Maximum number of concurrent moves. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--parallel", paramLabel = "N", defaultValue = "4", description = "Maximum number of concurrent moves. Default: ${DEFAULT-VALUE}.")
     private int parallel;
 
     DrainCommand(Terminal terminal) {

@@ -19,11 +19,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci explain`.
-@Command(name = "explain", aliases = "why", mixinStandardHelpOptions = true,
-        description = {
-            "Explain the state of a group.",
-            "Shows why each node can or cannot run the group, and what FCI will do next."},
-        footer = "  fci explain orders")
+@Command(name = "explain", aliases = "why", mixinStandardHelpOptions = true, description = {
+        "Explain the state of a group.",
+        "Shows why each node can or cannot run the group, and what FCI will do next."}, footer = "  fci explain orders")
 public final class ExplainCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -36,8 +34,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Option(names = "--local",
-            description = "Read the contacted node's own state, which may be stale. Works without quorum.")
+    @Option(names = "--local", description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
     ExplainCommand(Terminal terminal) {

@@ -23,10 +23,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci get`: objects as they are.
-@Command(name = "get", mixinStandardHelpOptions = true, description = "List groups, nodes or operations.",
-        footer = {
-            "  fci get groups",
-            "  fci get node n1 -o json"})
+@Command(name = "get", mixinStandardHelpOptions = true, description = "List groups, nodes or operations.", footer = {
+        "  fci get groups",
+        "  fci get node n1 -o json"})
 public final class GetCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -42,9 +41,8 @@ public final class GetCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "NAME", description = "Objects to show. Default: all.")
     private List<String> names = List.of();
 
-    @Option(names = "--hide-secrets",
-            description = "With -o json, hide values whose names look like secrets. Do not use this for a backup,"
-                    + " which needs them.")
+    @Option(names = "--hide-secrets", description = "With -o json, hide values whose names look like secrets. Do not use this for a backup,"
+            + " which needs them.")
     private boolean hideSecrets;
 
     @CommandLine.Spec

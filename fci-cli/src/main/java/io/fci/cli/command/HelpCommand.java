@@ -8,8 +8,8 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// `fci help`. Picocli's own help command cannot reach a nested command such as `fci node fence`.
-@Command(name = "help", description = "Show the help of a command.", mixinStandardHelpOptions = true,
-        footer = {"  fci help create", "  fci help node fence"})
+@Command(name = "help", description = "Show the help of a command.", mixinStandardHelpOptions = true, footer = {
+        "  fci help create", "  fci help node fence"})
 public final class HelpCommand implements Runnable {
     @Spec
     private CommandSpec spec;

@@ -31,13 +31,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci history`.
-@Command(name = "history", mixinStandardHelpOptions = true,
-        description = {
-            "List events, oldest first.",
-            "Each change of owner is shown with its steps and their durations."},
-        footer = {
-            "  fci history orders --since 2h",
-            "  fci history nodes/n1 --severity warning"})
+@Command(name = "history", mixinStandardHelpOptions = true, description = {
+        "List events, oldest first.",
+        "Each change of owner is shown with its steps and their durations."}, footer = {
+                "  fci history orders --since 2h",
+                "  fci history nodes/n1 --severity warning"})
 public final class HistoryCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss.SSS", Locale.ROOT)
             .withZone(ZoneId.systemDefault());
@@ -53,16 +51,13 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(arity = "0..1", paramLabel = "GROUP", defaultValue = "",
-            description = "Show only this group, or a node given as nodes/NODE. Default: all events.")
+    @Parameters(arity = "0..1", paramLabel = "GROUP", defaultValue = "", description = "Show only this group, or a node given as nodes/NODE. Default: all events.")
     private String subject;
 
-    @Option(names = "--since", paramLabel = "TIME", converter = DurationConverter.class,
-            description = "Show only events newer than this, such as 10m or 2h.")
+    @Option(names = "--since", paramLabel = "TIME", converter = DurationConverter.class, description = "Show only events newer than this, such as 10m or 2h.")
     private Duration since;
 
-    @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "info",
-            description = "Minimum severity: info, warning, error or critical. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "info", description = "Minimum severity: info, warning, error or critical. Default: ${DEFAULT-VALUE}.")
     private Level severity;
 
     private enum Level {

@@ -14,11 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `fci hosts`: for places without DNS.
-@Command(name = "hosts", mixinStandardHelpOptions = true,
-        description = {
-            "Print service names and addresses in /etc/hosts format.",
-            "Virtual IPs move with their groups, so the entries change only when the configuration does."},
-        footer = "  fci hosts >> /etc/hosts")
+@Command(name = "hosts", mixinStandardHelpOptions = true, description = {
+        "Print service names and addresses in /etc/hosts format.",
+        "Virtual IPs move with their groups, so the entries change only when the configuration does."}, footer = "  fci hosts >> /etc/hosts")
 public final class HostsCommand implements Callable<Integer> {
     private final Terminal terminal;
 

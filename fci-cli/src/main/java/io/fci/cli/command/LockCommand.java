@@ -35,12 +35,10 @@ public abstract sealed class LockCommand implements Callable<Integer> {
         this.on = on;
     }
 
-    @Command(name = "lock",
-            description = {
-                "Protect a resource from operator actions, such as during a backup.",
-                "Operators cannot start, stop, move, change or delete the resource or its group. FCI still"
-                        + " restarts failed resources and fails over when a node is lost."},
-            footer = "  fci lock orders/process --for 2h --comment backup")
+    @Command(name = "lock", description = {
+            "Protect a resource from operator actions, such as during a backup.",
+            "Operators cannot start, stop, move, change or delete the resource or its group. FCI still"
+                    + " restarts failed resources and fails over when a node is lost."}, footer = "  fci lock orders/process --for 2h --comment backup")
     public static final class On extends LockCommand {
         On(Terminal terminal) {
             super(terminal, true);

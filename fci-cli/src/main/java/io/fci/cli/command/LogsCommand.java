@@ -28,13 +28,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// `fci logs`.
-@Command(name = "logs", mixinStandardHelpOptions = true,
-        description = {
-            "Show the output of a group's processes.",
-            "Collects output from every node where the processes ran, and prints the newest last."},
-        footer = {
-            "  fci logs orders",
-            "  fci logs orders/process --follow --lines 20"})
+@Command(name = "logs", mixinStandardHelpOptions = true, description = {
+        "Show the output of a group's processes.",
+        "Collects output from every node where the processes ran, and prints the newest last."}, footer = {
+                "  fci logs orders",
+                "  fci logs orders/process --follow --lines 20"})
 public final class LogsCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT)
             .withZone(ZoneId.systemDefault());
@@ -56,15 +54,14 @@ public final class LogsCommand implements Callable<Integer> {
     @Option(names = {"-f", "--follow"}, description = "Print new output until interrupted, also after the group moves.")
     private boolean follow;
 
-    @Option(names = {"-n", "--lines"}, paramLabel = "LINES", defaultValue = "100",
-            description = "Maximum number of earlier lines per process and node. Default: ${DEFAULT-VALUE}.")
+    @Option(names = {"-n",
+            "--lines"}, paramLabel = "LINES", defaultValue = "100", description = "Maximum number of earlier lines per process and node. Default: ${DEFAULT-VALUE}.")
     private int lines;
 
     @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Show only output from this node.")
     private String node;
 
-    @Option(names = "--local",
-            description = "Read the contacted node's own state, which may be stale. Works without quorum.")
+    @Option(names = "--local", description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
     @Option(names = "--show-secrets", description = "Do not mask configured values whose names look like secrets.")

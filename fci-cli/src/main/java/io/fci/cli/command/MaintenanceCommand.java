@@ -17,13 +17,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci maintenance`.
-@Command(name = "maintenance", mixinStandardHelpOptions = true,
-        description = {
-            "Suspend health monitoring of a group, a resource or a node.",
-            "Resources that exit are not restarted. A node failure still triggers failover."},
-        footer = {
-            "  fci maintenance orders --for 30m --comment 'schema migration'",
-            "  fci maintenance orders --off"})
+@Command(name = "maintenance", mixinStandardHelpOptions = true, description = {
+        "Suspend health monitoring of a group, a resource or a node.",
+        "Resources that exit are not restarted. A node failure still triggers failover."}, footer = {
+                "  fci maintenance orders --for 30m --comment 'schema migration'",
+                "  fci maintenance orders --off"})
 public final class MaintenanceCommand implements Callable<Integer> {
     private final Terminal terminal;
 

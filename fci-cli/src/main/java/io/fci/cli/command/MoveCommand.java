@@ -15,13 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci move`.
-@Command(name = "move", mixinStandardHelpOptions = true,
-        description = {
-            "Move a group to another node (a planned switchover).",
-            "The move does not change the group's preferred nodes."},
-        footer = {
-            "  fci move orders",
-            "  fci move orders n2 --from n1"})
+@Command(name = "move", mixinStandardHelpOptions = true, description = {
+        "Move a group to another node (a planned switchover).",
+        "The move does not change the group's preferred nodes."}, footer = {
+                "  fci move orders",
+                "  fci move orders n2 --from n1"})
 public final class MoveCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -31,12 +29,10 @@ public final class MoveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", defaultValue = "",
-            description = "Target node. Default: the best other node.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", defaultValue = "", description = "Target node. Default: the best other node.")
     private String node;
 
-    @Option(names = "--from", paramLabel = "NODE", defaultValue = "",
-            description = "Move the group only if this node still owns it.")
+    @Option(names = "--from", paramLabel = "NODE", defaultValue = "", description = "Move the group only if this node still owns it.")
     private String from;
 
     @Option(names = "--preempt", description = "Replace an operation that is in progress on the group.")

@@ -5,9 +5,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
 /// `fci network`: what addresses can be put where.
-@Command(name = "network", subcommands = {NetworkListCommand.class}, synopsisSubcommandLabel = "COMMAND",
-        mixinStandardHelpOptions = true, description = "Inspect the networks that nodes are connected to.",
-        footer = "  fci network list")
+@Command(name = "network", subcommands = {
+        NetworkListCommand.class}, synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true, description = "Inspect the networks that nodes are connected to.", footer = "  fci network list")
 public final class NetworkCommand implements Runnable {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;

@@ -20,11 +20,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `fci network list`.
-@Command(name = "list", mixinStandardHelpOptions = true,
-        description = {
-            "List the networks that nodes are connected to.",
-            "A virtual IP can run only on a node that is connected to its network, unless its resource"
-                    + " names an interface."}, footer = "  fci network list")
+@Command(name = "list", mixinStandardHelpOptions = true, description = {
+        "List the networks that nodes are connected to.",
+        "A virtual IP can run only on a node that is connected to its network, unless its resource"
+                + " names an interface."}, footer = "  fci network list")
 public final class NetworkListCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -17,14 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci node confirm-down`.
-@Command(name = "confirm-down", mixinStandardHelpOptions = true,
-        description = {
-            "Declare that a lost node is powered off.",
-            "Groups that are waiting for the node start elsewhere. FCI cannot verify the confirmation: if"
-                    + " the node is still running, the result is split-brain, which can corrupt shared data."},
-        footer = {
-            "  fci node confirm-down n1 --comment 'power cable removed'",
-            "  fci node confirm-down n1 --confirm n1"})
+@Command(name = "confirm-down", mixinStandardHelpOptions = true, description = {
+        "Declare that a lost node is powered off.",
+        "Groups that are waiting for the node start elsewhere. FCI cannot verify the confirmation: if"
+                + " the node is still running, the result is split-brain, which can corrupt shared data."}, footer = {
+                        "  fci node confirm-down n1 --comment 'power cable removed'",
+                        "  fci node confirm-down n1 --confirm n1"})
 final class NodeConfirmDownCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -34,12 +32,11 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "Node that you have verified to be powered off.")
     private String node;
 
-    @Option(names = "--confirm", paramLabel = "NODE", defaultValue = "",
-            description = "Repeat the node's name to skip the confirmation prompt.")
+    @Option(names = "--confirm", paramLabel = "NODE", defaultValue = "", description = "Repeat the node's name to skip the confirmation prompt.")
     private String confirm;
 
-    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
-            description = "How you verified that the node is off. Stored with the confirmation.")
+    @Option(names = {"-c",
+            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "How you verified that the node is off. Stored with the confirmation.")
     private String comment;
 
     NodeConfirmDownCommand(Terminal terminal) {

@@ -15,11 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci node fence`.
-@Command(name = "fence", mixinStandardHelpOptions = true,
-        description = {
-            "Power off a node through its fencing devices.",
-            "The node is powered off even if it runs groups, which then fail over to other nodes."},
-        footer = "  fci node fence n1 --comment 'node hangs'")
+@Command(name = "fence", mixinStandardHelpOptions = true, description = {
+        "Power off a node through its fencing devices.",
+        "The node is powered off even if it runs groups, which then fail over to other nodes."}, footer = "  fci node fence n1 --comment 'node hangs'")
 final class NodeFenceCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -29,8 +27,8 @@ final class NodeFenceCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "Node to power off.")
     private String node;
 
-    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
-            description = "Reason for fencing, stored with the operation.")
+    @Option(names = {"-c",
+            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "Reason for fencing, stored with the operation.")
     private String comment;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")

@@ -27,13 +27,11 @@ import picocli.CommandLine.Parameters;
 
 /// `fci node fencing`: the devices that can turn a node off. A change is made to what was read, and refused if somebody
 /// else changed it meanwhile.
-@Command(name = "fencing", mixinStandardHelpOptions = true,
-        description = "Show or configure the fencing (STONITH) devices of a node.",
-        footer = {
-            "  fci node fencing n1",
-            "  fci node fencing n1 --set ipmi --agent fence_ipmilan --param ip=10.0.9.1 \\",
-            "    --param username=fci --param password=file:/etc/fci/ipmi",
-            "  fci node fencing n1 --remove ipmi"})
+@Command(name = "fencing", mixinStandardHelpOptions = true, description = "Show or configure the fencing (STONITH) devices of a node.", footer = {
+        "  fci node fencing n1",
+        "  fci node fencing n1 --set ipmi --agent fence_ipmilan --param ip=10.0.9.1 \\",
+        "    --param username=fci --param password=file:/etc/fci/ipmi",
+        "  fci node fencing n1 --remove ipmi"})
 final class NodeFencingCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -43,33 +41,27 @@ final class NodeFencingCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NODE", description = "Node that the devices power off.")
     private String node;
 
-    @Option(names = "--set", paramLabel = "DEVICE", defaultValue = "",
-            description = "Add or replace this device. Requires --agent.")
+    @Option(names = "--set", paramLabel = "DEVICE", defaultValue = "", description = "Add or replace this device. Requires --agent.")
     private String set;
 
     @Option(names = "--remove", paramLabel = "DEVICE", defaultValue = "", description = "Remove this device.")
     private String remove;
 
-    @Option(names = "--agent", paramLabel = "NAME", defaultValue = "",
-            description = "Fence agent of the device, such as fence_ipmilan.")
+    @Option(names = "--agent", paramLabel = "NAME", defaultValue = "", description = "Fence agent of the device, such as fence_ipmilan.")
     private String agent;
 
-    @Option(names = "--param", paramLabel = "KEY=VALUE",
-            description = "Agent parameter. Repeatable. Pass a secret as KEY=file:/path; the node that runs the"
-                    + " agent reads the file.")
+    @Option(names = "--param", paramLabel = "KEY=VALUE", description = "Agent parameter. Repeatable. Pass a secret as KEY=file:/path; the node that runs the"
+            + " agent reads the file.")
     private Map<String, String> parameters = new TreeMap<>();
 
-    @Option(names = "--level", paramLabel = "N", defaultValue = "0",
-            description = "Fencing level, 1 to 9. Lower levels are tried first, and all devices of a level must"
-                    + " succeed. Default: after all existing levels.")
+    @Option(names = "--level", paramLabel = "N", defaultValue = "0", description = "Fencing level, 1 to 9. Lower levels are tried first, and all devices of a level must"
+            + " succeed. Default: after all existing levels.")
     private int level;
 
-    @Option(names = "--run-on", paramLabel = "NODE", split = ",",
-            description = "Comma-separated nodes that may run the agent. Default: all other nodes.")
+    @Option(names = "--run-on", paramLabel = "NODE", split = ",", description = "Comma-separated nodes that may run the agent. Default: all other nodes.")
     private List<String> runOn = new ArrayList<>();
 
-    @Option(names = "--agent-timeout", paramLabel = "TIME", defaultValue = "60s", converter = DurationConverter.class,
-            description = "Timeout for one run of the agent. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--agent-timeout", paramLabel = "TIME", defaultValue = "60s", converter = DurationConverter.class, description = "Timeout for one run of the agent. Default: ${DEFAULT-VALUE}.")
     private Duration agentTimeout;
 
     @Option(names = "--power-on", description = "Power the node on again after it is confirmed to be off.")

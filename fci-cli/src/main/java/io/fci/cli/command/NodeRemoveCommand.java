@@ -11,12 +11,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci node remove`.
-@Command(name = "remove", mixinStandardHelpOptions = true,
-        description = {
-            "Remove a node from the cluster. Always fails in this release.",
-            "Only a non-voting node that is down can be removed, and every node votes. Use 'fci drain"
-                    + " NODE' to take a node out of service, or replace its machine."},
-        footer = "  fci node remove n3 --dry-run")
+@Command(name = "remove", mixinStandardHelpOptions = true, description = {
+        "Remove a node from the cluster. Always fails in this release.",
+        "Only a non-voting node that is down can be removed, and every node votes. Use 'fci drain"
+                + " NODE' to take a node out of service, or replace its machine."}, footer = "  fci node remove n3 --dry-run")
 final class NodeRemoveCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -12,8 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci offline`.
-@Command(name = "offline", mixinStandardHelpOptions = true, description = "Stop a group and keep it offline.",
-        footer = "  fci offline orders")
+@Command(name = "offline", mixinStandardHelpOptions = true, description = "Stop a group and keep it offline.", footer = "  fci offline orders")
 public final class OfflineCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -14,10 +14,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci online`.
-@Command(name = "online", mixinStandardHelpOptions = true, description = "Start a group and keep it online.",
-        footer = {
-            "  fci online orders",
-            "  fci online orders --node n2"})
+@Command(name = "online", mixinStandardHelpOptions = true, description = "Start a group and keep it online.", footer = {
+        "  fci online orders",
+        "  fci online orders --node n2"})
 public final class OnlineCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -27,8 +26,7 @@ public final class OnlineCommand implements Callable<Integer> {
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
-    @Option(names = "--node", paramLabel = "NODE", defaultValue = "",
-            description = "Start the group on this node. Default: the best eligible node.")
+    @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Start the group on this node. Default: the best eligible node.")
     private String node;
 
     OnlineCommand(Terminal terminal) {

@@ -11,11 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci rename`.
-@Command(name = "rename", mixinStandardHelpOptions = true,
-        description = {
-            "Rename an offline group.",
-            "The configuration is unchanged. Earlier events remain under the old name."},
-        footer = "  fci rename orders orders-eu")
+@Command(name = "rename", mixinStandardHelpOptions = true, description = {
+        "Rename an offline group.",
+        "The configuration is unchanged. Earlier events remain under the old name."}, footer = "  fci rename orders orders-eu")
 public final class RenameCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -13,14 +13,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /// `fci resource`.
-@Command(name = "resource", subcommands = {ResourceTypesCommand.class}, mixinStandardHelpOptions = true,
-        description = {
-            "Start, stop, restart or fail one resource, or list resource types.",
-            "The group's desired state must be online. 'offline' keeps the resource stopped until you run"
-                    + " 'online'. 'fail' injects a failure to test the restart policy."},
-        footer = {
-            "  fci resource restart orders/process",
-            "  fci resource types"})
+@Command(name = "resource", subcommands = {ResourceTypesCommand.class}, mixinStandardHelpOptions = true, description = {
+        "Start, stop, restart or fail one resource, or list resource types.",
+        "The group's desired state must be online. 'offline' keeps the resource stopped until you run"
+                + " 'online'. 'fail' injects a failure to test the restart policy."}, footer = {
+                        "  fci resource restart orders/process",
+                        "  fci resource types"})
 public final class ResourceCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -31,8 +29,7 @@ public final class ResourceCommand implements Callable<Integer> {
     private OperationOptions options;
 
     /// Both are needed, but not by what is listed below.
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACT",
-            description = "Action: online, offline, restart or fail.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ACT", description = "Action: online, offline, restart or fail.")
     private Act act;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "GROUP/RESOURCE", description = "Name of the resource.")

@@ -23,13 +23,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci resource types`.
-@Command(name = "types", mixinStandardHelpOptions = true,
-        description = {
-            "List resource types and OCF agents, or describe one agent.",
-            "The list shows which nodes have each agent."},
-        footer = {
-            "  fci resource types",
-            "  fci resource types heartbeat:pgsql"})
+@Command(name = "types", mixinStandardHelpOptions = true, description = {
+        "List resource types and OCF agents, or describe one agent.",
+        "The list shows which nodes have each agent."}, footer = {
+                "  fci resource types",
+                "  fci resource types heartbeat:pgsql"})
 final class ResourceTypesCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -39,8 +37,7 @@ final class ResourceTypesCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "AGENT", arity = "0..1", defaultValue = "",
-            description = "OCF agent whose parameters and actions to show, such as heartbeat:pgsql.")
+    @Parameters(paramLabel = "AGENT", arity = "0..1", defaultValue = "", description = "OCF agent whose parameters and actions to show, such as heartbeat:pgsql.")
     private String agent;
 
     ResourceTypesCommand(Terminal terminal) {

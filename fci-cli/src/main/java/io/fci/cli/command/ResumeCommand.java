@@ -12,10 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci resume`.
-@Command(name = "resume", mixinStandardHelpOptions = true, description = "Let a drained node run groups again.",
-        footer = {
-            "  fci resume n1",
-            "  fci resume n1 --failback"})
+@Command(name = "resume", mixinStandardHelpOptions = true, description = "Let a drained node run groups again.", footer = {
+        "  fci resume n1",
+        "  fci resume n1 --failback"})
 public final class ResumeCommand implements Callable<Integer> {
     private final Terminal terminal;
 

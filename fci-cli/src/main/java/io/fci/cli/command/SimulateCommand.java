@@ -20,13 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /// `fci simulate`.
-@Command(name = "simulate", mixinStandardHelpOptions = true,
-        description = {
-            "Predict the result of failures or drains without changing anything.",
-            "All given incidents are assumed to happen at the same time."},
-        footer = {
-            "  fci simulate --kill n1",
-            "  fci simulate --drain n2 --fail orders/process"})
+@Command(name = "simulate", mixinStandardHelpOptions = true, description = {
+        "Predict the result of failures or drains without changing anything.",
+        "All given incidents are assumed to happen at the same time."}, footer = {
+                "  fci simulate --kill n1",
+                "  fci simulate --drain n2 --fail orders/process"})
 public final class SimulateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -42,16 +40,13 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--kill", paramLabel = "NODE", split = ",", description = "Comma-separated nodes that fail.")
     private List<String> lost = new ArrayList<>();
 
-    @Option(names = "--drain", paramLabel = "NODE", split = ",",
-            description = "Comma-separated nodes that are drained.")
+    @Option(names = "--drain", paramLabel = "NODE", split = ",", description = "Comma-separated nodes that are drained.")
     private List<String> drained = new ArrayList<>();
 
-    @Option(names = "--return", paramLabel = "NODE", split = ",",
-            description = "Comma-separated nodes that rejoin or are resumed.")
+    @Option(names = "--return", paramLabel = "NODE", split = ",", description = "Comma-separated nodes that rejoin or are resumed.")
     private List<String> returned = new ArrayList<>();
 
-    @Option(names = "--fail", paramLabel = "GROUP/RESOURCE", split = ",",
-            description = "Comma-separated resources that fail, including every restart on their current node.")
+    @Option(names = "--fail", paramLabel = "GROUP/RESOURCE", split = ",", description = "Comma-separated resources that fail, including every restart on their current node.")
     private List<String> failed = new ArrayList<>();
 
     SimulateCommand(Terminal terminal) {
@@ -62,7 +57,8 @@ public final class SimulateCommand implements Callable<Integer> {
     public Integer call() {
         var incidents = incidents();
         if (incidents.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "specify at least one incident: --kill, --drain, --return or --fail");
+            throw new ParameterException(spec.commandLine(),
+                    "specify at least one incident: --kill, --drain, --return or --fail");
         }
         try (var client = connection.open()) {
             var answer = client.simulate(incidents);

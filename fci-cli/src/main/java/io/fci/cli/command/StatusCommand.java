@@ -26,11 +26,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci status`: one screen. Answers from one node's memory when there is no majority, and says so.
-@Command(name = "status", mixinStandardHelpOptions = true,
-        description = "Show nodes, groups and problems on one screen.",
-        footer = {
-            "  fci status",
-            "  fci status orders --watch"})
+@Command(name = "status", mixinStandardHelpOptions = true, description = "Show nodes, groups and problems on one screen.", footer = {
+        "  fci status",
+        "  fci status orders --watch"})
 public final class StatusCommand implements Callable<Integer> {
     /// Short, because the next best answer is at hand.
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -55,8 +53,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = {"-w", "--watch"}, description = "Refresh on every change until interrupted.")
     private boolean watch;
 
-    @Option(names = "--local",
-            description = "Read the contacted node's own state, which may be stale. Works without quorum.")
+    @Option(names = "--local", description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
     public StatusCommand(Terminal terminal) {

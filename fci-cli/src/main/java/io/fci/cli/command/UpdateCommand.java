@@ -19,28 +19,25 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `fci update`.
-@Command(name = "update", mixinStandardHelpOptions = true,
-        description = {
-            "Update a group from a file.",
-            "A change that restarts or moves the group is rejected unless you pass --allow-disruption or"
-                    + " --defer. If the file contains an etag, the update is also rejected if the group has changed"
-                    + " since it was read."},
-        footer = {
-            "  fci get group orders -o json > orders.json    # then edit the file",
-            "  fci update -f orders.json --dry-run",
-            "  fci update -f orders.json --allow-disruption"})
+@Command(name = "update", mixinStandardHelpOptions = true, description = {
+        "Update a group from a file.",
+        "A change that restarts or moves the group is rejected unless you pass --allow-disruption or"
+                + " --defer. If the file contains an etag, the update is also rejected if the group has changed"
+                + " since it was read."}, footer = {
+                        "  fci get group orders -o json > orders.json    # then edit the file",
+                        "  fci update -f orders.json --dry-run",
+                        "  fci update -f orders.json --allow-disruption"})
 public final class UpdateCommand implements Callable<Integer> {
     private final Terminal terminal;
 
     @Mixin
     private OperationOptions options;
 
-    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE",
-            description = "Group definition in YAML or JSON.")
+    @Option(names = {"-f",
+            "--file"}, required = true, paramLabel = "FILE", description = "Group definition in YAML or JSON.")
     private Path file;
 
-    @Option(names = "--allow-disruption",
-            description = "Restart resources or move the group now if the change requires it.")
+    @Option(names = "--allow-disruption", description = "Restart resources or move the group now if the change requires it.")
     private boolean allowDisruption;
 
     @Option(names = "--defer", description = "Apply changes that need a restart when the resource next starts.")

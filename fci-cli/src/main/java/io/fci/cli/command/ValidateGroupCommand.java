@@ -17,10 +17,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `fci validate-group`.
-@Command(name = "validate-group", mixinStandardHelpOptions = true,
-        description = {
-            "Report all errors in a group file without changing anything.",
-            "Also lists the nodes that could run the group."}, footer = "  fci validate-group -f orders.yaml")
+@Command(name = "validate-group", mixinStandardHelpOptions = true, description = {
+        "Report all errors in a group file without changing anything.",
+        "Also lists the nodes that could run the group."}, footer = "  fci validate-group -f orders.yaml")
 public final class ValidateGroupCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -30,8 +29,8 @@ public final class ValidateGroupCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE",
-            description = "Group definition in YAML or JSON.")
+    @Option(names = {"-f",
+            "--file"}, required = true, paramLabel = "FILE", description = "Group definition in YAML or JSON.")
     private Path file;
 
     ValidateGroupCommand(Terminal terminal) {

@@ -11,14 +11,13 @@ import picocli.CommandLine.Option;
 
 /// How the cluster is reached: options of every command that does, with the environment behind them.
 public final class ConnectionOptions {
-    @Option(names = {"-e", "--endpoint"}, paramLabel = "HOST:PORT", split = ",",
-            description = "Comma-separated nodes to contact, in order of preference. Default: $$FCI_ENDPOINTS, then"
+    @Option(names = {"-e",
+            "--endpoint"}, paramLabel = "HOST:PORT", split = ",", description = "Comma-separated nodes to contact, in order of preference. Default: $$FCI_ENDPOINTS, then"
                     + " the nodes in /etc/fci/node.yaml, then 127.0.0.1:7400.")
     private String[] endpoints = System.getenv().getOrDefault("FCI_ENDPOINTS", "").split(",");
 
-    @Option(names = "--tls-ca", paramLabel = "FILE",
-            description = "CA certificates that verify the nodes. The three --tls options default to ca.pem,"
-                    + " client.pem and client.key in $$FCI_TLS_DIR, or in /etc/fci/client on a node.")
+    @Option(names = "--tls-ca", paramLabel = "FILE", description = "CA certificates that verify the nodes. The three --tls options default to ca.pem,"
+            + " client.pem and client.key in $$FCI_TLS_DIR, or in /etc/fci/client on a node.")
     private Path ca;
 
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "Client certificate.")

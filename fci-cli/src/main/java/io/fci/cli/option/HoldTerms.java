@@ -8,12 +8,11 @@ import picocli.CommandLine.Option;
 
 /// Why and for how long, of maintenance and locks.
 public final class HoldTerms {
-    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", defaultValue = "",
-            description = "Reason, shown in the status output.")
+    @Option(names = {"-c",
+            "--comment"}, paramLabel = "TEXT", defaultValue = "", description = "Reason, shown in the status output.")
     private String reason;
 
-    @Option(names = "--for", paramLabel = "TIME",
-            description = "Expire after this duration, such as 30m or 2h. Default: never.")
+    @Option(names = "--for", paramLabel = "TIME", description = "Expire after this duration, such as 30m or 2h. Default: never.")
     private String length;
 
     @Mixin

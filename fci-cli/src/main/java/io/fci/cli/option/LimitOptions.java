@@ -7,21 +7,17 @@ import picocli.CommandLine.Option;
 
 /// How much each process of a new instance may take.
 public final class LimitOptions {
-    @Option(names = "--limit", paramLabel = "NAME=LIMIT",
-            description = "Resource limit (rlimit) in systemd syntax, such as nofile=65536, core=infinity or"
-                    + " memlock=64M:1G. Repeatable.")
+    @Option(names = "--limit", paramLabel = "NAME=LIMIT", description = "Resource limit (rlimit) in systemd syntax, such as nofile=65536, core=infinity or"
+            + " memlock=64M:1G. Repeatable.")
     private Map<String, String> limits = new TreeMap<>();
 
-    @Option(names = "--nice", paramLabel = "N",
-            description = "CPU scheduling priority (nice value), from -20 (highest) to 19. Default: 0.")
+    @Option(names = "--nice", paramLabel = "N", description = "CPU scheduling priority (nice value), from -20 (highest) to 19. Default: 0.")
     private Integer nice;
 
-    @Option(names = "--memory-max", paramLabel = "BYTES",
-            description = "Memory limit per resource, including child processes, such as 2G (cgroup memory.max).")
+    @Option(names = "--memory-max", paramLabel = "BYTES", description = "Memory limit per resource, including child processes, such as 2G (cgroup memory.max).")
     private String memoryMax = "";
 
-    @Option(names = "--pids-max", paramLabel = "N",
-            description = "Maximum number of processes and threads per resource (cgroup pids.max).")
+    @Option(names = "--pids-max", paramLabel = "N", description = "Maximum number of processes and threads per resource (cgroup pids.max).")
     private Integer pidsMax;
 
     void addTo(Process.Builder process) {

@@ -23,9 +23,8 @@ public final class OperationOptions {
     @Mixin
     private Output output;
 
-    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class,
-            description = "How long to wait for the operation, such as 30s or 2m. The operation continues after a"
-                    + " timeout. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class, description = "How long to wait for the operation, such as 30s or 2m. The operation continues after a"
+            + " timeout. Default: ${DEFAULT-VALUE}.")
     private Duration timeout;
 
     @Option(names = "--no-wait", description = "Return as soon as the request is committed.")

@@ -10,34 +10,28 @@ import picocli.CommandLine.Option;
 
 /// Where a new instance runs, and when it goes elsewhere.
 public final class PlacementOptions {
-    @Option(names = "--possible", paramLabel = "NODE", split = ",",
-            description = "Comma-separated nodes that may run the group. Default: all.")
+    @Option(names = "--possible", paramLabel = "NODE", split = ",", description = "Comma-separated nodes that may run the group. Default: all.")
     private List<String> possible = new ArrayList<>();
 
-    @Option(names = "--preferred", paramLabel = "NODE", split = ",",
-            description = "Comma-separated nodes in order of preference.")
+    @Option(names = "--preferred", paramLabel = "NODE", split = ",", description = "Comma-separated nodes in order of preference.")
     private List<String> preferred = new ArrayList<>();
 
-    @Option(names = "--apart", paramLabel = "KEY", split = ",",
-            description = "Comma-separated anti-affinity keys. Groups that share a key never run on the same node.")
+    @Option(names = "--apart", paramLabel = "KEY", split = ",", description = "Comma-separated anti-affinity keys. Groups that share a key never run on the same node.")
     private List<String> apart = new ArrayList<>();
 
     @Option(names = "--soft-apart", description = "Make --apart a preference: share a node if no other is eligible.")
     private boolean soft;
 
-    @Option(names = "--priority", paramLabel = "N",
-            description = "Placement priority, 0 to 1000. The highest is placed first; 0 disables automatic"
-                    + " placement. Default: 500.")
+    @Option(names = "--priority", paramLabel = "N", description = "Placement priority, 0 to 1000. The highest is placed first; 0 disables automatic"
+            + " placement. Default: 500.")
     private int priority = 500;
 
-    @Option(names = "--failback", paramLabel = "WHEN", converter = FailbackConverter.class,
-            description = "When to move back after a preferred node rejoins: never, immediate, or a daily window as"
-                    + " HH:MM-HH:MM[@ZONE]. Default: never.")
+    @Option(names = "--failback", paramLabel = "WHEN", converter = FailbackConverter.class, description = "When to move back after a preferred node rejoins: never, immediate, or a daily window as"
+            + " HH:MM-HH:MM[@ZONE]. Default: never.")
     private FailbackPolicy failback = new FailbackConverter().convert("never");
 
-    @Option(names = "--takeover", paramLabel = "POLICY", converter = Takeovers.class,
-            description = "Proof required before another node takes over from a lost owner: lease, lease-and-fence"
-                    + " or manual. Default: lease.")
+    @Option(names = "--takeover", paramLabel = "POLICY", converter = Takeovers.class, description = "Proof required before another node takes over from a lost owner: lease, lease-and-fence"
+            + " or manual. Default: lease.")
     private SafetyPolicy.Takeover takeover = SafetyPolicy.Takeover.TAKEOVER_LEASE;
 
     public void addTo(FailoverInstance instance) {

@@ -15,87 +15,71 @@ import picocli.CommandLine.Option;
 
 /// What a new instance runs, and how. All of its processes are run in the same way; a file can tell them apart.
 public final class ProcessOptions {
-    @Option(names = "--process", paramLabel = "'COMMAND'",
-            description = "Command to keep running. It is split into words with shell quoting rules, but is not run"
-                    + " by a shell. Repeatable.")
+    @Option(names = "--process", paramLabel = "'COMMAND'", description = "Command to keep running. It is split into words with shell quoting rules, but is not run"
+            + " by a shell. Repeatable.")
     private List<String> processes = new ArrayList<>();
 
-    @Option(names = "--unit", paramLabel = "UNIT",
-            description = "systemd service to keep running, such as nginx or nginx.service. Repeatable. Of the"
-                    + " options in this section, only --check, --start-timeout and --stop-timeout apply to it.")
+    @Option(names = "--unit", paramLabel = "UNIT", description = "systemd service to keep running, such as nginx or nginx.service. Repeatable. Of the"
+            + " options in this section, only --check, --start-timeout and --stop-timeout apply to it.")
     private List<String> units = new ArrayList<>();
 
-    @Option(names = "--ocf", paramLabel = "'AGENT NAME=VALUE...'", converter = OcfConverter.class,
-            description = "OCF resource agent and its parameters, such as 'heartbeat:Dummy state=/run/dummy'."
-                    + " Repeatable.")
+    @Option(names = "--ocf", paramLabel = "'AGENT NAME=VALUE...'", converter = OcfConverter.class, description = "OCF resource agent and its parameters, such as 'heartbeat:Dummy state=/run/dummy'."
+            + " Repeatable.")
     private List<Ocf> agents = new ArrayList<>();
 
-    @Option(names = "--skip-validation",
-            description = "With --ocf, skip the agent's validate-all action before a start.")
+    @Option(names = "--skip-validation", description = "With --ocf, skip the agent's validate-all action before a start.")
     private boolean skipValidation;
 
-    @Option(names = "--safe-without-fencing",
-            description = "With --ocf, declare that two nodes cannot write to the storage at once, so that a storage"
-                    + " agent needs no fencing.")
+    @Option(names = "--safe-without-fencing", description = "With --ocf, declare that two nodes cannot write to the storage at once, so that a storage"
+            + " agent needs no fencing.")
     private boolean safeWithoutFencing;
 
-    @Option(names = "--check", paramLabel = "CHECK", converter = CheckConverter.class,
-            description = "Health check: tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE] or"
-                    + " exec:COMMAND. A process is online once it passes, and fails when it no longer does."
-                    + " Repeatable.")
+    @Option(names = "--check", paramLabel = "CHECK", converter = CheckConverter.class, description = "Health check: tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE] or"
+            + " exec:COMMAND. A process is online once it passes, and fails when it no longer does."
+            + " Repeatable.")
     private List<HealthCheck> checks = new ArrayList<>();
 
-    @Option(names = "--notify",
-            description = "Wait for each process to report readiness through sd_notify (systemd's Type=notify).")
+    @Option(names = "--notify", description = "Wait for each process to report readiness through sd_notify (systemd's Type=notify).")
     private boolean notify;
 
-    @Option(names = "--watchdog", paramLabel = "TIME", converter = DurationConverter.class,
-            description = "With --notify, fail a process that sends no WATCHDOG=1 for this long, such as 30s.")
+    @Option(names = "--watchdog", paramLabel = "TIME", converter = DurationConverter.class, description = "With --notify, fail a process that sends no WATCHDOG=1 for this long, such as 30s.")
     private Duration watchdog;
 
     @Option(names = "--forking", description = "Expect each process to daemonize (systemd's Type=forking).")
     private boolean forking;
 
-    @Option(names = "--pid-file", paramLabel = "FILE",
-            description = "With --forking, the file that contains the PID of the main process.")
+    @Option(names = "--pid-file", paramLabel = "FILE", description = "With --forking, the file that contains the PID of the main process.")
     private String pidFile = "";
 
-    @Option(names = "--remain-after-exit",
-            description = "Treat each process as online after it exits successfully (systemd's Type=oneshot with"
-                    + " RemainAfterExit=yes).")
+    @Option(names = "--remain-after-exit", description = "Treat each process as online after it exits successfully (systemd's Type=oneshot with"
+            + " RemainAfterExit=yes).")
     private boolean remain;
 
-    @Option(names = "--stop-command", paramLabel = "'COMMAND'",
-            description = "Command that stops the process or undoes its work, used instead of the stop signal.")
+    @Option(names = "--stop-command", paramLabel = "'COMMAND'", description = "Command that stops the process or undoes its work, used instead of the stop signal.")
     private String stopCommand = "";
 
     @Option(names = "--user", paramLabel = "USER", description = "Run the processes as this user. Default: root.")
     private String user = "";
 
-    @Option(names = "--env", paramLabel = "KEY=VALUE",
-            description = "Environment variable for the processes. Repeatable.")
+    @Option(names = "--env", paramLabel = "KEY=VALUE", description = "Environment variable for the processes. Repeatable.")
     private Map<String, String> environment = new TreeMap<>();
 
-    @Option(names = "--environment-file", paramLabel = "FILE",
-            description = "File of environment variables, read on the node at each start. A leading '-' makes the"
-                    + " file optional. Repeatable.")
+    @Option(names = "--environment-file", paramLabel = "FILE", description = "File of environment variables, read on the node at each start. A leading '-' makes the"
+            + " file optional. Repeatable.")
     private List<String> environmentFiles = new ArrayList<>();
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Working directory of the processes.")
     private String directory = "";
 
-    @Option(names = "--stop-signal", paramLabel = "SIGNAL",
-            description = "Signal for a graceful stop, such as SIGQUIT. Default: SIGTERM.")
+    @Option(names = "--stop-signal", paramLabel = "SIGNAL", description = "Signal for a graceful stop, such as SIGQUIT. Default: SIGTERM.")
     private String stopSignal = "";
 
-    @Option(names = "--start-timeout", paramLabel = "TIME", converter = DurationConverter.class,
-            description = "Maximum time for a start, such as 15m. Allow for the crash recovery of a database."
-                    + " Default: 60s.")
+    @Option(names = "--start-timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "Maximum time for a start, such as 15m. Allow for the crash recovery of a database."
+            + " Default: 60s.")
     private Duration startTimeout;
 
-    @Option(names = "--stop-timeout", paramLabel = "TIME", converter = DurationConverter.class,
-            description = "Maximum time for a graceful stop before the processes are killed, such as 5m. Default:"
-                    + " 60s.")
+    @Option(names = "--stop-timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "Maximum time for a graceful stop before the processes are killed, such as 5m. Default:"
+            + " 60s.")
     private Duration stopTimeout;
 
     public boolean isGiven() {

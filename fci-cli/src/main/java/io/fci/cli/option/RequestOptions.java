@@ -7,8 +7,7 @@ public final class RequestOptions {
     @Option(names = "--dry-run", description = "Validate the request without changing anything.")
     private boolean dryRun;
 
-    @Option(names = "--request-id", paramLabel = "ID", defaultValue = "",
-            description = "Idempotency key: a retry with the same ID returns the first result and changes nothing.")
+    @Option(names = "--request-id", paramLabel = "ID", defaultValue = "", description = "Idempotency key: a retry with the same ID returns the first result and changes nothing.")
     private String requestId;
 
     public boolean dryRun() {

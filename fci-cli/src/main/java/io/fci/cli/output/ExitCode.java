@@ -14,16 +14,11 @@ import io.fci.client.WaitTimedOutException;
 
 /// What scripts see. Stable: a number is never given another meaning.
 public enum ExitCode {
-    OK(0, "Success"),
-    OTHER(1, "Any other error"),
-    USAGE(2, "Invalid command or request"),
-    NOT_FOUND(3, "Not found"),
-    CONFLICT(4, "Conflict: exists, changed or busy"),
-    PRECONDITION(5, "Not possible in the current state"),
-    UNAVAILABLE(6, "No node reachable, or no quorum"),
-    DENIED(7, "Permission denied"),
-    WAIT_TIMED_OUT(8, "Timed out; the operation continues"),
-    OPERATION_FAILED(9, "The operation failed");
+    OK(0, "Success"), OTHER(1, "Any other error"), USAGE(2, "Invalid command or request"), NOT_FOUND(3,
+            "Not found"), CONFLICT(4, "Conflict: exists, changed or busy"), PRECONDITION(5,
+                    "Not possible in the current state"), UNAVAILABLE(6, "No node reachable, or no quorum"), DENIED(7,
+                            "Permission denied"), WAIT_TIMED_OUT(8,
+                                    "Timed out; the operation continues"), OPERATION_FAILED(9, "The operation failed");
 
     private final int number;
     private final String meaning;

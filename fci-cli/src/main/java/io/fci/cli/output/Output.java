@@ -7,8 +7,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /// The `-o` option.
 public final class Output {
-    @Option(names = {"-o", "--output"}, paramLabel = "table|json|name", converter = FormatName.class,
-            description = "Output format: table (default), json, or name for shell scripts.")
+    @Option(names = {"-o",
+            "--output"}, paramLabel = "table|json|name", converter = FormatName.class, description = "Output format: table (default), json, or name for shell scripts.")
     private Format format = Format.TABLE;
 
     public enum Format {

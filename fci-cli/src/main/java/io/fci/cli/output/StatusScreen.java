@@ -60,7 +60,8 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
                 ? "%s  %d of %d nodes up, %s, revision %d".formatted(attention().isEmpty() ? "OK" : "DEGRADED", up,
                         nodes.size(), leader, header.getRevision())
                 // Who is up nobody knows.
-                : "NO QUORUM  %s, revision %d. Showing the last state known to %s%s".formatted(leader, header.getRevision(),
+                : "NO QUORUM  %s, revision %d. Showing the last state known to %s%s".formatted(leader,
+                        header.getRevision(),
                         ShortNames.of(header.getNode()),
                         header.hasStaleness() ? " " + header.getStaleness().getSeconds() + "s ago" : "");
     }

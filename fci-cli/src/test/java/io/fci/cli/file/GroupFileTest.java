@@ -253,7 +253,8 @@ class GroupFileTest {
             var out = new StringWriter();
             assertThat(fci(cluster, out, "create", "-f", file("name: orders").toString(), "orders")).isEqualTo(2);
             assertThat(fci(cluster, out, "create")).isEqualTo(2);
-            assertThat(out.toString()).contains("with a file or with options", "give the group a name, or a file with -f");
+            assertThat(out.toString()).contains("with a file or with options",
+                    "give the group a name, or a file with -f");
         }
     }
 

@@ -173,7 +173,8 @@ public final class Consensus {
                     + "); try another node, or start the nodes that are down");
         }
         return Statuses.of(ErrorReason.ERROR_REASON_NO_LEADER, leader()
-                .map(leader -> "node " + leader + " is the leader, but the commit timed out, so nothing was done (" + why
+                .map(leader -> "node " + leader + " is the leader, but the commit timed out, so nothing was done ("
+                        + why
                         + "); retry, and check that node if this persists")
                 .orElse("the cluster has no leader, so nothing was done (" + why + "); retry in a second"));
     }

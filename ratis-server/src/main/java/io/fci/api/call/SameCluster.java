@@ -10,7 +10,8 @@ import io.grpc.Status;
 /// Turns away a caller that means another cluster, before anything is done: an address may have been given to a node of
 /// this one since the caller was configured.
 public final class SameCluster implements ServerInterceptor {
-    public static final Metadata.Key<String> HEADER = Metadata.Key.of("fci-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
+    public static final Metadata.Key<String> HEADER = Metadata.Key.of("fci-cluster-id",
+            Metadata.ASCII_STRING_MARSHALLER);
 
     private final String clusterId;
 

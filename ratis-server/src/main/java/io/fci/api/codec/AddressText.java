@@ -45,7 +45,8 @@ final class AddressText {
             return maskLength(field, text, digits);
         }
         if (!digits.matches("[1-9][0-9]{0,2}") || Integer.parseInt(digits) > bits) {
-            throw bad(field, text, "has the prefix length '" + Names.abbreviate(digits) + "'; give a number from 1 to " + bits);
+            throw bad(field, text,
+                    "has the prefix length '" + Names.abbreviate(digits) + "'; give a number from 1 to " + bits);
         }
         return Integer.parseInt(digits);
     }

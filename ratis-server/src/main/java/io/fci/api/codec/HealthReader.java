@@ -139,9 +139,10 @@ final class HealthReader {
 
     private static String own(String field, String address) {
         if (!Networks.isLiteral(address) || !InetAddress.ofLiteral(address).isLoopbackAddress()) {
-            throw Malformed.field(field, "a check connects to the process on its own node, and '" + Names.abbreviate(address)
-                    + "' is not a loopback address; leave it out for the group's address, or give 127.0.0.1 or"
-                    + " ::1");
+            throw Malformed.field(field,
+                    "a check connects to the process on its own node, and '" + Names.abbreviate(address)
+                            + "' is not a loopback address; leave it out for the group's address, or give 127.0.0.1 or"
+                            + " ::1");
         }
         return InetAddress.ofLiteral(address).getHostAddress();
     }

@@ -39,7 +39,8 @@ public final class HoldReader {
     private static Optional<Terms> terms(boolean on, String reason, boolean ends, Duration after) {
         if (!on) {
             if (ends || !reason.isEmpty()) {
-                throw Malformed.field(ends ? "duration" : "reason", "ending maintenance or a lock takes no reason or duration");
+                throw Malformed.field(ends ? "duration" : "reason",
+                        "ending maintenance or a lock takes no reason or duration");
             }
             return Optional.empty();
         }

@@ -80,8 +80,9 @@ final class OcfReader {
             total += name.length() + parameter.getValue().length();
         }
         if (total > ProcessReader.MOST_ENVIRONMENT) {
-            throw Malformed.field(field, "the parameters of the OCF agent have " + total + " characters; the maximum is "
-                    + ProcessReader.MOST_ENVIRONMENT);
+            throw Malformed.field(field,
+                    "the parameters of the OCF agent have " + total + " characters; the maximum is "
+                            + ProcessReader.MOST_ENVIRONMENT);
         }
         return new TreeMap<>(parameters);
     }

@@ -19,7 +19,8 @@ final class Texts {
 
     static String line(String field, String what, String text, int most) {
         if (text.length() > most) {
-            throw Malformed.field(field, "the " + what + " has " + text.length() + " characters; the maximum is " + most);
+            throw Malformed.field(field,
+                    "the " + what + " has " + text.length() + " characters; the maximum is " + most);
         }
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw Malformed.field(field, "the " + what + " has a control character; leave it out");

@@ -24,7 +24,8 @@ record WatchFilter(Set<ObjectKind> kinds, List<String> names) {
                         ObjectKind.OBJECT_KIND_GROUP, ObjectKind.OBJECT_KIND_OPERATION, ObjectKind.OBJECT_KIND_EVENT));
                 case OBJECT_KIND_NODE, OBJECT_KIND_GROUP, OBJECT_KIND_OPERATION, OBJECT_KIND_EVENT -> kinds.add(kind);
                 case UNRECOGNIZED -> throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD,
-                        "the watch requests a kind that this version does not know; use one of its names", "field", "kinds");
+                        "the watch requests a kind that this version does not know; use one of its names", "field",
+                        "kinds");
             }
         }
         if (request.getNamesCount() > MOST_NAMES) {

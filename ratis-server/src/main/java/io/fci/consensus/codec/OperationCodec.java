@@ -90,7 +90,8 @@ final class OperationCodec {
                 at.natural("ended_wall", in.getEndedWall()), outage);
         return new Operation(at.natural("id", in.getId()), kind, about(in, at),
                 new Operation.Trigger(in.getInitiator(), cause, MessageCodec.decode(in.getMessage(),
-                        in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message"))), route, course);
+                        in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message"))),
+                route, course);
     }
 
     private static Operation.About about(StateProto.Operation in, At at) {

@@ -81,7 +81,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         if (owned.isEmpty() && group.lastOwner().equals(Optional.of(verdict.node()))) {
             boolean sent = group.ownership() instanceof Unowned && lastOperation(state, group)
                     .filter(o -> o.kind() == Operation.Kind.MOVE && o.from().isEmpty()).isPresent();
-            findings.add(new Finding(Rule.LAST_OWNER, Message.text(sent ? "was chosen for its next start"
+            findings.add(new Finding(Rule.LAST_OWNER, Message.text(sent
+                    ? "was chosen for its next start"
                     : "owned it last"), ""));
         }
         return new Verdict(verdict.node(), findings);
@@ -163,7 +164,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             case Owned owned -> GroupStates.stuck(group)
                     .map(resource -> group.name() + " is blocked on " + owned.node() + ": " + resource
                             + " cannot be stopped (" + group.resource(resource).failure().map(Wording::of).orElse("")
-                                    + ")")
+                            + ")")
                     .or(() -> GroupStates.unknown(state, group).map(why -> group.name() + " is blocked: " + why))
                     .orElseThrow();
             case Waiting waiting -> throw new IllegalStateException(group.name() + " waits and is not blocked");

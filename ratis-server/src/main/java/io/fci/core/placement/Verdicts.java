@@ -50,7 +50,8 @@ public final class Verdicts {
                 MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));
         lacks(state, node, group, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
-                spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other) ? MessageCode.RUNS_APART
+                spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other)
+                        ? MessageCode.RUNS_APART
                         : MessageCode.RECEIVES_APART).of(other.name()),
                 "")));
         int rank = spec.preferredNodes().indexOf(node.name());

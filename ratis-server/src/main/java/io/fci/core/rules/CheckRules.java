@@ -25,7 +25,8 @@ final class CheckRules {
         }
         turn.event(report.well() ? Severity.INFO : Severity.WARNING,
                 report.well() ? "CHECK_PASSED" : "CHECK_NOT_PASSED",
-                group, Optional.of(c.node()), (report.well() ? MessageCode.CHECK_PASSED
+                group, Optional.of(c.node()), (report.well()
+                        ? MessageCode.CHECK_PASSED
                         : MessageCode.CHECK_NOT_PASSED).of(c.resource(), c.group(), c.node(), report.words()),
                 "resource",
                 c.resource().value());

@@ -96,7 +96,8 @@ public final class FailurePolicy {
         } else if (policy.onFailure() == ResourcePolicy.OnFailure.RESTART_ONLY) {
             abandon(turn, group, resource, c, why,
                     MessageCode.POLICY_RESTART_ONLY.of(paused.map(p -> MessageCode.OWNER_PAUSED.of(owned.node(),
-                    p.words())).orElse(MessageCode.RESTARTS_EXHAUSTED.of(restarts.size(), policy.maxRestarts()))));
+                            p.words()))
+                            .orElse(MessageCode.RESTARTS_EXHAUSTED.of(restarts.size(), policy.maxRestarts()))));
         } else if (everywhere) {
             abandon(turn, group, resource, c, why, MessageCode.CONFLICT_ON_EVERY_NODE.of());
         } else {
@@ -160,7 +161,9 @@ public final class FailurePolicy {
             turn.put(GroupRules.redirect(next, new Next.Assign(target, Optional.of(owned.node()))));
             turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()),
                     MessageCode.GROUP_FAILING_OVER.of(c.group(), owned.node(), target.get(), c.resource(),
-                    Feature.REASONS_TO_THE_END.isIn(turn.state()) ? MessageCode.DETAIL.of(why) : Message.none()),
+                            Feature.REASONS_TO_THE_END.isIn(turn.state())
+                                    ? MessageCode.DETAIL.of(why)
+                                    : Message.none()),
                     "epoch", Long.toString(owned.epoch()));
         }
     }
@@ -210,8 +213,9 @@ public final class FailurePolicy {
         turn.put(next);
         turn.event(Severity.INFO, "FAILURES_CLEARED", next, group.owner().map(Owned::node),
                 MessageCode.FAILURES_CLEARED.of(c.group(), c.resource().map(r -> "/" + r).orElse(""), again
-                ? MessageCode.AND_RETRIED.of() : Message.none(),
-                c.why().map(why -> MessageCode.DETAIL.of(Names.abbreviate(why))).orElse(Message.none())));
+                        ? MessageCode.AND_RETRIED.of()
+                        : Message.none(),
+                        c.why().map(why -> MessageCode.DETAIL.of(Names.abbreviate(why))).orElse(Message.none())));
     }
 
     private static ResourceState failedState(Turn turn, ResourceState before, int attempt, boolean abandoned,

@@ -56,8 +56,8 @@ public final class FencingRules {
         tests.keySet().removeIf(id -> !device(c.devices(), id).equals(device(before.devices(), id)));
         turn.put(node.withFencing(new Fencing(before.generation() + 1, c.devices(), tests, before.job())));
         turn.event(Severity.INFO, "FENCING_CONFIGURED", "nodes/" + c.node(), Optional.empty(), c.devices().isEmpty()
-                        ? MessageCode.FENCING_REMOVED.of(c.node())
-                        : MessageCode.FENCING_CONFIGURED.of(c.node(), FencingReach.names(c.devices())),
+                ? MessageCode.FENCING_REMOVED.of(c.node())
+                : MessageCode.FENCING_CONFIGURED.of(c.node(), FencingReach.names(c.devices())),
                 OptionalLong.empty());
         // What the devices of before confirm may be another machine.
         before.job().ifPresent(job -> attempt(turn, c.node(), job, job.attempt() + 1, job.failure()));
@@ -88,7 +88,8 @@ public final class FencingRules {
         if (running.flatMap(job -> Operations.running(turn, job.operation())).isPresent()) {
             return;
         }
-        var message = MessageCode.FENCING_REQUESTED.of(c.node(), c.comment().isEmpty() ? Message.none()
+        var message = MessageCode.FENCING_REQUESTED.of(c.node(), c.comment().isEmpty()
+                ? Message.none()
                 : MessageCode.DETAIL.of(c.comment()));
         long operation = Operations.begin(turn, Kind.FENCE, c.node(), message);
         turn.event(Severity.WARNING, "FENCING_REQUESTED", "nodes/" + c.node(), Optional.empty(), message,
@@ -235,7 +236,7 @@ public final class FencingRules {
                 c.failure().isPresent() ? "FENCING_DEVICE_FAILED" : "FENCING_DEVICE_OK", "nodes/" + c.node(),
                 Optional.of(c.by()), MessageCode.DEVICE_TESTED.of(c.device(), c.node(),
                         c.failure().map(why -> MessageCode.DEVICE_FAILED.of(why)).orElse(
-                        MessageCode.DEVICE_WORKS.of())),
+                                MessageCode.DEVICE_WORKS.of())),
                 OptionalLong.empty());
     }
 

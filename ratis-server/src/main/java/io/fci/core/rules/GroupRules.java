@@ -386,7 +386,7 @@ public final class GroupRules {
                 .ifPresent(v -> {
                     throw Refused.because(NODE_NOT_ELIGIBLE,
                             MessageCode.REFUSE_NOT_ELIGIBLE.of(group.name(), node, v.obstacle().orElseThrow()), "node",
-                                    node.value())
+                            node.value())
                             .suggesting(v.isFirstBlockedBy(Finding.Rule.PAUSED) ? Remedy.RESUME : Remedy.NONE);
                 });
     }

@@ -59,7 +59,8 @@ public final class HoldRules {
         turn.put(node.withMaintenance(hold));
         turn.event(Severity.INFO, hold.isPresent() ? "MAINTENANCE_BEGUN" : "MAINTENANCE_OVER", "nodes/" + node.name(),
                 Optional.of(node.name()), MessageCode.SEQUENCE.of(MessageCode.NODE.of(node.name()), words(turn, hold),
-                        why), OptionalLong.empty());
+                        why),
+                OptionalLong.empty());
     }
 
     private static void maintain(Turn turn, Group group, Optional<ResourceName> resource, Optional<Hold> hold,
@@ -93,7 +94,8 @@ public final class HoldRules {
     }
 
     private static Message ends(Turn turn, Hold hold) {
-        return hold.until().isPresent() ? MessageCode.FOR_PERIOD.of(Times.period(hold.until().getAsLong() - turn.now()))
+        return hold.until().isPresent()
+                ? MessageCode.FOR_PERIOD.of(Times.period(hold.until().getAsLong() - turn.now()))
                 : Message.none();
     }
 

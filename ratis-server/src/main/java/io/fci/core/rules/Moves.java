@@ -24,7 +24,8 @@ final class Moves {
         turn.put(GroupRules.redirect(begun, new Next.Assign(target, Optional.of(owned.node()))));
         turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()),
                 MessageCode.GROUP_LEAVING.of(group.name(), owned.node(),
-                target.map(to -> MessageCode.AND_MOVES_TO.of(to)).orElse(MessageCode.AND_WAITS.of()), why), "epoch",
+                        target.map(to -> MessageCode.AND_MOVES_TO.of(to)).orElse(MessageCode.AND_WAITS.of()), why),
+                "epoch",
                 Long.toString(owned.epoch()));
     }
 }

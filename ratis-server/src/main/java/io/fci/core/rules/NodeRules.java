@@ -53,7 +53,8 @@ public final class NodeRules {
         c.teardown().ifPresent(teardown -> toreDown(turn, c.node(), teardown));
         turn.event(Severity.INFO, "NODE_UP", "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UP.of(c.node(), turn.revision(), node.isUp()
-                        ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last()) : Message.none()),
+                        ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last())
+                        : Message.none()),
                 OptionalLong.empty(), "incarnation",
                 Long.toString(turn.revision()));
         ProbeRules.joined(turn, c.node());

@@ -50,7 +50,8 @@ final class PlacementRules {
         }
         if (failback.window().isPresent() != (failback.mode() == Failback.Mode.IN_WINDOW)) {
             wrong.add(invalid(MessageCode.REFUSE_FAILBACK.of(self, failback.window().isPresent()
-                    ? MessageCode.WINDOW_NOT_USED.of(failback.mode()) : MessageCode.WINDOW_MISSING.of()),
+                    ? MessageCode.WINDOW_NOT_USED.of(failback.mode())
+                    : MessageCode.WINDOW_MISSING.of()),
                     "spec.failback"));
         }
         failback.window().ifPresent(window -> {

@@ -30,7 +30,8 @@ public final class RenameRules {
         if (!(group.ownership() instanceof Unowned)) {
             throw Refused.because(GROUP_ONLINE, MessageCode.REFUSE_RENAME_ONLINE.of(c.group(),
                     group.owner().map(Owned::node).map(node -> "is on " + node).orElseGet(() -> "may still run on "
-                    + group.waiting().orElseThrow().node())), "name", c.group().value());
+                            + group.waiting().orElseThrow().node())),
+                    "name", c.group().value());
         }
         turn.remove(c.group());
         var renamed = group.named(c.to(), group.versions().next(turn.revision(), turn.wall(), turn.principal()));

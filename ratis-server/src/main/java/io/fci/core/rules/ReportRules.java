@@ -72,7 +72,7 @@ public final class ReportRules {
                 Optional.of(Message.text(why)));
         turn.put(group.withResource(c.resource(), new ResourceState(Phase.STUCK, resource.attempt(),
                 resource.abandoned(), resource.restarts(), Optional.of(Message.text(why)), turn.now(), turn.wall(),
-                        false,
+                false,
                 resource.past())));
         turn.event(Severity.CRITICAL, "RESOURCE_NOT_STOPPED", group, Optional.of(c.node()),
                 MessageCode.RESOURCE_NOT_STOPPED.of(c.resource(), c.group(), c.node(), why), "resource",
@@ -178,15 +178,19 @@ public final class ReportRules {
         var here = MessageCode.ADDRESS_AT.of(c.resource(), c.group(), c.node(), Names.abbreviate(seen.hardware()));
         if (seen.otherwise().isEmpty()) {
             turn.event(Severity.INFO, "ADDRESS_SEEN", group, Optional.of(c.node()), (seen.by().size() == 1
-                    ? MessageCode.ADDRESS_SEEN_BY_ONE : MessageCode.ADDRESS_SEEN_BY_SEVERAL).of(by, here,
-                    c.elapsedMillis()), "resource",
+                    ? MessageCode.ADDRESS_SEEN_BY_ONE
+                    : MessageCode.ADDRESS_SEEN_BY_SEVERAL).of(by, here,
+                            c.elapsedMillis()),
+                    "resource",
                     c.resource().value(), "seen_by", by);
         } else {
             turn.event(Severity.WARNING, "ADDRESS_SEEN_ELSEWHERE", group, Optional.of(c.node()),
                     MessageCode.ADDRESS_SEEN_ELSEWHERE.of(here, c.elapsedMillis(),
-                    MessageCode.ITEMS.join(seen.otherwise().entrySet().stream().map(e -> MessageCode.NODE_IS.of(
-                    e.getKey(), Names.abbreviate(e.getValue()))).toList()), by.isEmpty() ? Message.none()
-                    : MessageCode.SEEN_BY.of(by)),
+                            MessageCode.ITEMS.join(seen.otherwise().entrySet().stream().map(e -> MessageCode.NODE_IS.of(
+                                    e.getKey(), Names.abbreviate(e.getValue()))).toList()),
+                            by.isEmpty()
+                                    ? Message.none()
+                                    : MessageCode.SEEN_BY.of(by)),
                     "resource", c.resource().value(), "seen_by", by);
         }
     }

@@ -196,8 +196,9 @@ public final class ResourceRules {
         }
         if (!runs(group) || group.kept().contains(name)) {
             throw Refused.because(OPERATION_IN_PROGRESS, MessageCode.REFUSE_NOT_RUNNING.of(name, group.name(), what,
-                    group.kept().contains(name) ? MessageCode.IS_KEPT_OFFLINE.of()
-                    : MessageCode.GROUP_NOT_RUNNING.of()),
+                    group.kept().contains(name)
+                            ? MessageCode.IS_KEPT_OFFLINE.of()
+                            : MessageCode.GROUP_NOT_RUNNING.of()),
                     "name", group.name().value());
         }
     }

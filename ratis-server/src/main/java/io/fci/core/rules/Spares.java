@@ -63,7 +63,8 @@ final class Spares {
         var retry = Deadlines.retry(turn.state(), next, c.resource());
         turn.event(Severity.WARNING, "RESOURCE_LEFT_OUT", next, Optional.of(c.node()),
                 MessageCode.RESOURCE_LEFT_OUT.of(c.group(), c.resource(), retry.isPresent()
-                ? MessageCode.WHICH_IS_RETRIED_IN.of(Times.period(retry.getAsLong() - turn.now())) : Message.none()),
+                        ? MessageCode.WHICH_IS_RETRIED_IN.of(Times.period(retry.getAsLong() - turn.now()))
+                        : Message.none()),
                 "resource", c.resource().value());
     }
 

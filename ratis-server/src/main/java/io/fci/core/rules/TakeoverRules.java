@@ -104,10 +104,10 @@ public final class TakeoverRules {
         turn.put(waiting);
         turn.event(Severity.CRITICAL, "GROUP_WAITING", waiting, Optional.of(loss.node()),
                 MessageCode.GROUP_WAITING.of(group.name(), loss.node(), switch (takeover) {
-                            case LEASE_AND_FENCE -> MessageCode.UNTIL_FENCED.of();
-                            case MANUAL -> MessageCode.UNTIL_CONFIRMED.of();
-                            case LEASE -> throw new IllegalStateException("the end of a lease is enough for LEASE");
-                        }));
+                    case LEASE_AND_FENCE -> MessageCode.UNTIL_FENCED.of();
+                    case MANUAL -> MessageCode.UNTIL_CONFIRMED.of();
+                    case LEASE -> throw new IllegalStateException("the end of a lease is enough for LEASE");
+                }));
     }
 
     private static void resume(Turn turn, Group group, Waiting waiting, Loss loss) {
@@ -195,7 +195,7 @@ public final class TakeoverRules {
                 Optional.of(MessageCode.NODE_IS.of(missed, why)));
         turn.event(Severity.WARNING, "GROUP_DIVERTED", group, Optional.of(missed),
                 MessageCode.GROUP_DIVERTED.of(group.name(), missed, why,
-                choice.map(n -> MessageCode.MOVES_TO_INSTEAD.of(n)).orElse(Message.none())));
+                        choice.map(n -> MessageCode.MOVES_TO_INSTEAD.of(n)).orElse(Message.none())));
     }
 
     /// A person's word is taken for a life that a majority has given up on already, and for no other.
@@ -217,7 +217,8 @@ public final class TakeoverRules {
             return;
         }
         var who = turn.principal().isEmpty() ? MessageCode.UNKNOWN_OPERATOR.of() : Message.text(turn.principal());
-        var why = MessageCode.CONFIRMED_DOWN.of(who, c.comment().isEmpty() ? Message.none()
+        var why = MessageCode.CONFIRMED_DOWN.of(who, c.comment().isEmpty()
+                ? Message.none()
                 : MessageCode.REMARK.of(c.comment()));
         var loss = new Loss(c.node(), c.incarnation(), Proof.CONFIRMED, why, 0, false);
         NodeRules.down(turn, loss);

@@ -18,10 +18,12 @@ class ConfigCallsTest {
         try (var node = new TestNode()) {
             for (int i = 0; i < 3; i++) {
                 GroupServiceGrpc.newBlockingStub(node.channel)
-                        .createGroup(CreateGroupRequest.newBuilder().setGroup(TestNode.instance("g" + i, 50 + i)).build());
+                        .createGroup(
+                                CreateGroupRequest.newBuilder().setGroup(TestNode.instance("g" + i, 50 + i)).build());
             }
-            var simulated = Simulate.of(node.journal.state(), List.of(new Simulate.Incident.NodeLost(new NodeName("n2")),
-                    new Simulate.Incident.NodeLost(new NodeName("n3"))));
+            var simulated = Simulate.of(node.journal.state(),
+                    List.of(new Simulate.Incident.NodeLost(new NodeName("n2")),
+                            new Simulate.Incident.NodeLost(new NodeName("n3"))));
             var plan = ConfigCalls.plan(simulated, 1);
             assertThat(plan.getMovesList()).map(move -> move.getReason().contains("details omitted"))
                     .containsExactly(false, true, true);

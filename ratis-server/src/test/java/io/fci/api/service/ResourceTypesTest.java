@@ -181,8 +181,9 @@ class ResourceTypesTest {
                 + " metadata: on n2 the agent's metadata is not valid XML");
         assertThat(refusal("heartbeat:god")).isEqualTo("NOT_FOUND: no node that responded has the OCF agent"
                 + " 'heartbeat:god' (n3 is down); similar names: heartbeat:good");
-        assertThat(refusal("process")).isEqualTo("INVALID_ARGUMENT: 'process' is not an OCF agent name; give its provider"
-                + " and its type, like heartbeat:pgsql");
+        assertThat(refusal("process"))
+                .isEqualTo("INVALID_ARGUMENT: 'process' is not an OCF agent name; give its provider"
+                        + " and its type, like heartbeat:pgsql");
     }
 
     private DescribeOcfAgentResponse describe(String agent) {

@@ -52,7 +52,8 @@ class KeyFormatsTest {
     void anEncryptedKeyIsRejectedWithTheRemedy(String tool) throws Exception {
         var files = generate(EC);
         var encrypted = directory.resolve("encrypted");
-        openssl(tool, "-aes128", "-passout", "pass:secret", "-in", files.key().toString(), "-out", encrypted.toString());
+        openssl(tool, "-aes128", "-passout", "pass:secret", "-in", files.key().toString(), "-out",
+                encrypted.toString());
         assertThatThrownBy(() -> PemFile.key(encrypted)).isInstanceOf(Unusable.class)
                 .hasMessageContaining(encrypted + " is encrypted; decrypt it with: openssl pkey");
     }

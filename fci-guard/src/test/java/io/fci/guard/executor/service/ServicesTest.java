@@ -202,7 +202,7 @@ class ServicesTest {
                 """, socket.toString()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try {
             assertThat(notes.poll(10, TimeUnit.SECONDS)).asString()
-                .contains("Ignoring sd_notify messages from outside the resource", "resource=web");
+                    .contains("Ignoring sd_notify messages from outside the resource", "resource=web");
             assertThat(said(0).well()).isFalse();
             say("READY=1");
             until(new HandsAnswer.Said(true, "it reports 'here'"));
