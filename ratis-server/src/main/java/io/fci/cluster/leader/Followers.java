@@ -88,7 +88,8 @@ public final class Followers {
 
     private void tell(Node node, State state, boolean isMute) {
         var words = isMute ? mute(state) : deaf(node);
-        LOG.warn("Node holds its lease but does not take part in replication: node={} reason={}", node.name(), words);
+        LOG.warn("Node holds its lease, but its daemon and the leader cannot communicate: node={} reason={}",
+                node.name(), words);
         var report = new Command.ReportGuard(node.name(), node.guard().orElseThrow().guardUuid(), Optional.of(words));
         told = journal.propose(Proposal.of(report)).whenComplete((outcome, failure) -> {
             if (failure != null) {
