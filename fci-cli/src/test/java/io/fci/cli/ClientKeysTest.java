@@ -37,7 +37,7 @@ class ClientKeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"genrsa -traditional", "genrsa", "ecparam -name prime256v1 -genkey",
             "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256"})
-    void keysLoadAloneAndCombinedWithCrlf(String command) throws Exception {
+    void keysLoadAloneAndCombinedWithCrlf(String command) throws IOException, InterruptedException {
         generate(command);
         var both = Files.readString(directory.resolve("certificate")) + Files.readString(directory.resolve("key"));
         Files.writeString(directory.resolve("both"), both.replace("\n", "\r\n"));
@@ -47,7 +47,7 @@ class ClientKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ec", "pkey"})
-    void anEncryptedKeyIsRejectedWithTheRemedy(String tool) throws Exception {
+    void anEncryptedKeyIsRejectedWithTheRemedy(String tool) throws IOException, InterruptedException {
         generate("ecparam -name prime256v1 -genkey");
         openssl(tool + " -aes128 -passout pass:secret -in key -out encrypted");
         assertThatThrownBy(() -> load("certificate", "encrypted")).isInstanceOf(IllegalArgumentException.class)

@@ -8,6 +8,7 @@ import io.fci.config.NodeConfig.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,8 @@ class KeyFormatsTest {
     @ParameterizedTest
     @CsvSource({"genrsa -traditional,RSA PRIVATE KEY,RSA", "genrsa,PRIVATE KEY,RSA", EC + ",EC PARAMETERS,EC",
             "ecparam -name secp384r1 -genkey -noout,EC PRIVATE KEY,EC", "genpkey -algorithm ed25519,PRIVATE KEY,EdDSA"})
-    void keysLoadAloneCombinedAndWithCrlf(String command, String label, String algorithm) throws Exception {
+    void keysLoadAloneCombinedAndWithCrlf(String command, String label, String algorithm)
+            throws IOException, InterruptedException, Unusable {
         var files = generate(command);
         var key = Files.readString(files.key());
         var certificate = Files.readString(files.certificate());
@@ -49,7 +51,7 @@ class KeyFormatsTest {
 
     @ParameterizedTest
     @CsvSource({"ec", "pkey"})
-    void anEncryptedKeyIsRejectedWithTheRemedy(String tool) throws Exception {
+    void anEncryptedKeyIsRejectedWithTheRemedy(String tool) throws IOException, InterruptedException, Unusable {
         var files = generate(EC);
         var encrypted = directory.resolve("encrypted");
         openssl(tool, "-aes128", "-passout", "pass:secret", "-in", files.key().toString(), "-out",
@@ -67,7 +69,7 @@ class KeyFormatsTest {
     }
 
     @Test
-    void aDerCertificateLoads() throws Exception {
+    void aDerCertificateLoads() throws IOException, InterruptedException, Unusable, CertificateEncodingException {
         var files = generate(EC);
         var certificates = PemFile.certificates(files.certificate());
         var der = Files.write(directory.resolve("der"), certificates.getFirst().getEncoded());
