@@ -67,7 +67,7 @@ class DaemonRestartIT {
     /// How often a daemon of the node has said that it took over.
     private long takeovers(String node) {
         try (var lines = Files.lines(lab.log(node))) {
-            return lines.filter(line -> line.contains(" its daemon was away for ")).count();
+            return lines.filter(line -> line.contains("its daemon was away for ")).count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

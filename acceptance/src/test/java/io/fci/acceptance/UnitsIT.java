@@ -141,7 +141,7 @@ class UnitsIT {
                 cat > postinst <<'END'
                 #!/bin/sh -e
                 systemctl stop app
-                until journalctl -u fci | grep -q 'app.* without counting a failure'; do sleep 0.5; done
+                until journalctl -u fci | grep -q 'without counting a failure: group=app[.]'; do sleep 0.5; done
                 systemctl start app
                 echo new > /etc/app-version
                 END
