@@ -48,6 +48,10 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The JDK reads this once. The daemon sets it before its first use of TLS, but tests share a JVM in any order. -->
+          <systemPropertyVariables><jdk.tls.server.newSessionTicketCount>0</jdk.tls.server.newSessionTicketCount></systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>default-test</id>
