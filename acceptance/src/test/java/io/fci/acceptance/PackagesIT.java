@@ -168,8 +168,14 @@ class PackagesIT {
 
     @Test
     @Order(8)
-    void aReinstalledNodeRunsAgainAndAPurgeListsWhatRemains() {
+    void anUpgradedOrReinstalledNodeRunsAgainAndAPurgeListsWhatRemains() {
         var node = NODES.stream().filter(each -> on(each, "true").code() == 0).findFirst().orElseThrow();
+        var before = launcher(node);
+        on(node, "dpkg --force-unsafe-io --unpack /packages/fci.deb").orFail();
+        assertThat(launcher(node)).as("stopped before its files were replaced").isEqualTo("0");
+        on(node, "dpkg --configure fci").orFail();
+        assertThat(launcher(node)).isNotIn("0", before);
+
         on(node, "dpkg --remove fci").orFail();
         assertThat(launcher(node)).isEqualTo("0");
         on(node, "dpkg --force-unsafe-io -i /packages/fci.deb").orFail();
