@@ -99,7 +99,7 @@ class HangingStorageTest {
                 .isInstanceOf(HandsAnswer.Spawned.class);
         assertThat(sentence(first)).isEqualTo("this node timed out checking for " + storage.resolve("first"));
         for (var each : many) {
-            assertThat(sentence(each)).startsWith("this node ");
+            assertThat(sentence(each)).containsAnyOf("timed out checking for", "too many file checks");
         }
     }
 
@@ -109,7 +109,7 @@ class HangingStorageTest {
         assertThat(start("true", Path.of("/bin/true")).get(60, TimeUnit.SECONDS))
                 .isInstanceOf(HandsAnswer.Spawned.class);
         for (var each : many) {
-            assertThat(sentence(each)).startsWith("this node ");
+            assertThat(sentence(each)).containsAnyOf("timed out checking for", "too many file checks");
         }
     }
 }
