@@ -106,6 +106,15 @@ class HelpTest {
         assertThat(complete(script, "dra")).containsExactly("drain");
         assertThat(complete(script, "node conf")).containsExactly("confirm-down");
         assertThat(complete(script, "move --pre")).containsExactly("--preempt");
+        assertThat(complete(script, "create --takeover l")).containsExactly("lease", "lease-and-fence");
+        assertThat(complete(script, "status -o j")).containsExactly("json");
+    }
+
+    @Test
+    void helpNamesAnUnknownCommand() {
+        var result = run("fci help nope");
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains("unknown command 'nope'");
     }
 
     private static List<String> complete(Path script, String typed) throws IOException, InterruptedException {

@@ -97,7 +97,7 @@ public final class Main {
         if (!report.errors().isEmpty()) {
             System.exit(CONFIG);
         }
-        System.out.println(file + " is a valid node file of node " + report.config().orElseThrow().node());
+        System.out.println(file + " is a valid configuration for node " + report.config().orElseThrow().node());
     }
 
     private static List<String> daemonCommand(Path file) {

@@ -3,9 +3,9 @@ package io.fci.cli.command;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /// `fci help`. Picocli's own help command cannot reach a nested command such as `fci node fence`.
 @Command(name = "help", description = "Show the help of a command.", mixinStandardHelpOptions = true, footer = {
@@ -23,7 +23,7 @@ public final class HelpCommand implements Runnable {
         for (var name : path) {
             var subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
-                throw new UnmatchedArgumentException(command, List.of(name));
+                throw new ParameterException(command, "unknown command '" + name + "'");
             }
             command = subcommand;
         }

@@ -30,7 +30,7 @@ public final class PlacementOptions {
             + " HH:MM-HH:MM[@ZONE]. Default: never.")
     private FailbackPolicy failback = new FailbackConverter().convert("never");
 
-    @Option(names = "--takeover", paramLabel = "POLICY", converter = Takeovers.class, description = "Proof required before another node takes over from a lost owner: lease, lease-and-fence"
+    @Option(names = "--takeover", paramLabel = "POLICY", converter = Takeovers.class, completionCandidates = Takeovers.class, description = "Proof required before another node takes over from a lost owner: lease, lease-and-fence"
             + " or manual. Default: lease.")
     private SafetyPolicy.Takeover takeover = SafetyPolicy.Takeover.TAKEOVER_LEASE;
 

@@ -1,5 +1,7 @@
 package io.fci.cli.output;
 
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -8,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 /// The `-o` option.
 public final class Output {
     @Option(names = {"-o",
-            "--output"}, paramLabel = "table|json|name", converter = FormatName.class, description = "Output format: table (default), json, or name for shell scripts.")
+            "--output"}, paramLabel = "table|json|name", converter = FormatName.class, completionCandidates = FormatName.class, description = "Output format: table (default), json, or name for shell scripts.")
     private Format format = Format.TABLE;
 
     public enum Format {
@@ -19,7 +21,12 @@ public final class Output {
         return format;
     }
 
-    static final class FormatName implements ITypeConverter<Format> {
+    static final class FormatName implements ITypeConverter<Format>, Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("table", "json", "name").iterator();
+        }
+
         @Override
         public Format convert(String value) {
             for (var format : Format.values()) {

@@ -1,11 +1,19 @@
 package io.fci.cli.output;
 
 import io.fci.v1.SafetyPolicy.Takeover;
+import java.util.Iterator;
+import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /// Takeover policies as they are typed.
-public final class Takeovers implements ITypeConverter<Takeover> {
+public final class Takeovers implements ITypeConverter<Takeover>, Iterable<String> {
+    /// For shell completion.
+    @Override
+    public Iterator<String> iterator() {
+        return List.of("lease", "lease-and-fence", "manual").iterator();
+    }
+
     /// When that happens, after "another node takes over".
     static String words(Takeover takeover) {
         return switch (takeover) {

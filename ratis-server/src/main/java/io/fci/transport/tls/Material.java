@@ -98,7 +98,8 @@ record Material(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
                 return key;
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new Unusable("the key in " + file + " does not belong to the certificate in " + certificate, e);
+            throw new Unusable("the key in " + file + " does not belong to the certificate in " + certificate
+                    + ", or uses an unsupported curve", e);
         }
         throw new Unusable("the key in " + file + " does not belong to the certificate in " + certificate);
     }
