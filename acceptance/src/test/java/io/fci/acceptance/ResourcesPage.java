@@ -17,7 +17,7 @@ public final class ResourcesPage {
     /// One that shows only resources takes the place of the process in the first example of the page.
     public static String example(String heading) {
         var example = firstUnder(heading);
-        var first = firstUnder("Making one");
+        var first = firstUnder("Create and update groups");
         return example.startsWith("name:") ? example : first.substring(0, first.indexOf("    - id: web")) + example;
     }
 

@@ -30,7 +30,7 @@ class ExamplesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Making one", "process", "checks", "ipv6_tunnel_address"})
+    @ValueSource(strings = {"Create and update groups", "process", "checks", "ipv6_tunnel_address"})
     void whatNeedsNoPreparation(String heading) throws IOException {
         runs(ResourcesPage.example(heading));
     }
