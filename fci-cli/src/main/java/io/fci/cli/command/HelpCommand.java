@@ -6,6 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /// `fci help`. Picocli's own help command cannot reach a nested command such as `fci node fence`.
 @Command(name = "help", description = "Show the help of a command.", mixinStandardHelpOptions = true, footer = {
@@ -23,7 +24,10 @@ public final class HelpCommand implements Runnable {
         for (var name : path) {
             var subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
-                throw new ParameterException(command, "unknown command '" + name + "'");
+                // Picocli's own message would give a meaningless argument index.
+                var similar = new UnmatchedArgumentException(command, List.of(name)).getSuggestions();
+                throw new ParameterException(command, "unknown command '" + name + "'"
+                        + (similar.isEmpty() ? "" : ". Did you mean " + similar.getFirst() + "?"));
             }
             command = subcommand;
         }
