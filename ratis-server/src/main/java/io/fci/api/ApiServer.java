@@ -182,7 +182,7 @@ public final class ApiServer implements AutoCloseable {
         if (credentials.isEmpty() && !config.security().insecure() && !config.address().isLoopbackAddress()) {
             throw new StartFailed("the API would be open to everybody on the network of "
                     + config.address().getHostAddress()
-                    + ": give tls in the node file, or insecure: true on a network where you trust everybody");
+                    + ": set tls in the configuration file, or insecure: true on a trusted network");
         }
     }
 

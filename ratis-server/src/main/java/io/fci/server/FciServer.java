@@ -274,7 +274,7 @@ public final class FciServer implements AutoCloseable {
         try {
             Rehearsal.play(clock, REHEARSAL);
         } catch (RuntimeException e) {
-            LOG.warn("the rehearsal failed; the first move of a group takes longer", e);
+            LOG.warn("JVM warm-up failed; the first move of a group will be slower", e);
         }
     }
 
@@ -282,7 +282,7 @@ public final class FciServer implements AutoCloseable {
     private static void catchUp(RaftJournal journal) throws CannotStart, InterruptedException {
         if (journal.catchesUp()) {
             journal.catchUp();
-            LOG.info("this node has caught up; its next process votes");
+            LOG.info("Caught up with the leader; restarting the daemon as a voter");
             Runtime.getRuntime().halt(AGAIN);
         }
     }
@@ -302,13 +302,13 @@ public final class FciServer implements AutoCloseable {
 
         @Override
         public void leading(long term) {
-            LOG.info("this node leads, term {}", term);
+            LOG.info("Became the leader: term={}", term);
             duty.run();
         }
 
         @Override
         public void notLeading() {
-            LOG.info("this node does not lead");
+            LOG.info("Stepped down as the leader");
         }
     }
 
@@ -318,7 +318,7 @@ public final class FciServer implements AutoCloseable {
             try {
                 part.close();
             } catch (Exception e) {
-                LOG.warn("{} did not close", part, e);
+                LOG.warn("Could not close a component: component={}", part, e);
             }
         }
     }

@@ -49,7 +49,7 @@ final class Returns {
     }
 
     private static long elections(Lab lab) {
-        return lab.plan.nodes().stream().mapToLong(node -> said(lab, node, "this node leads")).sum();
+        return lab.plan.nodes().stream().mapToLong(node -> said(lab, node, "Became the leader")).sum();
     }
 
     /// How often.
