@@ -168,6 +168,18 @@ class PackagesIT {
 
     @Test
     @Order(8)
+    void theJournalCanBeFilteredByPriority() {
+        var node = NODES.stream().filter(each -> on(each, "true").code() == 0).findFirst().orElseThrow();
+        eventually("a daemon runs and is killed", LIMIT, () -> on(node, "pkill -KILL -u fci java").code(),
+                code -> code == 0);
+        assertThat(eventually("the guard's warning", LIMIT,
+                () -> on(node, "journalctl -u fci -o cat -p warning").orFail().out(),
+                warnings -> warnings.contains("Daemon was killed"))).doesNotContain("Leader changed");
+        assertThat(on(node, "journalctl -u fci -o cat").orFail().out()).contains("Leader changed");
+    }
+
+    @Test
+    @Order(9)
     void anUpgradedOrReinstalledNodeRunsAgainAndAPurgeListsWhatRemains() {
         var node = NODES.stream().filter(each -> on(each, "true").code() == 0).findFirst().orElseThrow();
         var before = launcher(node);

@@ -38,12 +38,28 @@ class NodeFilePageTest {
 
     @Test
     void theExampleIsANodeFile(@TempDir Path directory) throws Exception {
-        var example = Files.readString(PAGE).split("```yaml\n", 2)[1].split("```", 2)[0];
+        assertThat(read(firstExample(PAGE), directory).nodes()).hasSize(3);
+    }
+
+    /// `WatchdogTest` shows that this profile and timeout reset a machine before the takeover.
+    @Test
+    void theWatchdogGuideConfiguresACoveredTimeout(@TempDir Path directory) throws Exception {
+        var keys = firstExample(PAGE.resolveSibling("guide-watchdog.md")).stripTrailing().stripIndent();
+        var config = read(firstExample(PAGE).replace("self_fence: kill", keys), directory);
+        assertThat(config.profile()).isEqualTo(Profile.SAFE);
+        assertThat(config.selfFencing().watchdog()).contains(new NodeConfig.Watchdog(Path.of("/dev/watchdog"), 4));
+    }
+
+    private static String firstExample(Path page) throws IOException {
+        return Files.readString(page).split("```yaml\n", 2)[1].split("```", 2)[0];
+    }
+
+    private static NodeConfig read(String example, Path directory) throws IOException, NodeFileException {
         for (var name : new String[]{"ca.pem", "node.pem", "node.key"}) {
             Files.createFile(directory.resolve(name),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
         var file = Files.writeString(directory.resolve("node.yaml"), example.replace("/etc/fci", directory.toString()));
-        assertThat(NodeFile.read(file).nodes()).hasSize(3);
+        return NodeFile.read(file);
     }
 }
