@@ -125,6 +125,8 @@ public final class FakeCluster implements AutoCloseable {
     /// What was asked, in order.
     public final List<Message> asked = new CopyOnWriteArrayList<>();
 
+    volatile ResponseHeader nodesHeader = HEADER;
+
     /// As long as it is set, everything but local reads is refused with it.
     public volatile Optional<StatusRuntimeException> refusal = Optional.empty();
 
@@ -513,7 +515,7 @@ public final class FakeCluster implements AutoCloseable {
         @Override
         public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> caller) {
             answer(request, local(request.getRead()), caller, ListNodesResponse.newBuilder()
-                    .setHeader(HEADER)
+                    .setHeader(nodesHeader)
                     .addNodes(node("n1", NodeStatus.State.STATE_UP))
                     .addNodes(node("n2", NodeStatus.State.STATE_DOWN))
                     .build());

@@ -350,6 +350,13 @@ class FciTest {
     }
 
     @Test
+    void theLocalStatusOfAnIsolatedNodeIsMarkedAsStale() {
+        cluster.nodesHeader = FakeCluster.HEADER.toBuilder().clearLeader().build();
+        assertThat(fci("status", "--local")).isZero();
+        assertThat(out.toString()).startsWith("NO QUORUM  no leader");
+    }
+
+    @Test
     void watchingPaintsAgainUntilItMayNot() {
         cluster.refusal = Optional.of(Status.UNAUTHENTICATED.withDescription("who are you").asRuntimeException());
         assertThat(fci("status", "-w", "--local")).isEqualTo(7);

@@ -95,7 +95,9 @@ public final class StatusCommand implements Callable<Integer> {
         List<Group> groups = names.isEmpty()
                 ? groups(client, after)
                 : names.stream().map(name -> group(client, name, after)).toList();
-        return new StatusScreen(nodes.getHeader(), nodes.getNodesList(), groups, quorum);
+        // A local read succeeds on a partitioned node too, whose state is then out of date.
+        boolean isolated = consistency == Consistency.CONSISTENCY_LOCAL && nodes.getHeader().getLeader().isEmpty();
+        return new StatusScreen(nodes.getHeader(), nodes.getNodesList(), groups, quorum && !isolated);
     }
 
     /// Only JSON shows the specifications, which can be far larger than the status.
