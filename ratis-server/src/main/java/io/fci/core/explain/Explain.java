@@ -57,7 +57,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static List<Candidate> candidates(State state, Group group) {
-        var order = Placement.next(state, group);
+        var order = Placement.expected(state, group);
         var owner = group.owner().map(Owned::node);
         var all = new ArrayList<Candidate>();
         for (var node : state.nodes().values()) {
@@ -178,7 +178,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static String next(State state, Group group, long now) {
-        var order = Placement.next(state, group);
+        var order = Placement.expected(state, group);
         return switch (group.ownership()) {
             case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
             case Unowned(var reason) -> reason.isEmpty()

@@ -5,6 +5,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -92,6 +93,14 @@ public final class Placement {
         return group.owner()
                 .map(owner -> successors(state, group.name(), group.spec(), owner.node(), true))
                 .orElseGet(() -> homeFirst(state, group));
+    }
+
+    /// Like [#next], but a group that waits to fail over gets the order that applies when its wait ends.
+    public static List<NodeName> expected(State state, Group group) {
+        return group.waiting()
+                .filter(waiting -> waiting.next().equals(new Next.Assign(Optional.empty(), Optional.empty())))
+                .map(waiting -> successors(state, group.name(), group.spec(), waiting.node(), true))
+                .orElseGet(() -> next(state, group));
     }
 
     /// Nodes that could take the group if its owner were lost now, the one that would first; empty: it has no redundancy.
