@@ -215,7 +215,7 @@ public final class Monitor implements AutoCloseable {
             return hands.withoutSecrets(new GroupClaim(owner.get().incarnation(), key.group().value(), key.epoch()),
                     resource, text);
         } catch (HandsRefused e) {
-            LOG.info("Could not read the last output: resource={} group={} error={}", resource, key, e.getMessage());
+            LOG.debug("Could not read the last output: resource={} group={} error={}", resource, key, e.getMessage());
             return "";
         }
     }
@@ -229,7 +229,7 @@ public final class Monitor implements AutoCloseable {
     }
 
     public void addressLost(String group, long epoch, String resource, String address) {
-        LOG.warn("Address removed externally, or its interface is down: address={} resource={} group={}", address,
+        LOG.warn("Address was removed, or its interface is down: address={} resource={} group={}", address,
                 resource,
                 group);
         inputs.add(new Input.AddressLost(key(group, epoch), new ResourceName(resource)));

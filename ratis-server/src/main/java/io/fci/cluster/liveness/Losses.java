@@ -185,8 +185,8 @@ public final class Losses implements AutoCloseable {
 
     private void propose(Deed.Propose loss) {
         var subject = loss.about();
-        LOG.info("Proposing node loss: node={} incarnation={} evidence={}", subject.node(), subject.incarnation(),
-                loss.evidence());
+        LOG.warn("Proposing node loss: node={} incarnation={}", subject.node(), subject.incarnation());
+        LOG.debug("Evidence of node loss: node={} evidence={}", subject.node(), loss.evidence());
         journal.propose(Proposal.of(loss.command())).whenComplete((outcome, failure) -> {
             if (failure != null) {
                 LOG.info("Could not commit the node loss yet: node={} error={}", subject.node(), failure.getMessage());

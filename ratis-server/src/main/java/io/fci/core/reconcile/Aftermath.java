@@ -247,7 +247,7 @@ final class Aftermath {
             return;
         }
         r.failed = true;
-        note("Resource failed: group=" + key + " resource=" + r.spec.name() + " reason=" + why, false);
+        note("Resource failed: group=" + key + " resource=" + r.spec.name() + " reason=" + why, true);
         tell(key, r, new Command.Report.Failed(why, cause), elapsedMillis, now);
     }
 

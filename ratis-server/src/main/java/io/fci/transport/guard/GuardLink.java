@@ -475,7 +475,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                     }
                 }
             } catch (IOException | WireException e) {
-                ended(String.valueOf(e.getMessage()), said);
+                ended(e.getMessage() == null ? "end of stream" : e.getMessage(), said);
                 said = true;
             }
             LockSupport.parkNanos(RECONNECT.toNanos());

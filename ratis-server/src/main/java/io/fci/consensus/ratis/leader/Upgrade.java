@@ -3,6 +3,7 @@ package io.fci.consensus.ratis.leader;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.NodeName;
@@ -84,7 +85,8 @@ public final class Upgrade implements Runnable {
         try {
             var outcome = journal.propose(Proposal.of(new Command.RaiseLevel(level))).get(TRY_SECONDS,
                     TimeUnit.SECONDS);
-            LOG.info("Proposed a new feature level: level={} outcome={}", level, outcome);
+            LOG.info("Proposed a new feature level: level={} accepted={}", level,
+                    outcome instanceof Outcome.Accepted);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("Could not raise the feature level yet: level={} error={}", level, Causes.sentence(e));
         }

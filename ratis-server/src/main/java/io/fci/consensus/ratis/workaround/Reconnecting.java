@@ -156,7 +156,7 @@ public final class Reconnecting implements Runnable {
         }
         int now = unanswered.merge(peer, 1, Integer::sum);
         if (now == questions) {
-            LOG.info("Peer does not respond on its Raft port; reconnecting: peer={} error={}", peer,
+            LOG.warn("Peer does not respond on its Raft port; reconnecting: peer={} error={}", peer,
                     Causes.sentence(status.asException()));
         }
         if (now % questions == 0) {
