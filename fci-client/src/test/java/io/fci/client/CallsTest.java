@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,16 @@ class CallsTest {
 
     private ScriptedNode one;
     private ScriptedNode two;
+
+    /// The first call of a JVM loads gRPC, which on a busy machine takes longer than the short budgets below.
+    @BeforeAll
+    static void loadGrpc() throws IOException {
+        try (var node = new ScriptedNode();
+                var client = client(Duration.ofSeconds(50), Duration.ofSeconds(50), node.endpoint())) {
+            node.onGet(answer(got(ScriptedNode.CLUSTER)));
+            assertThat(client.groups().get("orders")).isEqualTo(ORDERS);
+        }
+    }
 
     @BeforeEach
     void start() throws IOException {
