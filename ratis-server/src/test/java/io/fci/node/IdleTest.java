@@ -73,16 +73,17 @@ class IdleTest {
     }
 
     /// The clock stands still, so a loop that looks at the state again and again does so without a reason.
+    /// Work that is still pending may take any time on a busy machine, but a polling loop never has a quiet period.
     private static void assertQuiet(Station station) throws InterruptedException {
         var pause = new CountDownLatch(1);
-        long before;
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        long reads;
         do {
-            before = station.journal.reads();
-            pause.await(50, TimeUnit.MILLISECONDS);
-        } while (station.journal.reads() > before + 4);
-        before = station.journal.reads();
-        pause.await(300, TimeUnit.MILLISECONDS);
-        assertThat(station.journal.reads() - before).isLessThanOrEqualTo(4);
+            long before = station.journal.reads();
+            pause.await(300, TimeUnit.MILLISECONDS);
+            reads = station.journal.reads() - before;
+        } while (reads > 4 && System.nanoTime() < end);
+        assertThat(reads).as("reads of the state in 300 ms").isLessThanOrEqualTo(4);
     }
 
     private static Set<Thread> platformThreads() {
