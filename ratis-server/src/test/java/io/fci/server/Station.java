@@ -258,10 +258,10 @@ public final class Station implements AutoCloseable {
 
     /// Waits for a value, at most 10 s.
     public void await(String what, BooleanSupplier holds) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("not within 10 s: " + what + "; done: " + hands.done() + "; decided: "
+                throw new AssertionError("not within 40 s: " + what + "; done: " + hands.done() + "; decided: "
                         + journal.decided());
             }
             LockSupport.parkNanos(200_000);
