@@ -20,7 +20,7 @@ import io.fci.guard.linux.Uptime;
 import io.fci.guard.linux.WatchdogDevice;
 import io.fci.guard.log.AsyncLog;
 import io.fci.guard.log.Log;
-import io.fci.guard.log.Stderr;
+import io.fci.guard.log.StderrLog;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.TeardownStep;
 import io.fci.guard.protocol.ToDaemon;
@@ -62,10 +62,10 @@ public final class Guard {
         try {
             run(args);
         } catch (SettingsException e) {
-            Stderr.error("Invalid configuration", "error", e.getMessage());
+            StderrLog.error("Invalid configuration", "error", e.getMessage());
             System.exit(MISCONFIGURED);
         } catch (IOException e) {
-            Stderr.error("Cannot start the guard", "error", e.getMessage());
+            StderrLog.error("Cannot start the guard", "error", e.getMessage());
             System.exit(1);
         }
     }
@@ -77,8 +77,8 @@ public final class Guard {
         Thread.setDefaultUncaughtExceptionHandler(Guard::die);
         Files.createDirectories(settings.run());
         var lock = alone(settings.run());
-        Stderr.warmUp();
-        var log = new AsyncLog(settings.logLevel(), Stderr::write);
+        StderrLog.warmUp();
+        var log = new AsyncLog(settings.logLevel(), StderrLog::write);
         var concerns = new ArrayList<String>();
         var deadlines = deadlines(option(args, "--deadlines"), concerns);
         var priority = priority(option(args, "--priority"));
@@ -201,8 +201,8 @@ public final class Guard {
     /// With a thread missing a guard must not live; the launcher ends every group when it is gone.
     private static void die(Thread thread, Throwable e) {
         try {
-            Stderr.error("Thread failed, exiting", "thread", thread.getName(), "error", e);
-            Stderr.stackTrace(e);
+            StderrLog.error("Thread failed, exiting", "thread", thread.getName(), "error", e);
+            StderrLog.stackTrace(e);
         } finally {
             Runtime.getRuntime().halt(SelfFence.EXIT);
         }
@@ -334,7 +334,7 @@ public final class Guard {
         try {
             boolean clean = done.await(7, TimeUnit.SECONDS);
             if (!clean) {
-                Stderr.error("Teardown timed out, leaving the groups to the launcher", "timeout_s", 7);
+                StderrLog.error("Teardown timed out, leaving the groups to the launcher", "timeout_s", 7);
             }
             keeper.stop();
             // Otherwise it stays, closed, before whatever is left.
@@ -343,7 +343,7 @@ public final class Guard {
                 watchdog.disarm();
             }
         } catch (IOException e) {
-            Stderr.error("Shutdown failed", "error", e.getMessage());
+            StderrLog.error("Shutdown failed", "error", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

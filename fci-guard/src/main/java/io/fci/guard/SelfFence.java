@@ -1,7 +1,7 @@
 package io.fci.guard;
 
 import io.fci.guard.linux.Self;
-import io.fci.guard.log.Stderr;
+import io.fci.guard.log.StderrLog;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
@@ -57,7 +57,7 @@ final class SelfFence {
     void fence(String why) {
         watchdog.starve();
         var line = Thread.ofPlatform().daemon().name("last words")
-                .start(() -> Stderr.error("SAFETY MARGIN EXCEEDED, fencing this node", "reason", why));
+                .start(() -> StderrLog.error("SAFETY MARGIN EXCEEDED, fencing this node", "reason", why));
         try {
             line.join(20);
         } catch (InterruptedException e) {
@@ -69,7 +69,7 @@ final class SelfFence {
                 try {
                     restart.now();
                 } catch (IOException e) {
-                    Stderr.error("Cannot reboot the machine", "error", e.getMessage());
+                    StderrLog.error("Cannot reboot the machine", "error", e.getMessage());
                 }
                 halt.accept(EXIT);
             }

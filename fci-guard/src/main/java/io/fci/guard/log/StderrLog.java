@@ -6,11 +6,11 @@ import java.util.List;
 
 /// Writes to stderr on the calling thread, and blocks while its reader does. Only for errors after which the guard
 /// exits, which a queue would lose; everything else goes through [AsyncLog].
-public final class Stderr {
+public final class StderrLog {
     private static final LineFormat FORMAT = LineFormat.ofStderr();
-    private static final Log DIRECT = Stderr::write;
+    private static final Log DIRECT = StderrLog::write;
 
-    private Stderr() {}
+    private StderrLog() {}
 
     /// Loads the formatting code and the time zone now: self-fencing waits only briefly for its log line.
     public static void warmUp() {
