@@ -2,6 +2,7 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.explain.Explain;
 import io.fci.core.placement.Placement;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.state.Dependencies;
@@ -134,6 +135,10 @@ class PlacementPropertyTest {
             assertThat(Placement.standby(state, group)).containsExactlyInAnyOrderElementsOf(state.nodes().keySet()
                     .stream().filter(n -> mayRun(state, group, n))
                     .filter(n -> group.owner().filter(o -> o.node().equals(n)).isEmpty()).toList());
+            assertThat(Placement.standby(state, group)).as("in the order of the explanation")
+                    .isEqualTo(Explain.of(state, group, state.clusterTime()).candidates().stream()
+                            .filter(candidate -> candidate.rank() > 0).map(candidate -> candidate.verdict().node())
+                            .toList());
         }
     }
 

@@ -107,7 +107,7 @@ public final class Placement {
     public static List<NodeName> standby(State state, Group group) {
         return group.owner().filter(owner -> !Majority.remains(state, List.of(owner.node()))).isPresent()
                 ? List.of()
-                : next(state, group);
+                : expected(state, group);
     }
 
     /// The same of a group that there is not yet.
