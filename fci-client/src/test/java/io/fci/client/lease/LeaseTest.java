@@ -1,0 +1,151 @@
+package io.fci.client.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fci.client.lease.LeaseException.Reason;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LeaseTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void readsTheEpochAndFollowsTheDeadline() throws IOException {
+        var file = write(7, after(HOUR));
+        try (var lease = Lease.fromEnvironment(Map.of("FCI_LEASE_FILE", file.toString(), "FCI_EPOCH", "7"))) {
+            assertThat(lease.epoch()).isEqualTo(7);
+            assertThat(lease.remaining()).isBetween(HOUR.minusMinutes(5), HOUR);
+            assertThat(lease.validFor(HOUR)).isFalse();
+
+            write(7, after(HOUR.multipliedBy(2)));
+            assertThat(lease.validFor(HOUR)).isTrue();
+
+            write(7, after(Duration.ZERO));
+            assertThat(lease.remaining()).isZero();
+            assertThat(lease.validFor(Duration.ofSeconds(-1))).isFalse();
+        }
+    }
+
+    @Test
+    void theEndOfOwnershipRunsEveryCallback() throws IOException, InterruptedException {
+        var file = write(7, after(HOUR));
+        var lost = new CountDownLatch(2);
+        try (var lease = Lease.open(file)) {
+            lease.onLost(() -> {
+                Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> lost.countDown());
+                throw new IllegalStateException("a bug in the first callback");
+            });
+            lease.onLost(lost::countDown);
+            assertThat(lost.getCount()).isEqualTo(2);
+
+            // A restarted guard clears the whole file.
+            write(0, 0);
+            Files.delete(file);
+            lost.await();
+            assertThat(lease.remaining()).isZero();
+            assertThat(lease.epoch()).isEqualTo(7);
+
+            var late = new CountDownLatch(1);
+            lease.onLost(late::countDown);
+            late.await();
+        }
+    }
+
+    @Test
+    void aDeadlineThatIsNotExtendedIsALoss() throws IOException, InterruptedException {
+        long deadline = after(Duration.ofMillis(100));
+        var lost = new CountDownLatch(1);
+        try (var lease = Lease.open(write(7, deadline))) {
+            lease.onLost(lost::countDown);
+            lost.await();
+            assertThat(BootClock.nanos()).isGreaterThanOrEqualTo(deadline);
+        }
+    }
+
+    @Test
+    void closingEndsTheThreadWithoutACallback() throws IOException, InterruptedException {
+        var called = new AtomicBoolean();
+        var lease = Lease.open(write(7, after(HOUR)));
+        lease.onLost(() -> called.set(true));
+        var threads = Thread.getAllStackTraces().keySet().stream().filter(t -> t.getName().equals("fci-lease"))
+                .toList();
+        assertThat(threads).isNotEmpty();
+
+        lease.close();
+        for (var thread : threads) {
+            thread.join();
+        }
+        assertThat(called).isFalse();
+        assertThat(lease.remaining()).isZero();
+    }
+
+    @Test
+    void anInterruptedThreadCanCheck() throws IOException {
+        try (var lease = Lease.open(write(7, after(HOUR)))) {
+            Thread.currentThread().interrupt();
+            assertThat(lease.validFor(Duration.ZERO)).isTrue();
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void badInputNamesItsCause() throws IOException {
+        assertFails(() -> Lease.fromEnvironment(Map.of()), Reason.NOT_MANAGED, "FCI_LEASE_FILE");
+        assertFails(() -> Lease.open(directory.resolve("gone")), Reason.MISSING, "gone");
+        assertFails(() -> Lease.open(directory), Reason.MALFORMED, "regular file");
+        var text = Files.writeString(directory.resolve("text"), "short");
+        assertFails(() -> Lease.open(text), Reason.MALFORMED, "24 bytes");
+        var loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+        assertFails(() -> Lease.open(loop), Reason.UNREADABLE, "loop");
+        var file = write(0, 0);
+        assertFails(() -> Lease.open(file), Reason.MALFORMED, "no epoch");
+        write(7, after(HOUR));
+        assertFails(() -> Lease.fromEnvironment(Map.of("FCI_LEASE_FILE", file.toString(), "FCI_EPOCH", "8")),
+                Reason.MALFORMED, "FCI_EPOCH is 8");
+    }
+
+    @Test
+    void theClockRoundsUpAndRejectsAContainersUptime() throws IOException {
+        var uptime = Files.writeString(directory.resolve("uptime"), "120.08 230.11\n");
+        assertThat(BootClock.nanos(uptime, 120_089_000_000L)).isEqualTo(120_090_000_000L);
+        assertThat(BootClock.nanos(uptime, 5)).as("after a suspend").isEqualTo(120_090_000_000L);
+        assertFails(() -> BootClock.nanos(uptime, 121_000_000_000L), Reason.NO_CLOCK, "container");
+        assertFails(() -> BootClock.nanos(directory.resolve("hidden"), 0), Reason.NO_CLOCK, "hidden");
+        Files.writeString(uptime, "");
+        assertFails(() -> BootClock.nanos(uptime, 0), Reason.NO_CLOCK, "uptime");
+    }
+
+    private static void assertFails(ThrowingCallable call, Reason reason, String text) {
+        assertThatThrownBy(call).hasMessageContaining(text)
+                .isInstanceOfSatisfying(LeaseException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    }
+
+    private static long after(Duration duration) {
+        return BootClock.nanos() + duration.toNanos();
+    }
+
+    /// Writes in place, as the guard does.
+    private Path write(long epoch, long deadline) throws IOException {
+        var path = directory.resolve("orders.7");
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.write(ByteBuffer.allocate(24).order(ByteOrder.nativeOrder())
+                    .putLong(epoch).putLong(deadline).putLong(deadline).array());
+        }
+        return path;
+    }
+}
