@@ -1,0 +1,151 @@
+package io.fci.api;
+
+import io.fci.api.call.Caller;
+import io.fci.api.call.Consensus;
+import io.fci.api.call.Mutations;
+import io.fci.api.call.PeersOnly;
+import io.fci.api.call.RequestSize;
+import io.fci.api.call.SameCluster;
+import io.fci.api.call.UnaryCalls;
+import io.fci.api.codec.GroupReader;
+import io.fci.api.service.ConfigCalls;
+import io.fci.api.service.GroupCalls;
+import io.fci.api.service.Health;
+import io.fci.api.service.HistoryCalls;
+import io.fci.api.service.HoldCalls;
+import io.fci.api.service.InstanceCalls;
+import io.fci.api.service.NodeCalls;
+import io.fci.api.service.NodeVersions;
+import io.fci.api.service.OperationCalls;
+import io.fci.api.service.OutputCalls;
+import io.fci.api.service.OwnLease;
+import io.fci.api.service.ResourceCalls;
+import io.fci.api.service.ResourceTypes;
+import io.fci.api.service.VersionCalls;
+import io.fci.api.validation.AddressProbe;
+import io.fci.api.validation.FencingCheck;
+import io.fci.api.validation.LackProbe;
+import io.fci.api.validation.OcfCheck;
+import io.fci.api.validation.ServedZone;
+import io.fci.api.validation.SiteChecks;
+import io.fci.api.validation.WireCheck;
+import io.fci.api.watch.Feed;
+import io.fci.api.watch.WatchCalls;
+import io.fci.config.BuildInfo;
+import io.fci.config.NodeConfig;
+import io.fci.consensus.Journal;
+import io.fci.core.state.NodeName;
+import io.fci.resource.logs.Outputs;
+import io.fci.resource.ocf.AgentsOfNodes;
+import io.fci.transport.PeerChannels;
+import io.fci.transport.tls.NodeCertificates;
+import io.fci.v1.OptionsProto;
+import io.fci.v1.Role;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/// The services and interceptors of one node's API, independent of the transport that serves them.
+///
+/// The test kit serves them without unshaded Netty and with the user's gRPC release, so this class must not depend on
+/// a transport or on recent gRPC API.
+public final class ApiServices implements AutoCloseable {
+    private static final int MAX_HEADER_BYTES = 8 << 10;
+    /// Well below the two seconds after which a client abandons an attempt.
+    private static final Duration MAX_VERSION_WAIT = Duration.ofMillis(500);
+
+    private final NodeConfig config;
+    private final Feed feed;
+    private final Health health;
+    private final OutputCalls output;
+    private final NodeVersions versions;
+    private final List<ServerServiceDefinition> services = new ArrayList<>();
+    private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+
+    /// How this node reaches the API of the others.
+    ///
+    /// @param addresses host:port of each node's API
+    /// @param channels closed with the services
+    public record Peers(Map<NodeName, String> addresses, PeerChannels channels) {}
+
+    /// @param probe finds addresses that are in use outside the cluster
+    /// @param lease the lease of this node
+    /// @param fencing checks whether this node could use a fencing device
+    /// @param outputs reads the output of processes
+    /// @param agents lists the OCF agents of nodes
+    /// @param lacks finds the missing prerequisites of a group that is about to be proposed
+    public ApiServices(NodeConfig config, Peers peers, Journal journal, AddressProbe probe, OwnLease lease,
+            FencingCheck fencing, Outputs outputs, AgentsOfNodes agents, LackProbe lacks) {
+        this.config = config;
+        var longest = Duration.ofNanos(config.profile().leaseNanos() + config.profile().reactionNanos());
+        var clusterId = config.clusterId().toString();
+        var consensus = new Consensus(journal, clusterId, config.node().value(), longest);
+        var answers = new UnaryCalls();
+        var version = BuildInfo.version().orElse("");
+        feed = new Feed(consensus);
+        health = new Health(consensus);
+        output = new OutputCalls(consensus, outputs);
+        versions = new NodeVersions(clusterId, config.node(), version, peers.addresses(), peers.channels(),
+                MAX_VERSION_WAIT);
+        var mutations = new Mutations(consensus, Caller::name);
+        List.of(new GroupCalls(answers, consensus, mutations, new GroupReader(config.demoLoopback()),
+                new SiteChecks(new ServedZone(config.clusterName(), config.dns().zone(),
+                        config.dns().update().map(NodeConfig.DnsUpdate::zone)),
+                        new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe), lacks)),
+                new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing, versions),
+                new InstanceCalls(answers, consensus, config.node(), lease), new OperationCalls(answers, consensus),
+                new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),
+                new HistoryCalls(answers, consensus),
+                new ConfigCalls(answers, consensus), new HoldCalls(answers, consensus, mutations),
+                new WatchCalls(feed), output)
+                .forEach(service -> services.add(withRoles(service.bindService())));
+        services.add(health.service().bindService());
+        services.add(new VersionCalls(clusterId, version).bindService());
+    }
+
+    /// Adds the services, the interceptors and the limits that every transport supports.
+    public void addTo(ServerBuilder<?> builder) {
+        builder.executor(calls)
+                .maxInboundMessageSize(RequestSize.CUT_OFF)
+                .maxInboundMetadataSize(MAX_HEADER_BYTES)
+                .intercept(new RequestSize())
+                .intercept(new SameCluster(config.clusterId().toString()))
+                // The interceptor added last runs first, so the caller is known when the others need it.
+                .intercept(new PeersOnly(new NodeCertificates(config.nodes())))
+                .intercept(new Caller());
+        services.forEach(builder::addService);
+    }
+
+    /// Finishes the streaming calls, which would otherwise keep a graceful shutdown of the server waiting.
+    public void finishStreams() {
+        health.close();
+        feed.close();
+        output.close();
+    }
+
+    /// Interrupts the remaining calls. Call [#finishStreams] and stop the server first.
+    @Override
+    public void close() {
+        calls.shutdownNow();
+        versions.close();
+    }
+
+    /// A call that nobody decided who may make must not be served by an oversight.
+    private static ServerServiceDefinition withRoles(ServerServiceDefinition service) {
+        for (var method : service.getMethods()) {
+            var schema = (ProtoMethodDescriptorSupplier) method.getMethodDescriptor().getSchemaDescriptor();
+            if (schema.getMethodDescriptor().getOptions()
+                    .getExtension(OptionsProto.requiredRole) == Role.ROLE_UNSPECIFIED) {
+                throw new IllegalStateException(
+                        method.getMethodDescriptor().getFullMethodName() + " has no required_role");
+            }
+        }
+        return service;
+    }
+}
