@@ -31,6 +31,10 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <!-- Last on the class path: its large jars are then not searched for the classes of other libraries. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <dependency>
+      <groupId>io.fci</groupId><artifactId>fci-client</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
