@@ -3,8 +3,22 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <artifactId>fci-testkit</artifactId>
+  <properties><module.name>io.fci.testkit</module.name></properties>
   <dependencies>
     <dependency><groupId>io.fci</groupId><artifactId>fci-client</artifactId></dependency>
-    <dependency><groupId>io.fci</groupId><artifactId>fci-server</artifactId></dependency>
+    <!-- The daemon's libraries stay off the user's class path. The few that the kit needs follow. -->
+    <dependency>
+      <groupId>io.fci</groupId><artifactId>fci-server</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-guard</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
+    <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
+    <!-- Only FciExtension needs JUnit, and users bring their own release. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
   </dependencies>
 </project>

@@ -1,0 +1,102 @@
+package io.fci.testkit;
+
+import io.fci.api.ApiServices;
+import io.fci.api.service.OwnLease;
+import io.fci.api.validation.AddressProbe;
+import io.fci.api.validation.FencingCheck;
+import io.fci.api.validation.LackProbe;
+import io.fci.config.NodeConfig;
+import io.fci.consensus.Journal;
+import io.fci.core.state.Node;
+import io.fci.guard.protocol.LeaseHealth;
+import io.fci.resource.logs.OutputService;
+import io.fci.resource.logs.Outputs;
+import io.fci.resource.logs.Printed;
+import io.fci.resource.ocf.AgentsOfNodes;
+import io.fci.resource.ocf.InstalledAgents;
+import io.fci.resource.ocf.OcfAgentsService;
+import io.fci.transport.PeerChannels;
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.HandsRefused;
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// The real API of one node, on a loopback port.
+final class NodeApi {
+    private static final int MAX_CALLS_PER_CONNECTION = 100;
+
+    private final Duration timeout;
+    private final Outputs outputs;
+    private final AgentsOfNodes agents;
+    private final ApiServices services;
+    private final Server server;
+
+    NodeApi(NodeConfig config, Shared shared, Journal journal, Hands machine, Printed printed) {
+        var clusterId = config.clusterId().toString();
+        var addresses = journal.state().nodes().values().stream()
+                .collect(Collectors.toMap(Node::name, node -> node.addresses().api()));
+        timeout = shared.timeout();
+        outputs = new Outputs(config.node(), clusterId, printed, Optional::empty);
+        agents = new AgentsOfNodes(clusterId, Optional::empty);
+        services = new ApiServices(config, new ApiServices.Peers(addresses, new PeerChannels(Optional::empty)),
+                journal, AddressProbe.NONE, new MachineLease(machine), FencingCheck.NONE, outputs, agents,
+                LackProbe.NONE);
+        var address = new InetSocketAddress(config.address(), config.ports().api());
+        var builder = NettyServerBuilder.forAddress(address).maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
+                .permitKeepAliveTime(5, TimeUnit.SECONDS);
+        services.addTo(builder);
+        // The directory holds no agents, so the host's are never run.
+        builder.addService(new OcfAgentsService(clusterId, new InstalledAgents(shared.directory(), timeout)))
+                .addService(new OutputService(clusterId, printed)).intercept(shared.dropper());
+        try {
+            server = builder.build().start();
+        } catch (IOException e) {
+            closeServices();
+            throw new UncheckedIOException("node " + config.node() + " cannot listen on " + address, e);
+        }
+    }
+
+    /// Breaks all connections without finishing their calls, as a crash does.
+    void abort() {
+        server.shutdownNow();
+        closeServices();
+    }
+
+    /// Follows [#abort]. The port is free afterwards.
+    void awaitTermination() throws InterruptedException {
+        if (!server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new IllegalStateException("the API server did not stop within " + timeout.toMillis() + " ms");
+        }
+    }
+
+    private void closeServices() {
+        services.finishStreams();
+        services.close();
+        outputs.close();
+        agents.close();
+    }
+
+    private record MachineLease(Hands machine) implements OwnLease {
+        @Override
+        public Optional<LeaseHealth> health() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Duration> left(long incarnation, String group, long epoch) {
+            try {
+                return Optional.of(machine.left(new GroupClaim(incarnation, group, epoch)));
+            } catch (HandsRefused noLease) {
+                return Optional.empty();
+            }
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.fci.testkit;
+
+import io.fci.cluster.leader.Timekeeper;
+import io.fci.config.NodeConfig;
+import io.fci.consensus.Journal;
+import io.fci.core.command.Command;
+import io.fci.core.state.NodeName;
+import io.fci.node.Monitor;
+import io.fci.resource.logs.Printed;
+import io.fci.time.SystemClock;
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Remaining;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/// One run of a node, from its start to its crash: the real API, monitor and timers over a simulated machine.
+final class TestNode {
+    private final NodeConfig config;
+    private final SharedLog log;
+    private final String guardUuid = UUID.randomUUID().toString();
+    private final Journal journal;
+    private final SimulatedMachine machine;
+    private final NodeApi api;
+    private final Monitor monitor;
+    private final Timekeeper timekeeper;
+    private volatile boolean running = true;
+
+    TestNode(NodeConfig config, Shared shared) {
+        var clock = new SystemClock();
+        var printed = new Printed(shared.directory(), clock);
+        this.config = config;
+        log = shared.log();
+        journal = log.connect(config.node());
+        machine = new SimulatedMachine(config.node(), shared, this::exited);
+        api = new NodeApi(config, shared, journal, machine, printed);
+        monitor = new Monitor(config.node(), new HarmlessSpecs(journal), machine, _ -> List.of(), printed, clock,
+                shared.errors());
+        timekeeper = new Timekeeper(journal, clock);
+    }
+
+    private void exited(GroupClaim claim, String resource, Remaining.Main process) {
+        monitor.exited(claim.group(), claim.epoch(), resource, process, "");
+    }
+
+    NodeName name() {
+        return config.node();
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    /// 0 without a lease.
+    long incarnation() {
+        return machine.incarnation();
+    }
+
+    /// Called by one thread.
+    void tick() {
+        timekeeper.look();
+    }
+
+    /// Begins a new incarnation, which tells the cluster that everything of the previous one has stopped. A node that
+    /// reports no networks is eligible for every virtual IP.
+    void join() {
+        log.commit(new Command.GuardUp(name(), guardUuid, lastIncarnation(), config.profile().word(), List.of(),
+                List.of(), true, Optional.empty(), 0));
+        machine.grantLease(lastIncarnation());
+        monitor.leaseHeld(lastIncarnation(), Duration.ZERO);
+    }
+
+    private long lastIncarnation() {
+        return log.state().node(name()).orElseThrow().life().last();
+    }
+
+    /// Ends the lease and begins to stop the instances.
+    void killInstances() {
+        machine.killAll();
+        monitor.leaseLost();
+    }
+
+    /// Follows [#killInstances].
+    void awaitInstancesStopped() {
+        try {
+            machine.awaitAllStopped();
+        } catch (HandsRefused e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    /// Stops the daemon and lets the lease expire, but leaves the instances running.
+    void halt() {
+        if (running) {
+            running = false;
+            journal.close();
+            machine.expireLease();
+            api.abort();
+            monitor.close();
+        }
+    }
+
+    /// Follows [#halt].
+    void awaitPortFree() {
+        try {
+            api.awaitTermination();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while node " + name() + " was stopping", e);
+        }
+    }
+}
