@@ -3,11 +3,11 @@ package io.fci.cli;
 import io.fci.cli.command.CompletionCommand;
 import io.fci.cli.command.HelpCommand;
 import io.fci.cli.command.StatusCommand;
+import io.fci.cli.option.NettyChannels;
 import io.fci.cli.option.ShellWords;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.WaysOut;
-import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -46,7 +46,7 @@ public final class Fci implements Runnable {
         // To understand the arguments takes as long as to load a client, so one that never connects is made meanwhile.
         if (!isBareStatus(args)) {
             Thread.ofPlatform().daemon().name("preload")
-                    .start(() -> FciClient.builder().endpoints("127.0.0.1:1").plaintext().build().close());
+                    .start(() -> NettyChannels.clientBuilder().endpoints("127.0.0.1:1").plaintext().build().close());
         }
         System.exit(List.of(args).equals(List.of("--warm-up"))
                 ? warmUp(Terminal.ofProcess(), new BufferedReader(new InputStreamReader(System.in)).lines())

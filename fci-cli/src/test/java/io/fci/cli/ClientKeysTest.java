@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// In this module because traditional keys need the command's class path. No connection is made.
+/// Loads keys that OpenSSL generated. No connection is made.
 class ClientKeysTest {
     @TempDir
     private Path directory;

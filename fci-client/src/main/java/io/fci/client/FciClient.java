@@ -6,10 +6,20 @@ import io.fci.v1.ReadOutputRequest;
 import io.fci.v1.SimulateRequest;
 import io.fci.v1.SimulateResponse;
 import io.fci.v1.WatchRequest;
+import io.grpc.CallCredentials;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// A cluster, as its users see it. One instance serves any number of threads; calls block, so use virtual threads where
@@ -18,11 +28,13 @@ public final class FciClient implements AutoCloseable {
     private final Channels channels;
     private final Cluster cluster;
     private final Calls calls;
-    private final Builder settings;
+    private final Duration budget;
+    private final Duration perAttempt;
 
-    private FciClient(Builder settings) {
-        this.settings = settings;
-        channels = new Channels(settings.endpoints, settings.tls);
+    private FciClient(Builder settings, Transport transport) {
+        budget = settings.budget;
+        perAttempt = settings.perAttempt;
+        channels = new Channels(settings.endpoints, transport);
         cluster = new Cluster(settings.clusterId);
         calls = new Calls(channels, cluster, settings.budget, settings.perAttempt);
     }
@@ -69,12 +81,12 @@ public final class FciClient implements AutoCloseable {
 
     /// Follows changes; see [Watch]. Nothing is sent before the first event is asked for.
     public Watch watch(WatchRequest request) {
-        return new Watch(channels, cluster, request, settings.perAttempt);
+        return new Watch(channels, cluster, request, perAttempt);
     }
 
     /// What processes printed, and print; see [OutputLines]. Nothing is sent before the first part is asked for.
     public OutputLines output(ReadOutputRequest request) {
-        return new OutputLines(channels, cluster, request, settings.budget);
+        return new OutputLines(channels, cluster, request, budget);
     }
 
     @Override
@@ -82,76 +94,221 @@ public final class FciClient implements AutoCloseable {
         channels.close();
     }
 
-    /// Settings of a client. Endpoints, and one of [#tls] and [#plaintext], must be given: talking unprotected must be
-    /// somebody's decision.
+    /// The settings of a client. It needs endpoints, and exactly one of [#tls], [#channelCredentials] and [#plaintext]:
+    /// an unencrypted connection is never a default. Not thread-safe. Later changes do not affect a built client.
     public static final class Builder {
+        private static final Duration MAX_DURATION = Duration.ofDays(3650);
+
+        private final List<ClientInterceptor> interceptors = new ArrayList<>();
         private List<Endpoint> endpoints = List.of();
         private Optional<Tls> tls = Optional.empty();
+        private Optional<ChannelCredentials> channelCredentials = Optional.empty();
+        private Optional<CallCredentials> callCredentials = Optional.empty();
         private boolean plaintext;
+        private ChannelFactory channelFactory = Transport::fromClassPath;
+        private Consumer<ManagedChannelBuilder<?>> configurer = channel -> {};
         private Duration budget = Duration.ofSeconds(10);
         private Duration perAttempt = Duration.ofSeconds(2);
+        private Duration connectTimeout = Duration.ofSeconds(1);
         private Optional<String> clusterId = Optional.empty();
 
         private Builder() {}
 
-        /// host:port each, the preferred one first; an IPv6 address in brackets; port 7400 when none is given.
+        /// Applies the environment of this process. See [#fromEnvironment(Map)].
+        ///
+        /// @return this builder
+        public Builder fromEnvironment() {
+            return fromEnvironment(System.getenv());
+        }
+
+        /// Applies these variables. One that is missing or blank leaves its setting unchanged.
+        ///
+        /// - `FCI_ENDPOINTS`: comma-separated [#endpoints].
+        /// - `FCI_TLS_DIR`: a directory with `ca.pem`, `client.pem` and `client.key`.
+        /// - `FCI_PLAINTEXT`: `true` selects [#plaintext]; `false` has no effect.
+        ///
+        /// @param environment the variables by name
+        /// @return this builder
+        /// @throws IllegalArgumentException if a value is invalid, or both TLS and plaintext are selected
+        public Builder fromEnvironment(Map<String, String> environment) {
+            var directory = environment.getOrDefault("FCI_TLS_DIR", "");
+            var flag = environment.getOrDefault("FCI_PLAINTEXT", "").strip();
+            boolean unencrypted = switch (flag.toLowerCase(Locale.ROOT)) {
+                case "true" -> true;
+                case "", "false" -> false;
+                default -> throw new IllegalArgumentException(
+                        "FCI_PLAINTEXT is '" + flag + "'; it must be true or false");
+            };
+            if (unencrypted && !directory.isBlank()) {
+                throw new IllegalArgumentException("set either FCI_TLS_DIR or FCI_PLAINTEXT=true, not both");
+            }
+            var listed = Stream.of(environment.getOrDefault("FCI_ENDPOINTS", "").split(","))
+                    .filter(endpoint -> !endpoint.isBlank()).toArray(String[]::new);
+            try {
+                if (listed.length > 0) {
+                    endpoints(listed);
+                }
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("FCI_ENDPOINTS: " + e.getMessage(), e);
+            }
+            if (!directory.isBlank()) {
+                tls(Tls.fromDirectory(Path.of(directory)));
+            }
+            return unencrypted ? plaintext() : this;
+        }
+
+        /// Sets the nodes to contact.
+        ///
+        /// @param hostsAndPorts `host:port` each, the preferred one first. An IPv6 address goes in brackets. The
+        ///     default port is 7400.
+        /// @return this builder
         public Builder endpoints(String... hostsAndPorts) {
             endpoints = Stream.of(hostsAndPorts).map(Endpoint::parse).toList();
             return this;
         }
 
+        /// Uses mutual TLS.
+        ///
+        /// @param files the PEM files, which [#build] reads once
+        /// @return this builder
         public Builder tls(Tls files) {
             tls = Optional.of(files);
             return this;
         }
 
-        /// PEM files: the authority's certificates, the caller's certificate and its key.
+        /// Uses mutual TLS with PEM files, which [#build] reads once.
+        ///
+        /// @param ca the certificates of the authority that signed the nodes' certificates
+        /// @param certificate the caller's certificate
+        /// @param key its unencrypted private key
+        /// @return this builder
         public Builder tls(Path ca, Path certificate, Path key) {
             return tls(new Tls(ca, certificate, key));
         }
 
-        /// Anybody on the path can read and change what is said.
+        /// Uses the caller's transport security, for example with a key store or with certificates that are reloaded.
+        ///
+        /// @param credentials usually `TlsChannelCredentials`
+        /// @return this builder
+        public Builder channelCredentials(ChannelCredentials credentials) {
+            channelCredentials = Optional.of(credentials);
+            return this;
+        }
+
+        /// Connects without encryption or authentication.
+        ///
+        /// @return this builder
         public Builder plaintext() {
             plaintext = true;
             return this;
         }
 
-        /// How long one call may take in all, with its retries. Too short: an election of a leader (one or two seconds) is
-        /// seen as a failure. Too long: callers wait for a cluster that has lost its majority.
+        /// Attaches credentials to every attempt of every call and stream, for example for a proxy.
+        ///
+        /// @param credentials the credentials
+        /// @return this builder
+        public Builder callCredentials(CallCredentials credentials) {
+            callCredentials = Optional.of(credentials);
+            return this;
+        }
+
+        /// Adds interceptors, which see every attempt of every call and stream. As in gRPC, the last one runs first.
+        ///
+        /// @param added the interceptors
+        /// @return this builder
+        public Builder intercept(ClientInterceptor... added) {
+            interceptors.addAll(List.of(added));
+            return this;
+        }
+
+        /// Chooses the transport. By default, gRPC picks one from the class path.
+        ///
+        /// @param factory creates the builder of each channel
+        /// @return this builder
+        public Builder channelFactory(ChannelFactory factory) {
+            channelFactory = Objects.requireNonNull(factory, "factory");
+            return this;
+        }
+
+        /// Tunes each channel after the client has applied its own settings. gRPC's retries always stay disabled.
+        ///
+        /// @param settings called from any thread, once per channel
+        /// @return this builder
+        public Builder configureChannels(Consumer<ManagedChannelBuilder<?>> settings) {
+            configurer = configurer.andThen(settings);
+            return this;
+        }
+
+        /// Limits one call, including its retries. Allow for a leader election, which takes one or two seconds.
+        ///
+        /// @param whole the limit; 10 s by default
+        /// @return this builder
         public Builder budget(Duration whole) {
             budget = positive("budget", whole);
             return this;
         }
 
-        /// How long one node may take before another one is asked.
+        /// Limits how long one node may take before the client tries the next.
+        ///
+        /// @param one the limit; 2 s by default
+        /// @return this builder
         public Builder attempt(Duration one) {
             perAttempt = positive("attempt", one);
             return this;
         }
 
-        /// Refuse any other cluster, also at the first call.
+        /// Limits how long an attempt waits for a connection, including the TLS handshake and call credentials.
+        ///
+        /// @param timeout the limit; 1 s by default
+        /// @return this builder
+        public Builder connectTimeout(Duration timeout) {
+            connectTimeout = positive("connect timeout", timeout);
+            return this;
+        }
+
+        /// Rejects every other cluster. By default, the client pins the first cluster that answers.
+        ///
+        /// @param id the `cluster_id` of the response headers
+        /// @return this builder
         public Builder clusterId(String id) {
             clusterId = Optional.of(id);
             return this;
         }
 
+        /// Creates the client, which connects on its first call.
+        ///
+        /// @return a client that the caller must close
+        /// @throws IllegalArgumentException if the settings are incomplete or contradictory, or a TLS file is unusable
+        /// @throws IllegalStateException if the class path has no gRPC transport
         public FciClient build() {
             if (endpoints.isEmpty()) {
                 throw new IllegalArgumentException(
                         "no endpoint is configured; give the host:port of at least one node");
             }
+            return new FciClient(this, new Transport(channelFactory, credentials(), callCredentials,
+                    List.copyOf(interceptors), configurer));
+        }
+
+        private ChannelCredentials credentials() {
+            if (channelCredentials.isPresent()) {
+                if (tls.isPresent() || plaintext) {
+                    throw new IllegalArgumentException("give channel credentials without TLS files or plaintext");
+                }
+                return channelCredentials.get();
+            }
             if (tls.isPresent() == plaintext) {
                 throw new IllegalArgumentException("give either the TLS files or plaintext, not "
                         + (plaintext ? "both" : "neither"));
             }
-            return new FciClient(this);
+            return plaintext ? InsecureChannelCredentials.create() : PemCredentials.load(tls.get());
         }
 
         private static Duration positive(String what, Duration value) {
             if (value.isNegative() || value.isZero()) {
                 throw new IllegalArgumentException("the " + what + " is " + value + "; it must be positive");
             }
-            return value;
+            // Longer durations overflow in nanoseconds.
+            return value.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : value;
         }
     }
 }

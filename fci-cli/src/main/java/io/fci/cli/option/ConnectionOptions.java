@@ -43,7 +43,7 @@ public final class ConnectionOptions {
         var given = Arrays.stream(endpoints).map(String::strip).filter(e -> !e.isEmpty()).toList();
         var own = given.isEmpty() ? OwnCluster.in(CONFIGURATION) : Optional.<OwnCluster>empty();
         var asked = given.isEmpty() ? own.map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400")) : given;
-        var builder = FciClient.builder().endpoints(asked.toArray(String[]::new)).budget(budget);
+        var builder = NettyChannels.clientBuilder().endpoints(asked.toArray(String[]::new)).budget(budget);
         if (ca != null || certificate != null || key != null) {
             if (plaintext) {
                 throw new IllegalArgumentException("give either --plaintext or the --tls options");

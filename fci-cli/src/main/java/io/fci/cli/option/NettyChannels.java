@@ -1,0 +1,42 @@
+package io.fci.cli.option;
+
+import io.fci.client.FciClient;
+import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
+/// The command's transport, tuned for start-up time: it skips the search for transports, resolvers and native code.
+public final class NettyChannels {
+    private static final int TCP_CONNECT_MILLIS = 1_000;
+
+    /// One daemon thread for the life of the process.
+    private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1,
+            new DefaultThreadFactory("fci-transport", true), NioIoHandler.newFactory());
+
+    private NettyChannels() {}
+
+    public static FciClient.Builder clientBuilder() {
+        // Netty detects a dead machine. The client's own limit would also count the slow first handshake of a JVM.
+        return FciClient.builder().channelFactory(NettyChannels::newBuilder).connectTimeout(Duration.ofSeconds(10));
+    }
+
+    private static ManagedChannelBuilder<?> newBuilder(String host, int port, ChannelCredentials credentials) {
+        // A literal needs no resolver, whose classes take tens of milliseconds to load.
+        var builder = host.indexOf(':') >= 0 || host.matches("\\d{1,3}(\\.\\d{1,3}){3}")
+                ? NettyChannelBuilder.forAddress(new InetSocketAddress(host, port), credentials)
+                : NettyChannelBuilder.forAddress(host, port, credentials);
+        return builder.eventLoopGroup(LOOP)
+                .channelType(NioSocketChannel.class)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, TCP_CONNECT_MILLIS)
+                // Fixed, because gRPC would follow responses with pings to find the best size.
+                .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
+    }
+}
