@@ -13,11 +13,12 @@ need() {
     return 1
   fi
   echo "installing ${missing[*]}"
-  local log
+  # Another script may be installing at the same time.
+  local log command=(apt-get install -y --no-install-recommends -o DPkg::Lock::Timeout=600 "${missing[@]}")
   log=$(mktemp)
   # The list may be older than the mirror, so a first failure is asked again with a fresh one.
-  if ! DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}" < /dev/null > "$log" 2>&1 \
-    && ! { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"; } < /dev/null >> "$log" 2>&1; then
+  if ! DEBIAN_FRONTEND=noninteractive "${command[@]}" < /dev/null > "$log" 2>&1 \
+    && ! { apt-get update && DEBIAN_FRONTEND=noninteractive "${command[@]}"; } < /dev/null >> "$log" 2>&1; then
     echo "${0##*/}: cannot install ${missing[*]}:" >&2
     tail -n 5 "$log" >&2
     rm -f "$log"
@@ -90,4 +91,8 @@ install_jdk() {
 need_build() {
   jdk25 > /dev/null || install_jdk || return 1
   need mvn:maven python3:python3
+}
+
+need_linters() {
+  need shellcheck:shellcheck flake8:flake8 mypy:mypy
 }
