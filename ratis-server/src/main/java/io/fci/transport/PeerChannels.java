@@ -2,6 +2,8 @@ package io.fci.transport;
 
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
@@ -36,10 +38,12 @@ public final class PeerChannels implements AutoCloseable {
         Optional.ofNullable(channels.remove(api)).ifPresent(ManagedChannel::shutdown);
     }
 
+    /// Plaintext channels use whichever transport is present, because the test kit runs without unshaded Netty.
     private ManagedChannel open(String api) {
-        var builder = NettyChannelBuilder.forTarget(api);
-        tls.get().ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        return builder.build();
+        var context = tls.get();
+        return context.isEmpty()
+                ? Grpc.newChannelBuilder(api, InsecureChannelCredentials.create()).build()
+                : NettyChannelBuilder.forTarget(api).sslContext(context.get()).build();
     }
 
     @Override
