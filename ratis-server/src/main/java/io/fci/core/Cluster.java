@@ -1,7 +1,6 @@
 package io.fci.core;
 
 import static io.fci.core.command.Refusal.Reason.NOT_INITIALIZED;
-import static io.fci.core.command.Refusal.Reason.REQUEST_ID_REUSED;
 
 import io.fci.core.command.Applied;
 import io.fci.core.command.Command;
@@ -58,6 +57,7 @@ import io.fci.core.rules.ReleaseRules;
 import io.fci.core.rules.RemovalRules;
 import io.fci.core.rules.RenameRules;
 import io.fci.core.rules.ReportRules;
+import io.fci.core.rules.RequestRules;
 import io.fci.core.rules.ResourceRules;
 import io.fci.core.rules.SpecRules;
 import io.fci.core.rules.TakeoverRules;
@@ -107,7 +107,7 @@ public final class Cluster {
 
     private static Outcome decide(Turn turn, Proposal proposal) {
         try {
-            var earlier = proposal.request().flatMap(request -> firstAnswer(turn.state(), request));
+            var earlier = proposal.request().flatMap(request -> remembered(turn.state(), request));
             if (earlier.isPresent()) {
                 return earlier.get();
             }
@@ -116,9 +116,10 @@ public final class Cluster {
                 throw Refused.because(NOT_INITIALIZED,
                         "the cluster is not initialised yet; wait until its nodes are up");
             }
-            var early = early(turn.state(), proposal.command());
-            if (early.isPresent()) {
-                return new Outcome.Refused(early.get());
+            var refusal = early(turn.state(), proposal)
+                    .or(() -> proposal.target().flatMap(target -> mismatch(turn.state(), target)));
+            if (refusal.isPresent()) {
+                return new Outcome.Refused(refusal.get());
             }
             var before = turn.state();
             run(turn, proposal.command());
@@ -176,7 +177,8 @@ public final class Cluster {
         var group = groupOf(command);
         var operation = operationOf(turn.state(), command);
         boolean begun = operation.isPresent() && !operation.equals(operationOf(before, command));
-        return new Outcome.Accepted(turn.state().revision(), group, begun ? operation : OptionalLong.empty());
+        return new Outcome.Accepted(turn.state().revision(), group, begun ? operation : OptionalLong.empty(),
+                RequestRules.receipt(before, turn.state(), command));
     }
 
     private static OptionalLong operationOf(State state, Command command) {
@@ -234,14 +236,14 @@ public final class Cluster {
         };
     }
 
-    private static Optional<Outcome> firstAnswer(State state, Proposal.Request request) {
-        return state.requests().answer(request.id()).map(answer -> {
-            if (!answer.digest().equals(request.digest())) {
-                throw Refused.because(REQUEST_ID_REUSED, "request id '" + Names.abbreviate(request.id())
-                        + "' was used for another request at revision " + answer.revision() + "; use a new one");
-            }
-            return new Outcome.Accepted(answer.revision(), answer.group(), answer.operation());
-        });
+    /// The outcome that a request gets because its id is remembered; empty: the id is new.
+    public static Optional<Outcome> remembered(State state, Proposal.Request request) {
+        return RequestRules.remembered(state, request);
+    }
+
+    /// Why the group that has the target's name is another one; empty if it is the same, or if there is none.
+    public static Optional<Refusal> mismatch(State state, Proposal.Target target) {
+        return RequestRules.mismatch(state, target);
     }
 
     private static State remember(State state, Proposal proposal, Outcome.Accepted accepted) {
@@ -252,7 +254,8 @@ public final class Cluster {
         if (state.requests().answer(request.id()).isPresent()) {
             return state;
         }
-        var answer = new Requests.Answer(request.digest(), accepted.revision(), accepted.group(), accepted.operation());
+        var answer = new Requests.Answer(request.digest(), accepted.revision(), accepted.group(), accepted.operation(),
+                accepted.receipt());
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events());
     }
@@ -265,8 +268,8 @@ public final class Cluster {
     }
 
     /// Why the command may not even be in the log: some node may run a release that could not read it.
-    public static Optional<Refusal> early(State state, Command command) {
-        return LevelRules.early(state, command);
+    public static Optional<Refusal> early(State state, Proposal proposal) {
+        return LevelRules.early(state, proposal);
     }
 
     /// Everything that is wrong with a specification, each as it would be refused; empty: it could be stored.
@@ -274,7 +277,7 @@ public final class Cluster {
     /// @param self the group it is for, new or not
     public static List<Refusal> objections(State state, GroupName self, GroupSpec spec) {
         var create = new Command.CreateGroup(self, spec, Sorted.empty(), Group.Desired.OFFLINE);
-        return Stream.concat(LevelRules.early(state, create).stream(),
+        return Stream.concat(LevelRules.early(state, Proposal.of(create)).stream(),
                 SpecRules.objections(state, self, spec).stream().map(refused -> refused.refusal(state, Wording::of)))
                 .toList();
     }

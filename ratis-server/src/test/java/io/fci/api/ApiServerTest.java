@@ -104,7 +104,7 @@ class ApiServerTest {
     void aGroupIsCreatedStartedShownMovedAndDeleted() {
         var created = groups.createGroup(creation("orders", 50));
         assertThat(created.getGroup().getName()).isEqualTo("groups/orders");
-        assertThat(created.getGroup().getMeta().getEtag()).isEqualTo("1");
+        assertThat(created.getGroup().getMeta().getEtag()).isEqualTo("1@" + created.getGroup().getMeta().getUid());
         assertThat(created.getGroup().getStatus().getState()).isEqualTo(GroupStatus.State.STATE_STARTING);
         assertThat(created.getOperation().getState()).isEqualTo(Operation.State.STATE_RUNNING);
         assertThat(created.getHeader().getClusterId()).isEqualTo(TestNode.CLUSTER.toString());
@@ -213,7 +213,7 @@ class ApiServerTest {
         assertThat(updated.getSpec().getPlacement().getPreferredNodesList()).containsExactly("nodes/n2");
         assertThat(updated.getSpec().getResourcesCount()).isEqualTo(3);
         assertThat(updated.getLabelsMap()).containsEntry("team", "payments");
-        assertThat(updated.getMeta().getEtag()).isEqualTo("2");
+        assertThat(updated.getMeta().getGeneration()).isEqualTo(2);
 
         var stale = updated.toBuilder();
         stale.getMetaBuilder().setEtag("1");
@@ -221,7 +221,7 @@ class ApiServerTest {
                 .isEqualTo("ETAG_MISMATCH");
         // What was read can be sent back.
         assertThat(groups.updateGroup(UpdateGroupRequest.newBuilder().setGroup(updated).build()).getGroup().getMeta()
-                .getEtag()).isEqualTo("2");
+                .getEtag()).isEqualTo(updated.getMeta().getEtag());
 
         var off = updated.toBuilder();
         off.getSpecBuilder().setDesiredState(DesiredState.DESIRED_STATE_OFFLINE);
@@ -241,7 +241,7 @@ class ApiServerTest {
                     Sorted.with(stored.labels(), "of", "another" + etag),
                     OptionalLong.empty(), false, false));
             var change = Group.newBuilder().setName("orders").putLabels("team", "payments" + etag);
-            change.getMetaBuilder().setEtag(etag.isEmpty() ? "" : "4");
+            change.getMetaBuilder().setEtag(etag.isEmpty() ? "" : "4@" + stored.uid());
             assertThat(groups.updateGroup(UpdateGroupRequest.newBuilder().setGroup(change)
                     .setUpdateMask(FieldMask.newBuilder().addPaths("labels.team")).build()).getGroup().getLabelsMap())
                     .containsOnly(Map.entry("of", "another" + etag), Map.entry("team", "payments" + etag));

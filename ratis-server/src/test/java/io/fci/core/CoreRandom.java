@@ -38,6 +38,7 @@ import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
+import io.fci.core.state.Receipt;
 import io.fci.core.state.Requests;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -97,7 +98,8 @@ public final class CoreRandom {
     }
 
     Proposal proposal() {
-        return new Proposal(maybe(() -> new Proposal.Request(text(), text())), text(), command());
+        return new Proposal(maybe(() -> new Proposal.Request(text(), text())), text(), command(),
+                maybe(() -> new Proposal.Target(groupName(), maybe(this::text))));
     }
 
     Command command() {
@@ -158,9 +160,13 @@ public final class CoreRandom {
                 .withHeldResources(new TreeSet<>(some(this::resourceName)));
     }
 
+    private Receipt receipt() {
+        return new Receipt(text(), natural(), maybeNatural());
+    }
+
     Outcome outcome() {
         return flag()
-                ? new Outcome.Accepted(natural(), maybe(this::groupName), maybeNatural())
+                ? new Outcome.Accepted(natural(), maybe(this::groupName), maybeNatural(), maybe(this::receipt))
                 : new Outcome.Refused(new Refusal(of(Refusal.Reason.values()), text(), labels()));
     }
 
@@ -348,7 +354,8 @@ public final class CoreRandom {
         some(this::number).forEach(bucket -> {
             var answers = new TreeMap<String, Requests.Answer>();
             some(this::text).forEach(id -> answers.put(id,
-                    new Requests.Answer(text(), natural(), maybe(this::groupName), maybeNatural())));
+                    new Requests.Answer(text(), natural(), maybe(this::groupName), maybeNatural(),
+                            maybe(this::receipt))));
             buckets.put(bucket, answers);
         });
         return new Requests(buckets);

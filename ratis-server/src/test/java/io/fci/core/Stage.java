@@ -420,7 +420,7 @@ final class Stage {
         assertThat(Invariants.broken(before, state)).isEmpty();
         switch (applied.outcomes().getFirst()) {
             case Outcome.Refused(var refusal) -> transcript.append("refused: ").append(refusal.message()).append('\n');
-            case Outcome.Accepted(var revision, var group, var operation) -> {
+            case Outcome.Accepted(var revision, var group, var operation, var _) -> {
                 applied.events().forEach(e -> transcript.append(e.revision()).append(' ').append(Wording.of(e))
                         .append('\n'));
                 if (applied.events().isEmpty()) {

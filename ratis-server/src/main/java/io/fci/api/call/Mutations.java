@@ -3,17 +3,19 @@ package io.fci.api.call;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.fci.api.codec.ApiNames;
+import io.fci.api.codec.Malformed;
 import io.fci.api.codec.OperationWriter;
 import io.fci.core.Cluster;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
-import io.fci.core.state.Footprint;
+import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Names;
 import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Operation;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +23,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -41,53 +43,109 @@ public final class Mutations {
     /// A change that took effect, or would.
     ///
     /// @param revision at which it took effect; of a dry run, the one it was tried on
-    /// @param state that has it
-    public record Done(long revision, State state, OptionalLong operation, boolean dryRun) {}
+    /// @param state that has it, and possibly later changes
+    /// @param command empty if the outcome is the remembered one of an earlier attempt
+    public record Done(long revision, State state, Outcome.Accepted outcome, Optional<Command> command,
+            boolean dryRun) {}
 
-    /// @param request as it was sent; the same id with other content is refused
-    public Done decide(Message request, String requestId, boolean validateOnly, Command command) {
-        if (command instanceof Command.ConfigureFencing fencing) {
-            SizeLimits.objection("the fencing configuration", Footprint.of(fencing.devices())).ifPresent(refusal -> {
+    /// One attempt at a request.
+    public final class Attempt {
+        private final Optional<Proposal.Request> request;
+        private final boolean dryRun;
+
+        private Attempt(Optional<Proposal.Request> request, boolean dryRun) {
+            this.request = request;
+            this.dryRun = dryRun;
+        }
+
+        /// Commits the command, or tries it in a dry run. Throws the refusal.
+        public Done submit(Command command, Optional<Proposal.Target> target) {
+            var proposal = new Proposal(request, principal.get(), command, target.filter(this::needsProposing));
+            if (dryRun) {
+                var state = consensus.barrier();
+                var applied = Cluster.rehearse(state, proposal, System.currentTimeMillis());
+                return new Done(state.revision(), applied.state(), accepted(applied.outcomes().getFirst()),
+                        Optional.of(command), true);
+            }
+            var outcome = accepted(consensus.await(consensus.journal().propose(proposal),
+                    () -> Consensus.unknown("timed out")));
+            return new Done(outcome.revision(), consensus.journal().state(), outcome, Optional.of(command), false);
+        }
+
+        /// Until all nodes can check a target in the log, this node checks it just before proposing.
+        private boolean needsProposing(Proposal.Target target) {
+            if (Feature.UID_PRECONDITIONS.isIn(consensus.journal().state())) {
+                return true;
+            }
+            var state = consensus.barrier();
+            Cluster.mismatch(state, target).ifPresent(refusal -> {
                 throw Statuses.of(refusal);
             });
+            return Feature.UID_PRECONDITIONS.isIn(state);
         }
-        var proposal = new Proposal(identity(request, requestId), principal.get(), command);
-        return validateOnly ? rehearse(proposal) : propose(proposal);
     }
 
-    private Done propose(Proposal proposal) {
-        var outcome = consensus.await(consensus.journal().propose(proposal),
-                () -> Consensus.unknown("timed out"));
+    /// Runs a request that is one command.
+    public Done decide(Message request, Supplier<Command> command) {
+        return run(request, attempt -> attempt.submit(command.get(), Optional.empty()));
+    }
+
+    /// Runs a request, unless its id is remembered. All reading, checking and merging belongs into `work`: whatever
+    /// that refuses, an earlier attempt may have been committed under other conditions, on another node or by another
+    /// release. So a refusal is reported only after a linearizable read has shown that the id is unknown.
+    ///
+    /// @param request as it was sent; has the fields `request_id` and `validate_only`
+    public Done run(Message request, Function<Attempt, Done> work) {
+        var identity = identity(request, (String) field(request, "request_id"));
+        var attempt = new Attempt(identity, (Boolean) field(request, "validate_only"));
+        if (identity.isEmpty()) {
+            return work.apply(attempt);
+        }
+        return remembered(consensus.journal().state(), identity.get()).orElseGet(() -> {
+            try {
+                return work.apply(attempt);
+            } catch (Malformed | StatusRuntimeException e) {
+                if (e instanceof StatusRuntimeException failure
+                        && failure.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+                    throw e;
+                }
+                return remembered(consensus.barrier(), identity.get()).orElseThrow(() -> e);
+            }
+        });
+    }
+
+    private static Object field(Message request, String name) {
+        return request.getField(request.getDescriptorForType().findFieldByName(name));
+    }
+
+    private static Optional<Done> remembered(State state, Proposal.Request request) {
+        return Cluster.remembered(state, request).map(Mutations::accepted)
+                .map(outcome -> new Done(outcome.revision(), state, outcome, Optional.empty(), false));
+    }
+
+    private static Outcome.Accepted accepted(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Refused(var refusal) -> throw Statuses.of(refusal);
-            case Outcome.Accepted(var revision, var group, var operation) ->
-                new Done(revision, consensus.journal().state(), operation, false);
+            case Outcome.Accepted accepted -> accepted;
         };
     }
 
-    private Done rehearse(Proposal proposal) {
-        var state = consensus.barrier();
-        var applied = Cluster.rehearse(state, proposal, System.currentTimeMillis());
-        return switch (applied.outcomes().getFirst()) {
-            case Outcome.Refused(var refusal) -> throw Statuses.of(refusal);
-            case Outcome.Accepted(var revision, var group, var operation) ->
-                new Done(state.revision(), applied.state(), operation, true);
-        };
-    }
-
-    /// The operation to follow, if there is one.
+    /// The operation that the command began, if any.
     public static Optional<Operation> operation(Done done) {
-        if (done.operation().isEmpty()) {
+        if (done.outcome().operation().isEmpty()) {
             return Optional.empty();
         }
-        long id = done.operation().getAsLong();
-        var known = done.state().operation(id).map(OperationWriter::write);
-        if (done.dryRun()) {
-            // Not its name: the next real operation will have it.
-            return known.map(o -> o.toBuilder().clearName().setState(Operation.State.STATE_PENDING).build());
-        }
-        // A request repeated long after its first answer: the operation has ended and is forgotten.
-        return known.or(() -> Optional.of(Operation.newBuilder().setName(ApiNames.operation(id)).build()));
+        var operation = operation(done.state(), done.outcome().operation().getAsLong());
+        // A dry run must not show the name: the next real operation will have it.
+        return Optional.of(done.dryRun()
+                ? operation.toBuilder().clearName().setState(Operation.State.STATE_PENDING).build()
+                : operation);
+    }
+
+    /// Only the name if the operation has left the history, as it may have when a request is repeated much later.
+    public static Operation operation(State state, long id) {
+        return state.operation(id).map(OperationWriter::write)
+                .orElseGet(() -> Operation.newBuilder().setName(ApiNames.operation(id)).build());
     }
 
     /// For calls that always answer with one: nothing had to be done.

@@ -26,6 +26,12 @@ public final class SizeLimits {
                 .map(stored -> Footprint.of(stored.spec(), stored.labels()).bytes() < size.bytes()).orElse(true));
     }
 
+    public static void require(String subject, Footprint size) {
+        objection(subject, size).ifPresent(refusal -> {
+            throw Statuses.of(refusal);
+        });
+    }
+
     static Optional<Refusal> objection(String subject, Footprint size) {
         return size.bytes() <= MAX_OBJECT_BYTES
                 ? Optional.empty()

@@ -1,6 +1,7 @@
 package io.fci.api.call;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
@@ -30,7 +31,7 @@ public final class Statuses {
 
     private Statuses() {}
 
-    static StatusRuntimeException of(Refusal refusal) {
+    public static StatusRuntimeException of(Refusal refusal) {
         return of(reasonOf(refusal.reason()), refusal.message(), refusal.facts(),
                 Optional.ofNullable(refusal.facts().get("field")));
     }
@@ -136,6 +137,16 @@ public final class Statuses {
             case ABORTED, INVALID_ARGUMENT, ALREADY_EXISTS, NOT_FOUND, FAILED_PRECONDITION -> true;
             default -> false;
         };
+    }
+
+    public static boolean hasReason(StatusRuntimeException e, ErrorReason reason) {
+        var status = StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers());
+        try {
+            return status.getDetailsCount() > 0
+                    && reason.name().equals(PREFIX + status.getDetails(0).unpack(ErrorInfo.class).getReason());
+        } catch (InvalidProtocolBufferException broken) {
+            throw new IllegalStateException("the first detail of every API error is an ErrorInfo", broken);
+        }
     }
 
     /// The table of errors.proto.

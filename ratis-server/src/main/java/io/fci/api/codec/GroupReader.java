@@ -7,7 +7,6 @@ import io.fci.core.state.Failback;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.GroupSpec.FailoverPolicy;
-import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Takeover;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /// What a request says about a group.
@@ -51,6 +49,10 @@ public final class GroupReader {
     }
 
     private GroupSpec spec(Problems problems, String field, io.fci.v1.GroupSpec spec) {
+        problems.or(spec, () -> {
+            UnknownFields.refuse(field, spec);
+            return spec;
+        });
         return new GroupSpec(
                 problems.or(List.of(), () -> nodes(field + ".placement.possible_nodes", spec.getPlacement()
                         .getPossibleNodesList())),
@@ -80,18 +82,6 @@ public final class GroupReader {
             case UNRECOGNIZED -> throw Malformed.field(field, "desired_state has the value "
                     + spec.getDesiredStateValue() + ", which this version does not know; use one of its names");
         };
-    }
-
-    /// The generation that the caller saw; empty: whatever it is now.
-    public static OptionalLong etag(String field, String etag) {
-        if (etag.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        if (!etag.matches("[0-9]{1,18}")) {
-            throw Malformed.field(field, "etag '" + Names.abbreviate(etag)
-                    + "' was not issued by this cluster; read the group again, or leave it out");
-        }
-        return OptionalLong.of(Long.parseLong(etag));
     }
 
     private static Takeover takeover(String field, SafetyPolicy safety) {

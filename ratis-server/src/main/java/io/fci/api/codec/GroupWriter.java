@@ -11,6 +11,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
+import io.fci.core.state.Receipt;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.NetworkName;
 import io.fci.core.state.ResourceSpec;
@@ -36,7 +37,7 @@ public final class GroupWriter {
     private GroupWriter() {}
 
     public static io.fci.v1.Group write(State state, Group group) {
-        return wanted(group).setMeta(meta(group)).setStatus(status(state, group)).build();
+        return wanted(group).setMeta(meta(state, group)).setStatus(status(state, group)).build();
     }
 
     /// What callers may change of it.
@@ -48,15 +49,21 @@ public final class GroupWriter {
     }
 
     /// Of a deleted group.
-    public static io.fci.v1.Group nameAndMeta(Group group) {
-        return io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name())).setMeta(meta(group)).build();
+    public static io.fci.v1.Group nameAndMeta(State state, Group group) {
+        return io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name())).setMeta(meta(state, group)).build();
     }
 
-    private static ObjectMeta meta(Group group) {
+    /// The version that a write produced, for a group that has changed since.
+    public static ObjectMeta meta(State state, Receipt receipt) {
+        return ObjectMeta.newBuilder().setUid(receipt.uid()).setGeneration(receipt.generation())
+                .setEtag(Etag.write(state, receipt.uid(), receipt.generation())).build();
+    }
+
+    private static ObjectMeta meta(State state, Group group) {
         var versions = group.versions();
         return ObjectMeta.newBuilder()
                 .setUid(group.uid())
-                .setEtag(Long.toString(versions.generation()))
+                .setEtag(Etag.write(state, group.uid(), versions.generation()))
                 .setGeneration(versions.generation())
                 .setCreateRevision(versions.createRevision())
                 .setModRevision(versions.modRevision())

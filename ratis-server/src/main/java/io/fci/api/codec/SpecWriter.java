@@ -25,10 +25,10 @@ import io.fci.v1.SystemdUnit;
 import java.util.Optional;
 
 /// A specification with all that was left to defaults when it was given.
-final class SpecWriter {
+public final class SpecWriter {
     private SpecWriter() {}
 
-    static io.fci.v1.GroupSpec write(GroupSpec spec, Group.Desired desired) {
+    public static io.fci.v1.GroupSpec write(GroupSpec spec, Group.Desired desired) {
         var message = io.fci.v1.GroupSpec.newBuilder().setDesiredState(switch (desired) {
             case ONLINE -> DesiredState.DESIRED_STATE_ONLINE;
             case OFFLINE -> DesiredState.DESIRED_STATE_OFFLINE;

@@ -1,14 +1,15 @@
 package io.fci.api.service;
 
+import com.google.protobuf.Message;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.Mutations;
 import io.fci.api.call.Mutations.Done;
 import io.fci.api.call.Pages;
 import io.fci.api.call.SizeLimits;
-import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
+import io.fci.api.codec.Etag;
 import io.fci.api.codec.ExplainWriter;
 import io.fci.api.codec.GroupReader;
 import io.fci.api.codec.GroupWriter;
@@ -49,6 +50,8 @@ import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 
 /// GroupService: each call reads a request, has one command decided and writes what came of it.
 public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
@@ -56,7 +59,6 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     private final Consensus consensus;
     private final Mutations mutations;
     private final GroupReader reader;
-    private final GroupUpdate update;
     private final SiteChecks site;
     private final Validation validation;
     private final SizeLimits limits = new SizeLimits();
@@ -67,7 +69,6 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         this.consensus = consensus;
         this.mutations = mutations;
         this.reader = reader;
-        this.update = new GroupUpdate(reader);
         this.site = site;
         this.validation = new Validation(consensus, reader, site, limits);
     }
@@ -88,11 +89,11 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void clearGroupFailures(ClearGroupFailuresRequest request,
             StreamObserver<ClearGroupFailuresResponse> caller) {
         answers.unary(caller, () -> {
-            var command = new Command.ClearFailures(ApiNames.group("name", request.getName()),
-                    request.getResource().isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(ApiNames.resource("resource", request.getResource())));
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var done = mutations.decide(request,
+                    () -> new Command.ClearFailures(ApiNames.group("name", request.getName()),
+                            request.getResource().isEmpty()
+                                    ? Optional.empty()
+                                    : Optional.of(ApiNames.resource("resource", request.getResource()))));
             var response = ClearGroupFailuresResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -153,22 +154,24 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void createGroup(CreateGroupRequest request, StreamObserver<CreateGroupResponse> caller) {
         answers.unary(caller, () -> {
-            var group = request.getGroup();
-            var name = ApiNames.group("group.name", group.getName());
-            var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
-            var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
-                    reader.labels("group.labels", group), desired);
-            var size = Footprint.of(command.spec(), command.labels());
-            var done = limits.admit(consensus.journal().state(), name, size, () -> {
-                site.require(command.spec(), Optional.empty());
-                return mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                        command.withLacks(site.nodes().lacks(consensus.journal().state(), name, command.spec())));
-            });
+            var name = ApiNames.group("group.name", request.getGroup().getName());
+            var done = mutations.run(request, attempt -> create(attempt, name, request.getGroup()));
             var response = CreateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
-                    .setGroup(stored(done, name));
+                    .setGroup(Written.created(done, name));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
+        });
+    }
+
+    private Done create(Mutations.Attempt attempt, GroupName name, io.fci.v1.Group group) {
+        var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
+        var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
+                reader.labels("group.labels", group), desired);
+        return limits.admit(consensus.journal().state(), name, Footprint.of(command.spec(), command.labels()), () -> {
+            site.require(command.spec(), Optional.empty());
+            var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
+            return attempt.submit(command.withLacks(lacks), Optional.empty());
         });
     }
 
@@ -176,46 +179,14 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void updateGroup(UpdateGroupRequest request, StreamObserver<UpdateGroupResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.group("group.name", request.getGroup().getName());
-            var done = update(request, name);
+            var call = new GroupUpdate(consensus, reader, site, limits, request, name);
+            var done = mutations.run(request, call::commit);
             var response = UpdateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
-                    .setGroup(stored(done, name));
+                    .setGroup(call.written(done));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
         });
-    }
-
-    /// On what this node has applied, so that the log is asked only once. If somebody has changed the group meanwhile the log refuses that,
-    /// and what is refused is tried again on what a majority knows.
-    private Done update(UpdateGroupRequest request, GroupName name) {
-        var applied = consensus.journal().state();
-        if (applied.group(name).filter(stored -> GroupUpdate.isMeant(request, stored)).isPresent()) {
-            try {
-                return update(request, name, applied);
-            } catch (StatusRuntimeException e) {
-                if (!Statuses.isRefusal(e)) {
-                    throw e;
-                }
-            }
-        }
-        return update(request, name, consensus.barrier());
-    }
-
-    private Done update(UpdateGroupRequest request, GroupName name, State state) {
-        var stored = find(state, name);
-        var command = update.command(request, stored);
-        return limits.admit(state, name, Footprint.of(command.spec(), command.labels()),
-                () -> propose(request, state, stored, command));
-    }
-
-    private Done propose(UpdateGroupRequest request, State state, Group stored, Command.UpdateGroup command) {
-        site.require(command.spec(), Optional.of(stored.spec()));
-        if (stored.owner().isEmpty() && !(stored.spec().resources().equals(command.spec().resources())
-                && stored.spec().possibleNodes().equals(command.spec().possibleNodes()))) {
-            // It may get a node by this very change.
-            command = command.withLacks(site.nodes().lacks(state, stored.name(), command.spec()));
-        }
-        return mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
     }
 
     @Override
@@ -223,11 +194,11 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         answers.unary(caller, () -> {
             var name = ApiNames.group("name", request.getName());
             var to = ApiNames.group("new_name", request.getNewName());
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    new Command.RenameGroup(name, to, GroupReader.etag("etag", request.getEtag())));
+            var done = decide(request, name, request.getEtag(),
+                    generation -> new Command.RenameGroup(name, to, generation));
             return RenameGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
-                    .setGroup(stored(done, to))
+                    .setGroup(Written.group(done, to))
                     .build();
         });
     }
@@ -235,9 +206,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
         answers.unary(caller, () -> {
-            var command = new Command.DeleteGroup(ApiNames.group("name", request.getName()),
-                    GroupReader.etag("etag", request.getEtag()), request.getForce());
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var name = ApiNames.group("name", request.getName());
+            var done = decide(request, name, request.getEtag(),
+                    generation -> new Command.DeleteGroup(name, generation, request.getForce()));
             var response = DeleteGroupResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -248,9 +219,8 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void bringGroupOnline(BringGroupOnlineRequest request, StreamObserver<BringGroupOnlineResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.group("name", request.getName());
-            var command = new Command.BringOnline(name, ApiNames.optionalNode("node", request.getNode()),
-                    GroupReader.etag("etag", request.getEtag()));
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var done = decide(request, name, request.getEtag(), generation -> new Command.BringOnline(name,
+                    ApiNames.optionalNode("node", request.getNode()), generation));
             return BringGroupOnlineResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setOperation(Mutations.operationOrNothing(done, Operation.Kind.KIND_ONLINE, name))
@@ -262,8 +232,8 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void takeGroupOffline(TakeGroupOfflineRequest request, StreamObserver<TakeGroupOfflineResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.group("name", request.getName());
-            var command = new Command.TakeOffline(name, GroupReader.etag("etag", request.getEtag()));
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var done = decide(request, name, request.getEtag(),
+                    generation -> new Command.TakeOffline(name, generation));
             return TakeGroupOfflineResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setOperation(Mutations.operationOrNothing(done, Operation.Kind.KIND_OFFLINE, name))
@@ -275,10 +245,10 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void moveGroup(MoveGroupRequest request, StreamObserver<MoveGroupResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.group("name", request.getName());
-            var command = new Command.MoveGroup(name, ApiNames.optionalNode("node", request.getNode()),
-                    ApiNames.optionalNode("expected_owner", request.getExpectedOwner()),
-                    GroupReader.etag("etag", request.getEtag()), request.getPreempt());
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var done = decide(request, name, request.getEtag(), generation -> new Command.MoveGroup(name,
+                    ApiNames.optionalNode("node", request.getNode()),
+                    ApiNames.optionalNode("expected_owner", request.getExpectedOwner()), generation,
+                    request.getPreempt()));
             return MoveGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setOperation(Mutations.operationOrNothing(done, Operation.Kind.KIND_MOVE, name))
@@ -286,12 +256,14 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         });
     }
 
-    /// As stored; only its name when it was deleted since.
-    private static io.fci.v1.Group stored(Done done, GroupName name) {
-        return done.state()
-                .group(name)
-                .map(group -> GroupWriter.write(done.state(), group))
-                .orElseGet(() -> io.fci.v1.Group.newBuilder().setName(ApiNames.of(name)).build());
+    /// Runs a request that has an etag.
+    ///
+    /// @param command for the generation that the caller read
+    private Done decide(Message request, GroupName name, String etag, Function<OptionalLong, Command> command) {
+        return mutations.run(request, attempt -> {
+            var seen = Etag.read("etag", etag);
+            return attempt.submit(command.apply(seen.generation()), seen.target(name));
+        });
     }
 
     static Group find(State state, GroupName name) {

@@ -1,92 +1,172 @@
 package io.fci.api.service;
 
-import com.google.protobuf.FieldMask;
-import com.google.protobuf.util.FieldMaskUtil;
+import io.fci.api.call.Consensus;
+import io.fci.api.call.Mutations.Attempt;
+import io.fci.api.call.Mutations.Done;
+import io.fci.api.call.SizeLimits;
 import io.fci.api.call.Statuses;
+import io.fci.api.codec.Etag;
 import io.fci.api.codec.GroupReader;
 import io.fci.api.codec.GroupWriter;
+import io.fci.api.codec.Malformed;
+import io.fci.api.codec.SpecWriter;
+import io.fci.api.validation.SiteChecks;
+import io.fci.core.Cluster;
 import io.fci.core.command.Command;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.Refusal;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
-import io.fci.core.state.Names;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Lack;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.UpdateGroupRequest;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
-/// What an update makes of the group that is stored. The command carries the whole result, so it names the generation it
-/// was made from: another change in between is refused and not undone.
+/// One UpdateGroup call. Its command carries the whole merged group and the version that it was merged into, so the log
+/// refuses it after a concurrent change instead of undoing that change. Without an etag the call then merges again.
 final class GroupUpdate {
-    private static final String LABEL = "labels.";
+    private static final Duration MAX_MERGE_TIME = Duration.ofSeconds(20);
+    private static final int MAX_BACKOFF_MILLIS = 50;
 
+    private final Consensus consensus;
     private final GroupReader reader;
+    private final SiteChecks site;
+    private final SizeLimits limits;
+    private final UpdateGroupRequest request;
+    private final GroupName name;
+    /// The group that the last command was merged into.
+    private @Nullable Group base;
+    private @Nullable Checked checked;
 
-    GroupUpdate(GroupReader reader) {
+    /// Probes are slow. If each merge repeated them, it would lose against every concurrent change of a label.
+    private record Checked(GroupSpec before, GroupSpec after, SortedMap<NodeName, List<Lack>> lacks) {}
+
+    GroupUpdate(Consensus consensus, GroupReader reader, SiteChecks site, SizeLimits limits, UpdateGroupRequest request,
+            GroupName name) {
+        this.consensus = consensus;
         this.reader = reader;
+        this.site = site;
+        this.limits = limits;
+        this.request = request;
+        this.name = name;
     }
 
-    /// Whether the caller has not seen another one than this. What he leaves out of his change is taken from it.
-    static boolean isMeant(UpdateGroupRequest request, Group stored) {
-        var seen = GroupReader.etag("group.meta.etag", request.getGroup().getMeta().getEtag());
-        return seen.isEmpty() || seen.getAsLong() == stored.versions().generation();
+    Done commit(Attempt attempt) {
+        var seen = Etag.read("group.meta", request.getGroup().getMeta());
+        // The local state is usually current, which saves a barrier. A refusal based on it proves nothing, though.
+        var local = consensus.journal().state();
+        if (local.group(name).filter(seen::fits).isPresent() && mismatch(seen, local).isEmpty()) {
+            try {
+                return submit(attempt, seen, local);
+            } catch (Malformed | StatusRuntimeException e) {
+                if (e instanceof StatusRuntimeException failure && !Statuses.isRefusal(failure)) {
+                    throw e;
+                }
+            }
+        }
+        // The rest of the caller's time is for the last commit, whose outcome would otherwise be unknown.
+        long deadline = System.nanoTime() + consensus.remaining(MAX_MERGE_TIME).toNanos() * 3 / 4;
+        var state = consensus.barrier();
+        for (int conflicts = 1;; conflicts++) {
+            mismatch(seen, state).ifPresent(refusal -> {
+                throw Statuses.of(refusal);
+            });
+            try {
+                return submit(attempt, seen, state);
+            } catch (StatusRuntimeException e) {
+                if (seen.generation().isPresent() || !Statuses.hasReason(e, ErrorReason.ERROR_REASON_ETAG_MISMATCH)) {
+                    throw e;
+                }
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw Statuses.of(ErrorReason.ERROR_REASON_LIMIT_EXCEEDED, "group '" + name + "' changed " + conflicts
+                        + " times while this update was merged, so nothing was done; retry later or on another node",
+                        "limit", Integer.toString(conflicts), "ask_another_node", "true");
+            }
+            backOff(conflicts);
+            // It includes the change that caused the refusal, so it is newer than the start of this call.
+            state = consensus.journal().state();
+        }
     }
 
-    Command.UpdateGroup command(UpdateGroupRequest request, Group stored) {
-        var given = request.getGroup();
-        var merged = merged(request, GroupWriter.wanted(stored).build());
+    /// The group for the response. If a later write has overtaken it, this call still knows what it stored.
+    io.fci.v1.Group written(Done done) {
+        var group = Written.group(done, name);
+        if (group.hasSpec() || base == null || !(done.command().orElse(null) instanceof Command.UpdateGroup command)) {
+            return group;
+        }
+        boolean changed = !command.spec().equals(base.spec()) || !command.labels().equals(base.labels());
+        return group.getMeta().getGeneration() == base.versions().generation() + (changed ? 1 : 0)
+                ? group.toBuilder().setSpec(SpecWriter.write(command.spec(), base.desired()))
+                        .putAllLabels(command.labels()).build()
+                : group;
+    }
+
+    private Optional<Refusal> mismatch(Etag seen, State state) {
+        return seen.target(name).flatMap(target -> Cluster.mismatch(state, target));
+    }
+
+    private Done submit(Attempt attempt, Etag seen, State state) {
+        var stored = GroupCalls.find(state, name);
+        base = stored;
+        var command = command(seen, stored);
+        var target = Optional.of(new Proposal.Target(name, Optional.of(stored.uid())));
+        return limits.admit(state, name, Footprint.of(command.spec(), command.labels()),
+                () -> attempt.submit(command.withLacks(check(state, stored, command.spec())), target));
+    }
+
+    private Command.UpdateGroup command(Etag seen, Group stored) {
+        long generation = stored.versions().generation();
+        if (!seen.fits(stored)) {
+            // Not left to the log: the group could reach the caller's generation while this merge is under way.
+            var expected = Long.toString(seen.generation().orElseThrow());
+            throw Statuses.of(ErrorReason.ERROR_REASON_ETAG_MISMATCH, "group '" + name + "' is at generation "
+                    + generation + ", not " + expected + "; read it again", "expected", expected, "actual",
+                    Long.toString(generation));
+        }
+        var merged = GroupMerge.merged(request, GroupWriter.wanted(stored).build());
         var desired = reader.desired("group.spec.desired_state", merged.getSpec()).orElse(stored.desired());
         if (desired != stored.desired()) {
-            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "the desired state of group '" + stored.name()
+            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "the desired state of group '" + name
                     + "' is not changed by an update; bring it online or take it offline", "field",
                     "group.spec.desired_state");
         }
-        var seen = GroupReader.etag("group.meta.etag", given.getMeta().getEtag());
-        var generation = seen.isPresent() ? seen : OptionalLong.of(stored.versions().generation());
-        return new Command.UpdateGroup(stored.name(), reader.spec("group.spec", merged.getSpec()),
-                reader.labels("group.labels", merged), generation, request.getAllowDisruption(), request.getDefer());
+        return new Command.UpdateGroup(name, reader.spec("group.spec", merged.getSpec()),
+                reader.labels("group.labels", merged), OptionalLong.of(generation), request.getAllowDisruption(),
+                request.getDefer());
     }
 
-    private static io.fci.v1.Group merged(UpdateGroupRequest request, io.fci.v1.Group stored) {
-        var given = request.getGroup();
-        var merged = stored.toBuilder();
-        if (request.getUpdateMask().getPathsCount() == 0) {
-            if (given.hasSpec()) {
-                merged.setSpec(given.getSpec());
-            }
-            if (given.getLabelsCount() > 0) {
-                merged.clearLabels().putAllLabels(given.getLabelsMap());
-            }
-            return merged.build();
+    /// Runs the node-local checks, and returns the missing prerequisites.
+    private SortedMap<NodeName, List<Lack>> check(State state, Group stored, GroupSpec spec) {
+        var before = stored.spec();
+        if (checked == null || !checked.before().equals(before) || !checked.after().equals(spec)) {
+            site.require(spec, Optional.of(before));
+            boolean mayGetOwner = stored.owner().isEmpty()
+                    && !(before.resources().equals(spec.resources())
+                            && before.possibleNodes().equals(spec.possibleNodes()));
+            checked = new Checked(before, spec, mayGetOwner ? site.nodes().lacks(state, name, spec) : Sorted.empty());
         }
-        for (var path : request.getUpdateMask().getPathsList()) {
-            merge(path, given, merged);
-        }
-        return merged.build();
+        return checked.lacks();
     }
 
-    private static void merge(String path, io.fci.v1.Group given, io.fci.v1.Group.Builder merged) {
-        if (path.equals("labels")) {
-            merged.clearLabels().putAllLabels(given.getLabelsMap());
-        } else if (path.startsWith(LABEL)) {
-            // Keys may have dots in them, so the rest is one key; field masks know no maps.
-            var key = path.substring(LABEL.length());
-            if (given.containsLabels(key)) {
-                merged.putLabels(key, given.getLabelsOrThrow(key));
-            } else {
-                merged.removeLabels(key);
-            }
-        } else if ((path.equals("spec") || path.startsWith("spec."))
-                && FieldMaskUtil.isValid(io.fci.v1.Group.class, path)) {
-            var replace = new FieldMaskUtil.MergeOptions().setReplaceMessageFields(true).setReplaceRepeatedFields(true)
-                    .setReplacePrimitiveFields(true);
-            FieldMaskUtil.merge(FieldMask.newBuilder().addPaths(path).build(), given, merged, replace);
-        } else {
-            throw unknownPath(path);
+    private void backOff(int conflicts) {
+        try {
+            Thread.sleep(ThreadLocalRandom.current().nextInt(Math.min(MAX_BACKOFF_MILLIS, 4 * conflicts)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw consensus.stopping();
         }
-    }
-
-    private static StatusRuntimeException unknownPath(String path) {
-        return Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "update path '" + Names.abbreviate(path)
-                + "' is not one that can be changed; use 'spec', 'labels' or a path in them, like"
-                + " 'spec.placement.preferred_nodes' or 'labels.team'", "field", "update_mask");
     }
 }

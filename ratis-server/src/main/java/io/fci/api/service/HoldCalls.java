@@ -26,8 +26,7 @@ public final class HoldCalls extends HoldServiceGrpc.HoldServiceImplBase {
     @Override
     public void setMaintenance(SetMaintenanceRequest request, StreamObserver<SetMaintenanceResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    HoldReader.read(request));
+            var done = mutations.decide(request, () -> HoldReader.read(request));
             return SetMaintenanceResponse.newBuilder().setHeader(consensus.header(done.revision())).build();
         });
     }
@@ -35,8 +34,7 @@ public final class HoldCalls extends HoldServiceGrpc.HoldServiceImplBase {
     @Override
     public void setLock(SetLockRequest request, StreamObserver<SetLockResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    HoldReader.read(request));
+            var done = mutations.decide(request, () -> HoldReader.read(request));
             return SetLockResponse.newBuilder().setHeader(consensus.header(done.revision())).build();
         });
     }

@@ -3,21 +3,21 @@ package io.fci.api.service;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.Mutations;
 import io.fci.api.call.Pages;
+import io.fci.api.call.SizeLimits;
 import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.DrainReader;
+import io.fci.api.codec.Etag;
 import io.fci.api.codec.FencingReader;
-import io.fci.api.codec.GroupReader;
 import io.fci.api.codec.NodeWriter;
-import io.fci.api.codec.OperationWriter;
+import io.fci.api.codec.UnknownFields;
 import io.fci.api.validation.FencingCheck;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.ResumeNode.Back;
 import io.fci.core.state.Fencing;
-import io.fci.core.state.Group;
-import io.fci.core.state.GroupName;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -34,7 +34,6 @@ import io.fci.v1.GetNodeResponse;
 import io.fci.v1.ListNodesRequest;
 import io.fci.v1.ListNodesResponse;
 import io.fci.v1.NodeServiceGrpc;
-import io.fci.v1.Operation;
 import io.fci.v1.RemoveNodeRequest;
 import io.fci.v1.RemoveNodeResponse;
 import io.fci.v1.ResumeNodeRequest;
@@ -120,24 +119,28 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void updateNode(UpdateNodeRequest request, StreamObserver<UpdateNodeResponse> caller) {
         answers.unary(caller, () -> {
-            var given = request.getNode();
-            var name = ApiNames.node("node.name", given.getName());
-            for (var path : request.getUpdateMask().getPathsList()) {
-                if (!path.equals("spec.fencing_devices")) {
-                    throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "update path '" + Names.abbreviate(path)
-                            + "' is not one that can be changed; use 'spec.fencing_devices'", "field", "update_mask");
-                }
-            }
-            var devices = FencingReader.devices("node.spec.fencing_devices", given.getSpec().getFencingDevicesList());
-            requireUsable(name, devices);
-            var command = new Command.ConfigureFencing(name, devices,
-                    GroupReader.etag("node.meta.etag", given.getMeta().getEtag()));
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var name = ApiNames.node("node.name", request.getNode().getName());
+            var done = mutations.decide(request, () -> configuration(request, name));
             return UpdateNodeResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
-                    .setNode(NodeWriter.write(done.state(), find(done.state(), name), consensus.leader()))
+                    .setNode(Written.node(done, name, consensus.leader()))
                     .build();
         });
+    }
+
+    private Command configuration(UpdateNodeRequest request, NodeName name) {
+        for (var path : request.getUpdateMask().getPathsList()) {
+            if (!path.equals("spec.fencing_devices")) {
+                throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, "update path '" + Names.abbreviate(path)
+                        + "' is not one that can be changed; use 'spec.fencing_devices'", "field", "update_mask");
+            }
+        }
+        var given = request.getNode();
+        UnknownFields.refuse("node.spec", given.getSpec());
+        var devices = FencingReader.devices("node.spec.fencing_devices", given.getSpec().getFencingDevicesList());
+        requireUsable(name, devices);
+        SizeLimits.require("the fencing configuration", Footprint.of(devices));
+        return new Command.ConfigureFencing(name, devices, Etag.readOfNode("node.meta", given.getMeta()));
     }
 
     private void requireUsable(NodeName name, List<Fencing.Device> devices) {
@@ -155,29 +158,19 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     public void drainNode(DrainNodeRequest request, StreamObserver<DrainNodeResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.node("name", request.getName());
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    DrainReader.read(name, request));
+            var done = mutations.decide(request, () -> DrainReader.read(name, request));
             var response = DrainNodeResponse.newBuilder().setHeader(consensus.header(done.revision()));
-            Mutations.operation(done).or(() -> draining(done.state(), name)).ifPresent(response::setOperation);
+            Written.operation(done, () -> LegacyReceipts.drain(done, name)).ifPresent(response::setOperation);
             return response.build();
         });
-    }
-
-    private static Optional<Operation> draining(State state, NodeName name) {
-        return state.node(name)
-                .flatMap(node -> node.pauseState().draining())
-                .flatMap(drain -> drain.operation().isPresent()
-                        ? state.operation(drain.operation().getAsLong())
-                        : Optional.empty())
-                .map(OperationWriter::write);
     }
 
     @Override
     public void resumeNode(ResumeNodeRequest request, StreamObserver<ResumeNodeResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.node("name", request.getName());
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    new Command.ResumeNode(name, request.getFailback() ? Back.RETURN : Back.STAY));
+            var done = mutations.decide(request,
+                    () -> new Command.ResumeNode(name, request.getFailback() ? Back.RETURN : Back.STAY));
             return ResumeNodeResponse.newBuilder().setHeader(consensus.header(done.revision())).build();
         });
     }
@@ -185,8 +178,8 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    new Command.RemoveNode(ApiNames.node("name", request.getName())));
+            var done = mutations.decide(request,
+                    () -> new Command.RemoveNode(ApiNames.node("name", request.getName())));
             return RemoveNodeResponse.newBuilder().setHeader(consensus.header(done.revision())).build();
         });
     }
@@ -195,25 +188,12 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     public void fenceNode(FenceNodeRequest request, StreamObserver<FenceNodeResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.node("name", request.getName());
-            var command = new Command.FenceNode(name, OptionalLong.empty(),
-                    FencingReader.comment(request.getComment()));
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(), command);
+            var done = mutations.decide(request, () -> new Command.FenceNode(name, OptionalLong.empty(),
+                    FencingReader.comment(request.getComment())));
             var response = FenceNodeResponse.newBuilder().setHeader(consensus.header(done.revision()));
-            Mutations.operation(done)
-                    .or(() -> running(done.state(), name))
-                    .ifPresent(response::setOperation);
+            Written.operation(done, () -> LegacyReceipts.fencing(done, name)).ifPresent(response::setOperation);
             return response.build();
         });
-    }
-
-    /// It was asked for already: the second caller follows the same one.
-    private static Optional<Operation> running(State state, NodeName name) {
-        return state.node(name)
-                .flatMap(node -> node.fencing().job())
-                .flatMap(job -> job.operation().isPresent()
-                        ? state.operation(job.operation().getAsLong())
-                        : Optional.empty())
-                .map(OperationWriter::write);
     }
 
     /// The name is typed twice, because a wrong one leads to two owners and nothing else would notice.
@@ -226,29 +206,16 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                         + "' and as '" + Names.abbreviate(request.getConfirmName())
                         + "'; type the name of the node that you have seen to be off, twice", "field", "confirm_name");
             }
-            var seen = consensus.barrier();
-            long incarnation = request.getIncarnation() != 0
-                    ? request.getIncarnation()
-                    : find(seen, name).life().last();
-            var waited = waiting(seen, name);
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    new Command.ConfirmDown(name, incarnation, FencingReader.comment(request.getComment())));
+            var done = mutations.decide(request, () -> {
+                long incarnation = request.getIncarnation() != 0
+                        ? request.getIncarnation()
+                        : find(consensus.barrier(), name).life().last();
+                return new Command.ConfirmDown(name, incarnation, FencingReader.comment(request.getComment()));
+            });
             var response = ConfirmNodeDownResponse.newBuilder().setHeader(consensus.header(done.revision()));
-            waited.flatMap(done.state()::group)
-                    .filter(group -> group.operation().isPresent())
-                    .flatMap(group -> done.state().operation(group.operation().getAsLong()))
-                    .ifPresent(operation -> response.setOperation(OperationWriter.write(operation)));
+            Written.operation(done, () -> LegacyReceipts.takeover(done)).ifPresent(response::setOperation);
             return response.build();
         });
-    }
-
-    private static Optional<GroupName> waiting(State state, NodeName node) {
-        return state.groups()
-                .values()
-                .stream()
-                .filter(group -> group.waiting().map(w -> w.node().equals(node)).orElse(false))
-                .map(Group::name)
-                .findFirst();
     }
 
     private static Node find(State state, NodeName name) {

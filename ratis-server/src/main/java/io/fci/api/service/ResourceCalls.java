@@ -38,8 +38,7 @@ public final class ResourceCalls extends ResourceServiceGrpc.ResourceServiceImpl
     @Override
     public void restartResource(RestartResourceRequest request, StreamObserver<RestartResourceResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    command(request.getName(), Act.RESTART));
+            var done = mutations.decide(request, () -> command(request.getName(), Act.RESTART));
             var response = RestartResourceResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -49,8 +48,7 @@ public final class ResourceCalls extends ResourceServiceGrpc.ResourceServiceImpl
     @Override
     public void failResource(FailResourceRequest request, StreamObserver<FailResourceResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    command(request.getName(), Act.FAIL));
+            var done = mutations.decide(request, () -> command(request.getName(), Act.FAIL));
             var response = FailResourceResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -61,8 +59,7 @@ public final class ResourceCalls extends ResourceServiceGrpc.ResourceServiceImpl
     public void takeResourceOffline(TakeResourceOfflineRequest request,
             StreamObserver<TakeResourceOfflineResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    command(request.getName(), Act.OFFLINE));
+            var done = mutations.decide(request, () -> command(request.getName(), Act.OFFLINE));
             var response = TakeResourceOfflineResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -73,8 +70,7 @@ public final class ResourceCalls extends ResourceServiceGrpc.ResourceServiceImpl
     public void bringResourceOnline(BringResourceOnlineRequest request,
             StreamObserver<BringResourceOnlineResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, request.getRequestId(), request.getValidateOnly(),
-                    command(request.getName(), Act.ONLINE));
+            var done = mutations.decide(request, () -> command(request.getName(), Act.ONLINE));
             var response = BringResourceOnlineResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();

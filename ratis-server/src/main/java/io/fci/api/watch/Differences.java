@@ -88,7 +88,7 @@ final class Differences {
         }
         for (var name : touched) {
             if (after.group(name).isEmpty()) {
-                changes.add(deleted(before.group(name).orElseThrow()));
+                changes.add(deleted(before, before.group(name).orElseThrow()));
             }
         }
     }
@@ -126,9 +126,9 @@ final class Differences {
                 Change.Type.TYPE_PUT, object -> object.setEvent(written));
     }
 
-    private static LazyChange deleted(Group group) {
+    private static LazyChange deleted(State state, Group group) {
         return new LazyChange(ObjectKind.OBJECT_KIND_GROUP, List.of(ApiNames.of(group.name())), Change.Type.TYPE_DELETE,
-                object -> object.setGroup(GroupWriter.nameAndMeta(group)));
+                object -> object.setGroup(GroupWriter.nameAndMeta(state, group)));
     }
 
     private static LazyChange deleted(Operation operation) {

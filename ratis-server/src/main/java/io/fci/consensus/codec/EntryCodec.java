@@ -50,6 +50,10 @@ public final class EntryCodec {
         proposal.request()
                 .ifPresent(r -> out
                         .setRequest(EntryProto.Proposal.Request.newBuilder().setId(r.id()).setDigest(r.digest())));
+        proposal.target().ifPresent(target -> {
+            var message = out.getTargetBuilder().setGroup(target.group().value());
+            target.uid().ifPresent(message::setUid);
+        });
         return out.build();
     }
 
@@ -63,7 +67,14 @@ public final class EntryCodec {
         return new Proposal(at.optional("request", in.hasRequest(), in.getRequest(), (request, place) -> {
             place.known(request);
             return new Proposal.Request(request.getId(), request.getDigest());
-        }), in.getPrincipal(), at.required("command", in.hasCommand(), in.getCommand(), CommandCodec::decode));
+        }), in.getPrincipal(), at.required("command", in.hasCommand(), in.getCommand(), CommandCodec::decode),
+                at.optional("target", in.hasTarget(), in.getTarget(), EntryCodec::decode));
+    }
+
+    private static Proposal.Target decode(EntryProto.Proposal.Target in, At at) {
+        at.known(in);
+        return new Proposal.Target(SpecCodec.GROUP.apply(in.getGroup(), at.in("group")),
+                at.optional("uid", in.hasUid(), in.getUid(), At::text));
     }
 
     static <M extends Message> M parse(Parser<M> parser, byte[] bytes, At at) {

@@ -34,6 +34,7 @@ public final class OutcomeCodec {
                 var message = ForwardProto.Accepted.newBuilder().setRevision(accepted.revision());
                 accepted.group().map(GroupName::value).ifPresent(message::setGroup);
                 accepted.operation().ifPresent(message::setOperation);
+                accepted.receipt().map(ReceiptCodec::encode).ifPresent(message::setReceipt);
                 out.setAccepted(message);
             }
             case Outcome.Refused(var refusal) -> out.setRefused(ForwardProto.Refusal.newBuilder()
@@ -62,7 +63,8 @@ public final class OutcomeCodec {
         at.known(in);
         return new Outcome.Accepted(at.natural("revision", in.getRevision()),
                 at.optional("group", in.hasGroup(), in.getGroup(), SpecCodec.GROUP),
-                at.natural("operation", in.hasOperation(), in.getOperation()));
+                at.natural("operation", in.hasOperation(), in.getOperation()),
+                at.optional("receipt", in.hasReceipt(), in.getReceipt(), ReceiptCodec::decode));
     }
 
     private static Refusal decode(ForwardProto.Refusal in, At at) {

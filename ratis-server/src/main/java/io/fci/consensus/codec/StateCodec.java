@@ -207,6 +207,7 @@ public final class StateCodec {
                 .setRevision(answer.revision());
         answer.group().map(GroupName::value).ifPresent(out::setGroup);
         answer.operation().ifPresent(out::setOperation);
+        answer.receipt().map(ReceiptCodec::encode).ifPresent(out::setReceipt);
         return out.build();
     }
 
@@ -219,6 +220,7 @@ public final class StateCodec {
         at.known(in);
         return new Requests.Answer(in.getDigest(), at.natural("revision", in.getRevision()),
                 at.optional("group", in.hasGroup(), in.getGroup(), SpecCodec.GROUP),
-                at.natural("operation", in.hasOperation(), in.getOperation()));
+                at.natural("operation", in.hasOperation(), in.getOperation()),
+                at.optional("receipt", in.hasReceipt(), in.getReceipt(), ReceiptCodec::decode));
     }
 }

@@ -4,6 +4,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import static io.fci.core.command.Refusal.Reason.UPGRADE_UNFINISHED;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
@@ -19,8 +20,8 @@ public final class LevelRules {
     private LevelRules() {}
 
     /// Why the command must not be in the log yet: a node of an older release could not read it.
-    public static Optional<Refusal> early(State state, Command command) {
-        return command.needs().filter(feature -> !feature.isIn(state)).map(feature -> Refusal.of(UPGRADE_UNFINISHED,
+    public static Optional<Refusal> early(State state, Proposal proposal) {
+        return proposal.needs().filter(feature -> !feature.isIn(state)).map(feature -> Refusal.of(UPGRADE_UNFINISHED,
                 "not every node knows this yet; it is possible as soon as all of them run this release", "feature",
                 feature.name(), "needed_level", Integer.toString(feature.level()), "level",
                 Integer.toString(state.featureLevel())));

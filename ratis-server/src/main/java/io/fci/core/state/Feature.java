@@ -72,7 +72,11 @@ public enum Feature {
     /// A refusal that has several possible remedies names the right one in a fact.
     REMEDY_FACTS(3),
     /// The state stores each [Message] as a code with arguments instead of its legacy text.
-    CODED_MESSAGES(3);
+    CODED_MESSAGES(3),
+    /// Outcomes and remembered requests have a [Receipt].
+    RECEIPTS(3),
+    /// A proposal may name the uid of its group, so that it cannot affect a later group of the same name.
+    UID_PRECONDITIONS(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -18,7 +18,9 @@ public record Requests(SortedMap<Integer, SortedMap<String, Answer>> buckets) {
     public static final Requests NONE = new Requests(Sorted.empty());
 
     /// @param digest of the request's content
-    public record Answer(String digest, long revision, Optional<GroupName> group, OptionalLong operation) {}
+    /// @param receipt empty before [Feature#RECEIPTS], and for commands that need none
+    public record Answer(String digest, long revision, Optional<GroupName> group, OptionalLong operation,
+            Optional<Receipt> receipt) {}
 
     public Requests {
         buckets = Sorted.copyOf(buckets);

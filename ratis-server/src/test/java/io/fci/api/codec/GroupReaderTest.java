@@ -392,6 +392,6 @@ class GroupReaderTest {
             assertThat(catchThrowableOfType(Malformed.class, () -> ApiNames.group("f", bad))).as(bad).isNotNull();
         }
         assertThat(catchThrowableOfType(Malformed.class, () -> ApiNames.operation("f", "x"))).isNotNull();
-        assertThat(catchThrowableOfType(Malformed.class, () -> GroupReader.etag("f", "x"))).isNotNull();
+        assertThat(catchThrowableOfType(Malformed.class, () -> Etag.read("f", "x"))).isNotNull();
     }
 }

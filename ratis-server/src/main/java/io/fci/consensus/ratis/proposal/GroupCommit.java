@@ -62,7 +62,7 @@ public final class GroupCommit {
 
     /// Has the proposal decided with the next entry. Whoever stops waiting calls [#withdraw].
     public CompletableFuture<Decision> offer(Proposal proposal) {
-        var early = Cluster.early(state.get(), proposal.command());
+        var early = Cluster.early(state.get(), proposal);
         if (early.isPresent()) {
             return CompletableFuture.completedFuture(new Decision.Decided(0, new Outcome.Refused(early.get())));
         }

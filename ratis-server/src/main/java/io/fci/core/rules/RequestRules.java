@@ -1,0 +1,69 @@
+package io.fci.core.rules;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.Refusal;
+import io.fci.core.state.Drain;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Fencing;
+import io.fci.core.state.Group;
+import io.fci.core.state.Names;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Receipt;
+import io.fci.core.state.State;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Rules for all client requests: retries, and the identity of the group that a request is for.
+public final class RequestRules {
+    private RequestRules() {}
+
+    /// The outcome of a request whose id is remembered: its first outcome, or a refusal if the content differs.
+    public static Optional<Outcome> remembered(State state, Proposal.Request request) {
+        return state.requests().answer(request.id()).map(answer -> answer.digest().equals(request.digest())
+                ? new Outcome.Accepted(answer.revision(), answer.group(), answer.operation(), answer.receipt())
+                : new Outcome.Refused(Refusal.of(Refusal.Reason.REQUEST_ID_REUSED,
+                        "request id '" + Names.abbreviate(request.id()) + "' was used for another request at revision "
+                                + answer.revision() + "; use a new one")));
+    }
+
+    /// Why the group that has the name now is not the target. The command's own rule reports a missing group.
+    public static Optional<Refusal> mismatch(State state, Proposal.Target target) {
+        // Strict groups are those that were created at the feature level that introduced targets.
+        return state.group(target.group())
+                .filter(group -> target.uid().map(uid -> !uid.equals(group.uid())).orElse(group.meta().strict()))
+                .map(group -> Refusal.of(Refusal.Reason.ETAG_MISMATCH,
+                        "the etag or uid is not that of the present group '"
+                                + group.name() + "', which may have been deleted and created again; read it again",
+                        "expected", target.uid().orElse(""), "actual", group.uid()));
+    }
+
+    /// For the commands whose response has more than the revision and the operation that they began.
+    public static Optional<Receipt> receipt(State before, State after, Command command) {
+        if (!Feature.RECEIPTS.isIn(after)) {
+            return Optional.empty();
+        }
+        return switch (command) {
+            case Command.CreateGroup c -> after.group(c.group()).map(Receipt::of);
+            case Command.UpdateGroup c -> after.group(c.group()).map(Receipt::of);
+            case Command.RenameGroup c -> after.group(c.to()).map(Receipt::of);
+            case Command.ConfigureFencing c -> after.node(c.node()).map(node -> Receipt.of(node, OptionalLong.empty()));
+            case Command.DrainNode c -> after.node(c.node()).map(node -> Receipt.of(node,
+                    node.pauseState().draining().map(Drain::operation).orElse(OptionalLong.empty())));
+            case Command.FenceNode c -> after.node(c.node()).map(node -> Receipt.of(node,
+                    node.fencing().job().map(Fencing.Job::operation).orElse(OptionalLong.empty())));
+            case Command.ConfirmDown c -> after.node(c.node()).map(node -> Receipt.of(node,
+                    takeover(before, after, c.node())));
+            default -> Optional.empty();
+        };
+    }
+
+    /// The operation of the first group that waited for the node.
+    private static OptionalLong takeover(State before, State after, NodeName node) {
+        return before.groups().values().stream()
+                .filter(group -> group.waiting().filter(waiting -> waiting.node().equals(node)).isPresent())
+                .findFirst().flatMap(group -> after.group(group.name())).map(Group::operation)
+                .orElse(OptionalLong.empty());
+    }
+}
