@@ -43,6 +43,11 @@ public final class Main {
               78  invalid configuration
             """;
 
+    static {
+        // Not at the root of the jar, where it would configure the logging of programs that use the test kit.
+        System.getProperties().putIfAbsent("logback.configurationFile", "io/fci/server/logback.xml");
+    }
+
     private Main() {}
 
     public static void main(String[] args) throws InterruptedException {

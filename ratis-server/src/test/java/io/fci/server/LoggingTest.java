@@ -17,7 +17,7 @@ class LoggingTest {
         var context = new LoggerContext();
         var configurator = new JoranConfigurator();
         configurator.setContext(context);
-        configurator.doConfigure(Logging.class.getResource("/logback.xml"));
+        configurator.doConfigure(Logging.class.getResource("logback.xml"));
         Logging.setLevels(context, level);
 
         // Logback prints its own warnings to stdout.
