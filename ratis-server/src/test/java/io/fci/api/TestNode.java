@@ -9,11 +9,13 @@ import io.fci.api.validation.LackProbe;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.FakeJournal;
 import io.fci.consensus.Journal;
+import io.fci.core.Beginning;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
 import io.fci.guard.protocol.Profile;
 import io.fci.resource.logs.Outputs;
 import io.fci.resource.logs.Printed;
@@ -47,7 +49,7 @@ public final class TestNode implements AutoCloseable {
             new SystemClock()), Optional::empty);
     public static final AgentsOfNodes AGENTS = new AgentsOfNodes(CLUSTER.toString(), Optional::empty);
 
-    public final FakeJournal journal = new FakeJournal(new NodeName("n1"));
+    public final FakeJournal journal;
     final ApiServer server;
     public final ManagedChannel channel;
     public volatile LackProbe lacks = LackProbe.NONE;
@@ -66,14 +68,27 @@ public final class TestNode implements AutoCloseable {
     }
 
     public TestNode(Between between, OwnLease lease) throws StartFailed {
+        this(Beginning.STATE, between, lease);
+        decide(birth());
+        Stream.of("n1", "n2", "n3").forEach(n -> decide(guardUp(n)));
+    }
+
+    /// Of a cluster that exists already.
+    TestNode(State state, Between between) throws StartFailed {
+        this(state, between, OwnLease.NONE);
+    }
+
+    private TestNode(State initial, Between between, OwnLease lease) throws StartFailed {
+        journal = new FakeJournal(new NodeName("n1"), initial);
         server = ApiServer.start(config("127.0.0.1", 0, Optional.empty()), Optional.empty(), between.of(journal),
                 AddressProbe.NONE,
                 lease, FencingCheck.NONE, OUTPUTS, AGENTS, (state, name, spec) -> lacks.lacks(state, name, spec),
                 List.of());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
-        decide(birth());
-        Stream.of("n1", "n2", "n3").forEach(n -> decide(
-                new Command.GuardUp(new NodeName(n), "guard-" + n, 0, "lan", List.of(), List.of("10.77.0.0/24"))));
+    }
+
+    static Command guardUp(String node) {
+        return new Command.GuardUp(new NodeName(node), "guard-" + node, 0, "lan", List.of(), List.of("10.77.0.0/24"));
     }
 
     public static NodeConfig config(String address, int port, Optional<NodeConfig.Tls> tls) {

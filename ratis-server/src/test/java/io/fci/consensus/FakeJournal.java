@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// A journal of one node in memory: every proposal is an entry of its own, decided by the real core at once. Cluster time
 /// moves only when the test says so.
@@ -31,6 +32,8 @@ public final class FakeJournal implements Journal, Elections {
     private final List<Command> decided = new CopyOnWriteArrayList<>();
     private final AtomicLong reads = new AtomicLong();
     private final List<Parked> parked = new ArrayList<>();
+    private final AtomicReference<Runnable> interference = new AtomicReference<>();
+    private final AtomicReference<Runnable> aftermath = new AtomicReference<>();
     private volatile State state;
     private volatile Optional<State> behind = Optional.empty();
     private volatile Optional<NotDecided> failure = Optional.empty();
@@ -62,7 +65,22 @@ public final class FakeJournal implements Journal, Elections {
 
     /// Until this node has heard of something that it asked for itself, it knows nothing new.
     public void fallBehind() {
-        behind = Optional.of(state);
+        fallBehindTo(state);
+    }
+
+    /// The same for a node that has only applied the given state.
+    public void fallBehindTo(State earlier) {
+        behind = Optional.of(earlier);
+    }
+
+    /// Runs the action before the next proposal is decided, as a concurrent writer would.
+    public void beforeNextProposal(Runnable action) {
+        interference.set(action);
+    }
+
+    /// Runs the action after the next proposal is decided and before its outcome is returned.
+    public void afterNextProposal(Runnable action) {
+        aftermath.set(action);
     }
 
     /// From now on nothing is decided; empty: everything is again.
@@ -200,7 +218,10 @@ public final class FakeJournal implements Journal, Elections {
             }
         }
         var lost = loss;
+        var after = Optional.ofNullable(aftermath.getAndSet(null));
+        Optional.ofNullable(interference.getAndSet(null)).ifPresent(Runnable::run);
         var outcome = decide(proposal);
+        after.ifPresent(Runnable::run);
         behind = Optional.empty();
         return lost.<CompletableFuture<Outcome>>map(CompletableFuture::failedFuture)
                 .orElseGet(() -> CompletableFuture.completedFuture(outcome));

@@ -1,0 +1,157 @@
+package io.fci.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.UnknownFieldSet;
+import io.fci.core.command.Command;
+import io.fci.v1.CreateGroupRequest;
+import io.fci.v1.GroupServiceGrpc;
+import io.fci.v1.UpdateGroupResponse;
+import io.grpc.StatusRuntimeException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Etags, uids and merges when somebody else writes the same group.
+class ConcurrentWritesTest {
+    private static TextCalls cluster(int level) throws StartFailed {
+        return new TextCalls(TextCalls.cluster(level, TestNode.birth()));
+    }
+
+    private static void recreate(TextCalls api) {
+        api.call("DeleteGroup", "name: 'g'");
+        api.createOffline("g");
+    }
+
+    static Stream<String> rpcsWithEtag() {
+        return Stream.concat(Stream.of("UpdateGroup"), ContractTest.methods()
+                .filter(method -> method.getInputType().findFieldByName("etag") != null)
+                .map(MethodDescriptor::getName));
+    }
+
+    private static String request(String rpc, String etag) {
+        return switch (rpc) {
+            case "UpdateGroup" -> "group {name: 'g' meta {etag: '" + etag + "'} labels {key: 'a' value: '1'}}";
+            case "RenameGroup" -> "name: 'g' new_name: 'h' etag: '" + etag + "'";
+            default -> "name: 'g' etag: '" + etag + "'";
+        };
+    }
+
+    @ParameterizedTest
+    @MethodSource("rpcsWithEtag")
+    void anEtagNeverMatchesARecreatedGroup(String rpc) throws StartFailed {
+        try (var api = cluster(2)) {
+            var numeric = api.createOffline("g").getMeta().getEtag();
+            assertThat(numeric).as("the form that earlier releases accept").isEqualTo("1");
+            api.node.decide(new Command.RaiseLevel(3));
+            var etag = api.get("g").getMeta().getEtag();
+
+            // After every check of the node, so only the state machine can notice.
+            api.node.journal.beforeNextProposal(() -> recreate(api));
+            assertThat(api.refusal(rpc, request(rpc, etag))).isEqualTo("ETAG_MISMATCH");
+            assertThat(api.refusal(rpc, request(rpc, etag))).isEqualTo("ETAG_MISMATCH");
+            assertThat(api.refusal(rpc, request(rpc, numeric))).isEqualTo("ETAG_MISMATCH");
+            assertThat(api.get("g").getMeta().getGeneration()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void anEtagFromBeforeTheUpgradeStillMatchesItsGroup() throws StartFailed {
+        try (var api = cluster(2)) {
+            var numeric = api.createOffline("g").getMeta().getEtag();
+            var behind = api.node.journal.state();
+            api.node.decide(new Command.RaiseLevel(3));
+            api.call("UpdateGroup", request("UpdateGroup", numeric));
+            assertThat(api.refusal("DeleteGroup", request("DeleteGroup", numeric))).isEqualTo("ETAG_MISMATCH");
+
+            var etag = api.get("g").getMeta().getEtag();
+            api.node.journal.fallBehindTo(behind);
+            api.call("DeleteGroup", request("DeleteGroup", etag));
+            assertThat(api.node.journal.state().groups()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void theUidMustMatchIfItIsSent(int level) throws StartFailed {
+        try (var api = cluster(level)) {
+            var uid = api.createOffline("g").getMeta().getUid();
+            var behind = api.node.journal.state();
+            recreate(api);
+            var update = "group {name: 'g' meta {uid: '%s' etag: '%s'} labels {key: 'a' value: '1'}}";
+            api.node.journal.fallBehindTo(behind);
+            assertThat(api.refusal("UpdateGroup", update.formatted(uid, "1"))).isEqualTo("ETAG_MISMATCH");
+            assertThat(api.refusal("UpdateGroup", update.formatted(uid, ""))).isEqualTo("ETAG_MISMATCH");
+            api.call("UpdateGroup", update.formatted(api.get("g").getMeta().getUid(), "1"));
+            assertThat(api.get("g").getLabelsMap()).containsOnlyKeys("a");
+        }
+    }
+
+    @Test
+    void aMaskedUpdateIsNotMergedFromADeletedGroup() throws StartFailed {
+        try (var api = cluster(3)) {
+            api.call("CreateGroup", "group {name: 'g' spec {desired_state: DESIRED_STATE_OFFLINE description: 'old'}}");
+            api.node.journal.beforeNextProposal(() -> recreate(api));
+            api.label("g", "a", "1");
+            assertThat(api.get("g").getSpec().getDescription()).isEmpty();
+            assertThat(api.get("g").getLabelsMap()).containsOnlyKeys("a");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aWriteThatIsOvertakenReportsItsOwnVersion(int level) throws StartFailed {
+        try (var api = cluster(level)) {
+            api.createOffline("g");
+            api.node.journal.afterNextProposal(() -> api.label("g", "theirs", "1"));
+            var written = ((UpdateGroupResponse) api.label("g", "mine", "1")).getGroup();
+            assertThat(written.getMeta().getGeneration()).isEqualTo(2);
+            assertThat(written.getLabelsMap()).containsOnlyKeys("mine");
+            assertThat(api.refusal("DeleteGroup", request("DeleteGroup", written.getMeta().getEtag())))
+                    .isEqualTo("ETAG_MISMATCH");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void maskedUpdatesWithoutAnEtagAllSucceed(int level) throws StartFailed {
+        try (var api = cluster(level); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            api.createOffline("g");
+            // One certain conflict on the local state, and one after the barrier.
+            api.node.journal.beforeNextProposal(() -> {
+                api.label("g", "w0", "a");
+                api.node.journal.beforeNextProposal(() -> api.label("g", "w0", "b"));
+            });
+            api.label("g", "w1", "a");
+            assertThat(api.get("g").getLabelsMap()).isEqualTo(Map.of("w0", "b", "w1", "a"));
+
+            IntStream.range(0, 4).mapToObj(writer -> CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 10).forEach(i -> api.label("g", "w" + writer, "" + i)), threads))
+                    .toList().forEach(CompletableFuture::join);
+            assertThat(api.get("g").getLabelsMap()).isEqualTo(Map.of("w0", "9", "w1", "9", "w2", "9", "w3", "9"));
+        }
+    }
+
+    @Test
+    void anUnknownFieldOfASpecificationIsRefusedWithItsPath() throws StartFailed {
+        try (var api = cluster(3)) {
+            var group = TestNode.instance("g", 50).toBuilder();
+            group.getSpecBuilder().getResourcesBuilder(2).getProcessBuilder().setUnknownFields(UnknownFieldSet
+                    .newBuilder().addField(999, UnknownFieldSet.Field.newBuilder().addVarint(1).build()).build());
+            var refused = catchThrowableOfType(StatusRuntimeException.class, () -> GroupServiceGrpc
+                    .newBlockingStub(api.node.channel)
+                    .createGroup(CreateGroupRequest.newBuilder().setGroup(group).build()));
+            assertThat(TestNode.info(refused).getMetadataMap()).containsEntry("field",
+                    "group.spec.resources[2].process");
+            assertThat(refused.getStatus().getDescription()).contains("field number 999");
+        }
+    }
+}

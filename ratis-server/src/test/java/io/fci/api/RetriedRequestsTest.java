@@ -1,0 +1,202 @@
+package io.fci.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.fci.api.codec.Etag;
+import io.fci.consensus.codec.StateCodec;
+import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.State;
+import io.fci.v1.Group;
+import io.fci.v1.Node;
+import io.fci.v1.ObjectMeta;
+import io.fci.v1.Operation;
+import io.fci.v1.ResponseHeader;
+import io.fci.v1.SafetyPolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Every mutating RPC of the descriptors repeats its first answer. A new RPC fails here until it has a case.
+@Tag("thorough")
+class RetriedRequestsTest {
+    private static final String PROCESS = "name: 'groups/orders/resources/process'";
+    private static final String DEVICE = "node {name: 'n1' spec {fencing_devices {id: '%s' agent: 'fence_ipmilan'}}}";
+
+    /// Builds the state in which a request succeeds, and returns the request.
+    private static String prepare(TextCalls api, String rpc) {
+        return switch (rpc) {
+            case "CreateGroup" -> "group {name: 'spare' spec {desired_state: DESIRED_STATE_OFFLINE}}";
+            case "UpdateGroup" -> "group {name: 'idle' labels {key: 'a' value: '1'}} update_mask {paths: 'labels.a'}";
+            case "RenameGroup" -> "name: 'idle' new_name: 'spare'";
+            case "DeleteGroup" -> "name: 'orders' force: true";
+            case "BringGroupOnline" -> {
+                api.call("TakeGroupOffline", "name: 'orders'");
+                yield "name: 'orders'";
+            }
+            case "ClearGroupFailures", "TakeGroupOffline", "MoveGroup" -> "name: 'orders'";
+            case "RestartResource", "FailResource", "TakeResourceOffline" -> PROCESS;
+            case "BringResourceOnline" -> {
+                api.call("TakeResourceOffline", PROCESS);
+                yield PROCESS;
+            }
+            case "SetMaintenance" -> "name: 'groups/orders' on: true";
+            case "SetLock" -> PROCESS + " on: true";
+            case "UpdateNode" -> DEVICE.formatted("first");
+            // These two join an operation that another request began.
+            case "DrainNode" -> {
+                api.call("DrainNode", "name: 'n1'");
+                yield "name: 'n1'";
+            }
+            case "FenceNode" -> {
+                api.call("UpdateNode", DEVICE.formatted("first"));
+                api.call("FenceNode", "name: 'n1'");
+                yield "name: 'n1'";
+            }
+            case "ResumeNode" -> {
+                api.call("DrainNode", "name: 'n3'");
+                yield "name: 'n3'";
+            }
+            case "RemoveNode" -> "name: 'n4'";
+            case "ConfirmNodeDown" -> {
+                loseN1(api.node);
+                yield "name: 'n1' confirm_name: 'n1'";
+            }
+            default -> throw new AssertionError("add a case for " + rpc);
+        };
+    }
+
+    static Stream<Arguments> mutations() {
+        return ContractTest.methods()
+                .filter(method -> method.getOptions().getIdempotencyLevel() != IdempotencyLevel.NO_SIDE_EFFECTS)
+                .map(MethodDescriptor::getName).flatMap(rpc -> Stream.of(Arguments.of(rpc, 2), Arguments.of(rpc, 3)));
+    }
+
+    @ParameterizedTest(name = "{0} at level {1}")
+    @MethodSource("mutations")
+    void aRetryGetsTheFirstAnswer(String rpc, int level) throws StartFailed {
+        String request;
+        Message first;
+        State later;
+        try (var api = new TextCalls(cluster(level))) {
+            populate(api);
+            request = prepare(api, rpc) + " request_id: 'once'";
+            // A node that has not seen the first attempt yet.
+            var before = api.node.journal.state();
+            first = api.call(rpc, request);
+            assertThat(essence(api.call(rpc, request))).isEqualTo(essence(first));
+
+            changeEverything(api);
+            later = api.node.journal.state();
+            expectFirstAnswer(api, rpc, request, first, level);
+            api.node.journal.fallBehindTo(before);
+            expectFirstAnswer(api, rpc, request, first, level);
+            assertThat(api.node.journal.state()).isEqualTo(later);
+
+            var other = request + " validate_only: true";
+            assertThat(api.refusal(rpc, other)).isEqualTo("REQUEST_ID_REUSED");
+        }
+        try (var restarted = new TextCalls(StateCodec.decodeState(StateCodec.encode(later)))) {
+            expectFirstAnswer(restarted, rpc, request, first, level);
+        }
+    }
+
+    private static void expectFirstAnswer(TextCalls api, String rpc, String request, Message first, int level) {
+        var expected = essence(first);
+        var again = essence(api.call(rpc, request));
+        if (level < 3) {
+            // Without receipts a version or a joined operation may be lost, but it is never replaced by another one.
+            if (Etag.UNKNOWN.equals(again.get("etag")) && !rpc.equals("UpdateGroup")) {
+                expected.putAll(Map.of("etag", Etag.UNKNOWN, "generation", 0L));
+            }
+            if ("".equals(again.get("uid"))) {
+                expected.put("uid", "");
+            }
+            if (List.of("DrainNode", "FenceNode").contains(rpc) && !again.containsKey("operation")) {
+                expected.remove("operation");
+            }
+        }
+        assertThat(again).isEqualTo(expected);
+    }
+
+    private static Map<String, Object> essence(Message response) {
+        var facts = new TreeMap<String, Object>();
+        response.getAllFields().values().forEach(value -> {
+            switch (value) {
+                case ResponseHeader header -> facts.put("revision", header.getRevision());
+                case Operation operation -> facts.put("operation", operation.getName());
+                case Group group -> facts.putAll(version(group.getName(), group.getMeta()));
+                case Node node -> facts.putAll(version(node.getName(), node.getMeta()));
+                default -> throw new AssertionError("decide how a retry repeats " + value);
+            }
+        });
+        return facts;
+    }
+
+    private static Map<String, Object> version(String name, ObjectMeta meta) {
+        return Map.of("name", name, "uid", meta.getUid(), "etag", meta.getEtag(), "generation", meta.getGeneration());
+    }
+
+    /// Three nodes that are up, and a fourth without a vote that can be removed.
+    private static State cluster(int level) {
+        var birth = (Command.ClusterInit) TestNode.birth();
+        var spare = new Command.ClusterInit.Member(new NodeName("n4"),
+                new io.fci.core.state.Node.Addresses("10.77.0.14:7400", "10.77.0.14:7401", "10.77.0.14:7402"), false);
+        return TextCalls.cluster(level, new Command.ClusterInit(birth.clusterId(),
+                Stream.concat(birth.members().stream(), Stream.of(spare)).toList()));
+    }
+
+    private static void populate(TextCalls api) {
+        var orders = TestNode.instance("orders", 50).toBuilder();
+        orders.getSpecBuilder().getSafetyBuilder().setTakeover(SafetyPolicy.Takeover.TAKEOVER_MANUAL);
+        api.call("CreateGroup", "group {" + TextFormat.printer().printToString(orders) + "}");
+        api.createOffline("idle");
+        var name = new GroupName("orders");
+        var owner = api.node.journal.state().group(name).orElseThrow().owner().orElseThrow();
+        for (var resource : List.of("ip", "name", "process")) {
+            api.node.decide(new Command.ReportResource(owner.node(), owner.incarnation(), name, owner.epoch(),
+                    new ResourceName(resource), 1, new Command.Report.Online(), 40));
+        }
+    }
+
+    /// Replaces every group by another of its name, and gives n1 other devices and another drain.
+    private static void changeEverything(TextCalls api) {
+        var journal = api.node.journal;
+        if (journal.state().group(new GroupName("orders")).isPresent()) {
+            api.call("SetLock", PROCESS);
+        }
+        for (var name : List.copyOf(journal.state().groups().keySet())) {
+            api.call("DeleteGroup", "name: '" + name + "' force: true");
+            journal.state().group(name).flatMap(group -> group.owner()).ifPresent(owner -> api.node
+                    .decide(new Command.Released(owner.node(), owner.incarnation(), name, owner.epoch())));
+        }
+        assertThat(journal.state().groups()).isEmpty();
+        for (var name : List.of("idle", "spare")) {
+            api.createOffline(name);
+            api.call("UpdateGroup", "group {name: '" + name + "' labels {key: 'of' value: 'another'}}");
+        }
+        api.call("UpdateNode", DEVICE.formatted("second"));
+        api.call("ResumeNode", "name: 'n1'");
+        api.call("DrainNode", "name: 'n1' reason: 'later'");
+    }
+
+    private static void loseN1(TestNode node) {
+        var nodes = node.journal.state().nodes();
+        var attests = new TreeMap<NodeName, Long>();
+        Stream.of("n2", "n3").map(NodeName::new).forEach(name -> attests.put(name, nodes.get(name).life().last()));
+        var lost = new NodeName("n1");
+        node.decide(new Command.NodeLost(lost, nodes.get(lost).life().last(), new Evidence.Attests(attests, 412)));
+    }
+}
