@@ -13,7 +13,7 @@ final class Texts {
     static final int MOST_LABELS = 64;
     static final int MOST_LABEL_VALUE = 256;
 
-    private static final Pattern LABEL_KEY = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?");
+    static final Pattern LABEL_KEY = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?");
 
     private Texts() {}
 

@@ -13,6 +13,7 @@ import io.fci.api.codec.Etag;
 import io.fci.api.codec.ExplainWriter;
 import io.fci.api.codec.GroupReader;
 import io.fci.api.codec.GroupWriter;
+import io.fci.api.codec.LabelSelector;
 import io.fci.api.validation.SiteChecks;
 import io.fci.api.validation.Validation;
 import io.fci.core.command.Command;
@@ -116,25 +117,26 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
         answers.unary(caller, () -> {
             var owner = ApiNames.optionalNode("owner", request.getOwner());
-            var token = request.getPage().getPageToken();
+            var selector = LabelSelector.parse("label_selector", request.getLabelSelector());
+            var tokens = new GroupPageToken(selector);
+            var last = tokens.read(request.getPage().getPageToken());
             var state = consensus.read(request.getRead());
-            var last = token.isEmpty()
-                    ? Optional.<GroupName>empty()
-                    : Optional.of(ApiNames.group("page.page_token", token));
             var matching = last.map(state.groups()::tailMap)
                     .orElse(state.groups())
                     .values()
                     .stream()
                     .filter(g -> !last.equals(Optional.of(g.name())))
                     .filter(g -> owner.isEmpty() || g.owner().map(o -> o.node().equals(owner.get())).orElse(false))
+                    .filter(g -> selector.matches(g.labels()))
                     .limit(Pages.ENOUGH)
                     .toList();
-            var page = Pages.of(request.getPage(), matching, g -> g.name().value(),
+            var page = Pages.of(request.getPage(), matching, g -> tokens.after(g.name()),
                     g -> request.getSummary() ? summary(GroupWriter.write(state, g)) : GroupWriter.write(state, g),
                     Pages.MAX_BYTES);
             var response = ListGroupsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
-                    .setNextPageToken(page.nextToken());
+                    .setNextPageToken(page.nextToken())
+                    .setLabelSelector(selector.text());
             return response.addAllGroups(page.items()).build();
         });
     }

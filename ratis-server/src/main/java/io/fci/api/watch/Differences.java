@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -87,9 +88,9 @@ final class Differences {
             after.group(name).ifPresent(group -> changes.add(put(after, group)));
         }
         for (var name : touched) {
-            if (after.group(name).isEmpty()) {
-                changes.add(deleted(before, before.group(name).orElseThrow()));
-            }
+            var labels = after.group(name).map(Group::labels);
+            before.group(name).filter(group -> !labels.equals(Optional.of(group.labels())))
+                    .ifPresent(group -> changes.add(deleted(before, group, labels)));
         }
     }
 
@@ -111,7 +112,8 @@ final class Differences {
 
     private static LazyChange put(State state, Group group) {
         return new LazyChange(ObjectKind.OBJECT_KIND_GROUP, List.of(ApiNames.of(group.name())), Change.Type.TYPE_PUT,
-                object -> object.setGroup(GroupWriter.write(state, group)));
+                object -> object.setGroup(GroupWriter.write(state, group)),
+                selector -> selector.matches(group.labels()));
     }
 
     private static LazyChange put(Operation operation) {
@@ -126,9 +128,13 @@ final class Differences {
                 Change.Type.TYPE_PUT, object -> object.setEvent(written));
     }
 
-    private static LazyChange deleted(State state, Group group) {
+    /// For the watches that had the group and now lose it, because it is gone or no longer matches their selector.
+    ///
+    /// @param nextLabels empty: the group is gone
+    private static LazyChange deleted(State state, Group group, Optional<SortedMap<String, String>> nextLabels) {
         return new LazyChange(ObjectKind.OBJECT_KIND_GROUP, List.of(ApiNames.of(group.name())), Change.Type.TYPE_DELETE,
-                object -> object.setGroup(GroupWriter.nameAndMeta(state, group)));
+                object -> object.setGroup(GroupWriter.nameAndMeta(state, group)),
+                selector -> selector.matches(group.labels()) && nextLabels.filter(selector::matches).isEmpty());
     }
 
     private static LazyChange deleted(Operation operation) {

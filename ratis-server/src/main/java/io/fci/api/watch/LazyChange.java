@@ -1,10 +1,12 @@
 package io.fci.api.watch;
 
+import io.fci.api.codec.LabelSelector;
 import io.fci.v1.Change;
 import io.fci.v1.ObjectKind;
 import io.fci.v1.WatchedObject;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A change that can be filtered before it is converted to protobuf, and is converted at most once. Confined to the
@@ -14,10 +16,18 @@ final class LazyChange {
     private final List<String> names;
     private final Change.Type type;
     private final Consumer<WatchedObject.Builder> writer;
+    private final Predicate<LabelSelector> selected;
     private @Nullable Change written;
 
     /// @param names under which a filter selects it
     LazyChange(ObjectKind kind, List<String> names, Change.Type type, Consumer<WatchedObject.Builder> writer) {
+        this(kind, names, type, writer, _ -> true);
+    }
+
+    /// @param selected whether a watch with that selector receives it
+    LazyChange(ObjectKind kind, List<String> names, Change.Type type, Consumer<WatchedObject.Builder> writer,
+            Predicate<LabelSelector> selected) {
+        this.selected = selected;
         this.kind = kind;
         this.names = names;
         this.type = type;
@@ -25,7 +35,7 @@ final class LazyChange {
     }
 
     boolean matches(WatchFilter filter) {
-        return names.stream().anyMatch(name -> filter.wants(kind, name));
+        return names.stream().anyMatch(name -> filter.wants(kind, name)) && selected.test(filter.selector());
     }
 
     Change get() {

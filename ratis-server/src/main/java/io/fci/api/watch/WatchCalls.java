@@ -2,6 +2,7 @@ package io.fci.api.watch;
 
 import com.google.protobuf.Duration;
 import io.fci.api.call.Statuses;
+import io.fci.api.codec.Malformed;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
@@ -36,6 +37,9 @@ public final class WatchCalls extends WatchServiceGrpc.WatchServiceImplBase {
                     bookmarks(request), System.nanoTime());
         } catch (StatusRuntimeException e) {
             caller.onError(e);
+            return;
+        } catch (Malformed e) {
+            caller.onError(Statuses.of(e));
             return;
         }
         stream.setOnReadyHandler(feed::wake);

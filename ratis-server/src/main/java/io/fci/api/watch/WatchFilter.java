@@ -1,6 +1,7 @@
 package io.fci.api.watch;
 
 import io.fci.api.call.Statuses;
+import io.fci.api.codec.LabelSelector;
 import io.fci.core.state.Names;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.ObjectKind;
@@ -13,7 +14,8 @@ import java.util.Set;
 ///
 /// @param kinds empty: all
 /// @param names empty: all; else these and what lies below them
-record WatchFilter(Set<ObjectKind> kinds, List<String> names) {
+/// @param selector of groups
+record WatchFilter(Set<ObjectKind> kinds, List<String> names, LabelSelector selector) {
     private static final int MOST_NAMES = 100;
 
     static WatchFilter of(WatchRequest request) {
@@ -39,7 +41,22 @@ record WatchFilter(Set<ObjectKind> kinds, List<String> names) {
                         "names");
             }
         }
-        return new WatchFilter(kinds, List.copyOf(request.getNamesList()));
+        var selector = LabelSelector.parse("label_selector", request.getLabelSelector());
+        if (!selector.requirements().isEmpty()) {
+            requireOnlyGroups(request);
+            kinds = EnumSet.of(ObjectKind.OBJECT_KIND_GROUP);
+        }
+        return new WatchFilter(kinds, List.copyOf(request.getNamesList()), selector);
+    }
+
+    private static void requireOnlyGroups(WatchRequest request) {
+        boolean otherKinds = request.getKindsList().stream()
+                .anyMatch(kind -> kind != ObjectKind.OBJECT_KIND_GROUP && kind != ObjectKind.OBJECT_KIND_UNSPECIFIED);
+        if (otherKinds || request.getNamesList().stream().anyMatch(name -> !name.startsWith("groups/"))) {
+            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD,
+                    "only groups have labels; watch other objects in a separate stream without a label selector",
+                    "field", otherKinds ? "kinds" : "names");
+        }
     }
 
     boolean wants(ObjectKind kind, String name) {

@@ -47,7 +47,7 @@ final class WatchRound {
             var next = history.after(watcher.position());
             if (next.isEmpty()) {
                 if (watcher.bookmarkIsDue(nowNanos)) {
-                    watcher.send(message(Kind.KIND_BOOKMARK, watcher.position()).build());
+                    watcher.send(message(watcher, Kind.KIND_BOOKMARK, watcher.position()).build());
                 }
                 return false;
             }
@@ -59,10 +59,10 @@ final class WatchRound {
     private void sendChunk(Watcher watcher, Iterator<LazyChange> rest) {
         if (!rest.hasNext()) {
             watcher.endSnapshot();
-            watcher.send(message(Kind.KIND_SNAPSHOT_END, watcher.position()).build());
+            watcher.send(message(watcher, Kind.KIND_SNAPSHOT_END, watcher.position()).build());
             return;
         }
-        var chunk = message(Kind.KIND_SNAPSHOT, watcher.position());
+        var chunk = message(watcher, Kind.KIND_SNAPSHOT, watcher.position());
         int bytes = 0;
         while (bytes < SNAPSHOT_CHUNK_BYTES && chunk.getChangesCount() < SNAPSHOT_CHUNK_OBJECTS && rest.hasNext()) {
             var change = rest.next().get();
@@ -91,7 +91,7 @@ final class WatchRound {
         }
         watcher.advanceTo(revision.number());
         if (!wanted.isEmpty()) {
-            watcher.send(message(Kind.KIND_CHANGES, revision.number()).addAllChanges(wanted).build());
+            watcher.send(message(watcher, Kind.KIND_CHANGES, revision.number()).addAllChanges(wanted).build());
         }
     }
 
@@ -103,7 +103,8 @@ final class WatchRound {
                 "current_revision", Long.toString(consensus.journal().state().revision()));
     }
 
-    private WatchResponse.Builder message(Kind kind, long revision) {
-        return WatchResponse.newBuilder().setHeader(consensus.streamHeader(revision)).setKind(kind);
+    private WatchResponse.Builder message(Watcher watcher, Kind kind, long revision) {
+        return WatchResponse.newBuilder().setHeader(consensus.streamHeader(revision)).setKind(kind)
+                .setLabelSelector(watcher.filter().selector().text());
     }
 }
