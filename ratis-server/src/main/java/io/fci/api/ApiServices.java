@@ -19,6 +19,7 @@ import io.fci.api.service.NodeVersions;
 import io.fci.api.service.OperationCalls;
 import io.fci.api.service.OutputCalls;
 import io.fci.api.service.OwnLease;
+import io.fci.api.service.ReflectionCalls;
 import io.fci.api.service.ResourceCalls;
 import io.fci.api.service.ResourceTypes;
 import io.fci.api.service.VersionCalls;
@@ -41,6 +42,7 @@ import io.fci.transport.PeerChannels;
 import io.fci.transport.tls.NodeCertificates;
 import io.fci.v1.OptionsProto;
 import io.fci.v1.Role;
+import io.grpc.BindableService;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -65,6 +67,8 @@ public final class ApiServices implements AutoCloseable {
     private final Health health;
     private final OutputCalls output;
     private final NodeVersions versions;
+    private final VersionCalls versionCalls;
+    /// The public ones.
     private final List<ServerServiceDefinition> services = new ArrayList<>();
     private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -89,7 +93,6 @@ public final class ApiServices implements AutoCloseable {
         var answers = new UnaryCalls();
         var version = BuildInfo.version().orElse("");
         feed = new Feed(consensus);
-        health = new Health(consensus);
         output = new OutputCalls(consensus, outputs);
         versions = new NodeVersions(clusterId, config.node(), version, peers.addresses(), peers.channels(),
                 MAX_VERSION_WAIT);
@@ -105,8 +108,15 @@ public final class ApiServices implements AutoCloseable {
                 new ConfigCalls(answers, consensus), new HoldCalls(answers, consensus, mutations),
                 new WatchCalls(feed), output)
                 .forEach(service -> services.add(withRoles(service.bindService())));
+        health = new Health(consensus,
+                services.stream().map(service -> service.getServiceDescriptor().getName()).toList());
         services.add(health.service().bindService());
-        services.add(new VersionCalls(clusterId, version).bindService());
+        versionCalls = new VersionCalls(clusterId, version);
+    }
+
+    /// Server reflection for the public services. Not part of [#addTo], because it needs a recent gRPC release.
+    public BindableService reflection() {
+        return new ReflectionCalls(services);
     }
 
     /// Adds the services, the interceptors and the limits that every transport supports.
@@ -120,6 +130,7 @@ public final class ApiServices implements AutoCloseable {
                 .intercept(new PeersOnly(new NodeCertificates(config.nodes())))
                 .intercept(new Caller());
         services.forEach(builder::addService);
+        builder.addService(versionCalls);
     }
 
     /// Finishes the streaming calls, which would otherwise keep a graceful shutdown of the server waiting.

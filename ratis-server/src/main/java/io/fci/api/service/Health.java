@@ -6,6 +6,7 @@ import io.fci.api.call.UnaryCalls;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -17,12 +18,15 @@ public final class Health implements AutoCloseable {
 
     private final HealthStatusManager manager = new HealthStatusManager();
     private final Consensus consensus;
+    private final List<String> services;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("fci-health").daemon().factory());
     private final InTouch inTouch;
     private boolean served;
 
-    public Health(Consensus consensus) {
+    /// @param services the full names that a check may ask for
+    public Health(Consensus consensus, List<String> services) {
+        this.services = List.copyOf(services);
         this.consensus = consensus;
         this.inTouch = new InTouch(consensus, System.nanoTime());
         tell(ServingStatus.NOT_SERVING);
@@ -57,6 +61,7 @@ public final class Health implements AutoCloseable {
     private void tell(ServingStatus status) {
         manager.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         manager.setStatus("fci.v1", status);
+        services.forEach(service -> manager.setStatus(service, status));
     }
 
     @Override

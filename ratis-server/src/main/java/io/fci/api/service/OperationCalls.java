@@ -27,6 +27,8 @@ public final class OperationCalls extends OperationServiceGrpc.OperationServiceI
     private static final long LONGEST_SECONDS = 60;
 
     private final UnaryCalls answers;
+    /// Waits last long, so they have a limit of their own and cannot take the room of other calls.
+    private final UnaryCalls waits = new UnaryCalls();
     private final Consensus consensus;
 
     public OperationCalls(UnaryCalls answers, Consensus consensus) {
@@ -73,7 +75,7 @@ public final class OperationCalls extends OperationServiceGrpc.OperationServiceI
     /// Waits on what this node applies; the barrier before it makes an operation known that was begun through another node.
     @Override
     public void waitOperation(WaitOperationRequest request, StreamObserver<WaitOperationResponse> caller) {
-        answers.unary(caller, () -> {
+        waits.unary(caller, () -> {
             var id = ApiNames.operation("name", request.getName());
             var atMost = timeout(request.getTimeout());
             var state = consensus.journal().state();
