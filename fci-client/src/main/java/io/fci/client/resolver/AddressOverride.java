@@ -1,0 +1,18 @@
+package io.fci.client.resolver;
+
+import java.net.InetSocketAddress;
+import java.util.Optional;
+
+/// Redirects the channels of simulated instances, whose virtual IPs must get no traffic. The test kit implements it;
+/// applications do not need it. Implementations are loaded once with [java.util.ServiceLoader].
+public interface AddressOverride {
+    /// Returns the only address that a channel may connect to. Called whenever the group changes and the channel would
+    /// connect somewhere. It must not block or throw.
+    ///
+    /// @param clusterId the ID of the cluster that reported the group
+    /// @param group the group's short name, such as `orders`
+    /// @param epoch the owner's epoch; 0 if the cluster is unreachable and last reported no owner
+    /// @param port the port in the channel's target
+    /// @return empty to use the group's real addresses
+    Optional<InetSocketAddress> addressOf(String clusterId, String group, long epoch, int port);
+}

@@ -1,0 +1,229 @@
+package io.fci.client.resolver;
+
+import io.fci.client.FciClient;
+import io.fci.client.FciException;
+import io.fci.client.LimitException;
+import io.fci.client.Watch;
+import io.fci.client.WatchEvent;
+import io.fci.client.resolver.Location.Availability;
+import io.fci.v1.GetGroupRequest;
+import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.ObjectKind;
+import io.fci.v1.WatchRequest;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+
+/// Keeps the [Location] of one instance current, on the thread that runs it, until that thread is interrupted.
+final class InstanceWatch implements Runnable {
+    private static final Logger LOG = Logger.getLogger(InstanceWatch.class.getName());
+
+    /// A watch has no event for losing its node, so that is polled. Changes arrive without this delay.
+    private static final Duration TROUBLE_POLL = Duration.ofMillis(200);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    /// A watch takes 100 names.
+    private static final int MAX_NODES = 99;
+
+    private final ClientSource source;
+    private final String name;
+    private final Runnable onChange;
+    private volatile Location published = Location.PENDING;
+    private volatile String clusterId = "";
+
+    private FciClient client;
+    private Location reported = Location.PENDING;
+    private Group group;
+    private long revision;
+    private long highestEpoch;
+    private boolean failing;
+    private List<String> watchedNodes = List.of();
+    private final Map<String, String> nodeAddresses = new HashMap<>();
+
+    InstanceWatch(ClientSource source, String group, Runnable onChange) {
+        this.source = source;
+        this.name = "groups/" + group;
+        this.onChange = onChange;
+    }
+
+    Location location() {
+        return published;
+    }
+
+    /// Empty until a location is known.
+    String clusterId() {
+        return clusterId;
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                followOrPause();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (client != null) {
+                source.release();
+            }
+        }
+    }
+
+    private void followOrPause() throws InterruptedException {
+        try {
+            if (client == null) {
+                client = source.acquire();
+            }
+            follow();
+        } catch (RuntimeException | UnknownHostException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                return;
+            }
+            LOG.log(failing ? Level.FINE : Level.WARNING, "Cannot watch {0}, retrying: {1}", new Object[]{name, e});
+            failing = true;
+            boolean mayPass = e instanceof LimitException || e instanceof UnknownHostException;
+            publish(reported.isKnown()
+                    ? reported.outdated()
+                    : Location.unknown(mayPass ? Availability.DOWN : Availability.INVALID,
+                            "the lookup failed: " + e.getMessage(), e));
+            Thread.sleep(RETRY_PAUSE.toMillis());
+        }
+    }
+
+    /// Returns when the client is closed, or the watch must cover other nodes.
+    private void follow() throws UnknownHostException {
+        try (var watch = client.watch(request())) {
+            boolean synced = false;
+            boolean inSnapshot = false;
+            while (!Thread.currentThread().isInterrupted()) {
+                var event = watch.next(TROUBLE_POLL).orElse(null);
+                if (event == null) {
+                    publishHealth(watch, synced);
+                    continue;
+                }
+                if (event instanceof WatchEvent.Put put && put.object().hasNode()) {
+                    var node = put.object().getNode();
+                    nodeAddresses.put(node.getName(), node.getSpec().getClientAddress());
+                } else if (event instanceof WatchEvent.Put put && put.object().getGroup().getName().equals(name)) {
+                    inSnapshot = true;
+                    accept(put.revision(), put.object().getGroup());
+                } else if (event instanceof WatchEvent.Deleted gone
+                        && gone.object().getGroup().getName().equals(name)) {
+                    accept(gone.revision(), null);
+                } else if (event instanceof WatchEvent.Synced && !synced) {
+                    synced = true;
+                    failing = false;
+                    if (!inSnapshot) {
+                        acceptAbsence(event.revision());
+                    }
+                }
+                if (synced && !update()) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private WatchRequest request() {
+        return WatchRequest.newBuilder()
+                .addKinds(ObjectKind.OBJECT_KIND_GROUP).addKinds(ObjectKind.OBJECT_KIND_NODE)
+                .addNames(name).addAllNames(watchedNodes)
+                // The shortest interval, because three missed bookmarks reveal a dead node.
+                .setBookmarkInterval(com.google.protobuf.Duration.newBuilder().setSeconds(1))
+                .build();
+    }
+
+    /// A new snapshot may come from a node that lags behind what was already seen.
+    ///
+    /// @param current null if the group does not exist
+    private void accept(long at, Group current) {
+        long epoch = current == null ? 0 : current.getStatus().getOwnerEpoch();
+        if (at >= revision && (epoch == 0 || epoch >= highestEpoch)) {
+            group = current;
+            revision = Math.max(at, 1);
+            highestEpoch = Math.max(epoch, highestEpoch);
+        }
+    }
+
+    /// A snapshot is a local read, and may lack a group that the application has just created through another node.
+    private void acceptAbsence(long at) {
+        if (revision == 0) {
+            try {
+                var response = client.groups().read(GetGroupRequest.newBuilder().setName(name).build());
+                accept(response.getHeader().getRevision(), response.getGroup());
+            } catch (FciException e) {
+                LOG.log(Level.FINE, "A read did not find " + name + " either", e);
+            }
+        }
+        accept(at, null);
+    }
+
+    /// Returns false if the watch must be opened again with other names.
+    private boolean update() throws UnknownHostException {
+        if (group == null) {
+            report(Location.absent(revision, "it does not exist in the cluster"));
+            return true;
+        }
+        var status = group.getStatus();
+        boolean covered = !GroupLocator.usesNodeAddress(group) || coverNodes(status);
+        if (covered || nodeAddresses.containsKey(status.getOwner())) {
+            report(GroupLocator.locate(revision, group, nodeAddresses, reported.addresses()));
+        }
+        return covered;
+    }
+
+    /// Standby nodes are watched too, so that a failover needs no lookup. Returns whether they already were.
+    private boolean coverNodes(GroupStatus status) {
+        var needed = Stream.concat(Stream.of(status.getOwner()), status.getStandbyNodesList().stream())
+                .filter(node -> !node.isEmpty()).limit(MAX_NODES).toList();
+        if (watchedNodes.containsAll(needed)) {
+            return true;
+        }
+        watchedNodes = Stream.concat(needed.stream(), watchedNodes.stream()).distinct().limit(MAX_NODES).toList();
+        nodeAddresses.keySet().retainAll(watchedNodes);
+        return false;
+    }
+
+    private void publishHealth(Watch watch, boolean synced) {
+        var trouble = watch.trouble();
+        if (trouble.isPresent()) {
+            var cause = trouble.get();
+            publishIfChanged(reported.isKnown()
+                    ? reported.outdated()
+                    : Location.unknown(Availability.EXPECTED, "the cluster is unreachable: " + cause.getMessage(),
+                            cause));
+        } else if (synced) {
+            publishIfChanged(reported);
+        }
+    }
+
+    private void report(Location location) {
+        if (clusterId.isEmpty() && group != null) {
+            clusterId = client.groups().read(GetGroupRequest.newBuilder().setName(name)
+                    .setRead(io.fci.v1.ReadOptions.newBuilder()
+                            .setConsistency(io.fci.v1.ReadOptions.Consistency.CONSISTENCY_LOCAL)
+                            .setMinRevision(revision))
+                    .build()).getHeader().getClusterId();
+        }
+        reported = location;
+        publishIfChanged(location);
+    }
+
+    private void publishIfChanged(Location location) {
+        if (!location.equals(published)) {
+            publish(location);
+        }
+    }
+
+    private void publish(Location location) {
+        published = location;
+        onChange.run();
+    }
+}
