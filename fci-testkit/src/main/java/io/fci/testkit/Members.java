@@ -10,9 +10,11 @@ import io.fci.core.state.Ownership;
 import io.fci.guard.protocol.Profile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -33,6 +35,7 @@ final class Members {
     private final SortedMap<NodeName, InetSocketAddress> addresses = new TreeMap<>();
     /// The latest run of each node.
     private final Map<NodeName, TestNode> nodes = new ConcurrentSkipListMap<>();
+    private final Set<NodeName> frozen = new HashSet<>();
     private boolean partitioned;
 
     Members(int count, String zone, Shared shared) {
@@ -91,11 +94,12 @@ final class Members {
             throw new IllegalStateException("node " + name + " is already down");
         }
         node.halt();
-        if (!keepInstances) {
+        if (keepInstances) {
+            frozen.add(name);
+        } else {
             node.killInstances();
             node.awaitInstancesStopped();
         }
-        node.awaitPortFree();
         settle();
     }
 
@@ -107,9 +111,9 @@ final class Members {
         if (log.state().node(name).isEmpty()) {
             throw new IllegalStateException("node " + name + " was removed from the cluster");
         }
+        frozen.remove(name);
         previous.killInstances();
         previous.awaitInstancesStopped();
-        previous.awaitPortFree();
         nodes.put(name, new TestNode(config(name), shared));
         settle();
     }
@@ -151,6 +155,9 @@ final class Members {
     }
 
     private void declareLost(Node lost, List<TestNode> witnesses) {
+        if (!frozen.contains(lost.name())) {
+            nodes.get(lost.name()).awaitInstancesStopped();
+        }
         var acceptors = new TreeMap<NodeName, Long>();
         witnesses.forEach(witness -> acceptors.put(witness.name(),
                 log.state().node(witness.name()).flatMap(Node::guard).orElseThrow().incarnation()));
@@ -166,7 +173,6 @@ final class Members {
         for (var node : nodes.values()) {
             try {
                 node.awaitInstancesStopped();
-                node.awaitPortFree();
             } catch (IllegalStateException e) {
                 shared.errors().accept(e);
             }

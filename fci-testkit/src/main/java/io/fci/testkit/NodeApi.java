@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 final class NodeApi {
     private static final int MAX_CALLS_PER_CONNECTION = 100;
 
-    private final Duration timeout;
+    private final Shared shared;
     private final Outputs outputs;
     private final AgentsOfNodes agents;
     private final ApiServices services;
@@ -43,7 +43,7 @@ final class NodeApi {
         var clusterId = config.clusterId().toString();
         var addresses = journal.state().nodes().values().stream()
                 .collect(Collectors.toMap(Node::name, node -> node.addresses().api()));
-        timeout = shared.timeout();
+        this.shared = shared;
         outputs = new Outputs(config.node(), clusterId, printed, Optional::empty);
         agents = new AgentsOfNodes(clusterId, Optional::empty);
         services = new ApiServices(config, new ApiServices.Peers(addresses, new PeerChannels(Optional::empty)),
@@ -54,7 +54,8 @@ final class NodeApi {
                 .permitKeepAliveTime(5, TimeUnit.SECONDS);
         services.addTo(builder);
         // The directory holds no agents, so the host's are never run.
-        builder.addService(new OcfAgentsService(clusterId, new InstalledAgents(shared.directory(), timeout)))
+        var installed = new InstalledAgents(shared.directory(), shared.timeout());
+        builder.addService(new OcfAgentsService(clusterId, installed))
                 .addService(new OutputService(clusterId, printed)).intercept(shared.dropper());
         try {
             server = builder.build().start();
@@ -65,15 +66,18 @@ final class NodeApi {
     }
 
     /// Breaks all connections without finishing their calls, as a crash does.
+    /// The port is free afterwards, unless the timeout passed or the thread was interrupted.
     void abort() {
         server.shutdownNow();
-        closeServices();
-    }
-
-    /// Follows [#abort]. The port is free afterwards.
-    void awaitTermination() throws InterruptedException {
-        if (!server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new IllegalStateException("the API server did not stop within " + timeout.toMillis() + " ms");
+        try {
+            // The transport needs the services' executor until it has closed every stream.
+            if (!server.awaitTermination(shared.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+                shared.errors().accept(new IllegalStateException("an API server did not stop in time"));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            closeServices();
         }
     }
 

@@ -101,14 +101,4 @@ final class TestNode {
             monitor.close();
         }
     }
-
-    /// Follows [#halt].
-    void awaitPortFree() {
-        try {
-            api.awaitTermination();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while node " + name() + " was stopping", e);
-        }
-    }
 }
