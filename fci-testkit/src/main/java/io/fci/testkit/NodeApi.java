@@ -20,19 +20,19 @@ import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /// The real API of one node, on a loopback port.
 final class NodeApi {
-    private static final int MAX_CALLS_PER_CONNECTION = 100;
-
+    private final BreakableTransport transport = new BreakableTransport();
     private final Shared shared;
     private final Outputs outputs;
     private final AgentsOfNodes agents;
@@ -50,8 +50,7 @@ final class NodeApi {
                 journal, AddressProbe.NONE, new MachineLease(machine), FencingCheck.NONE, outputs, agents,
                 LackProbe.NONE);
         var address = new InetSocketAddress(config.address(), config.ports().api());
-        var builder = NettyServerBuilder.forAddress(address).maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
-                .permitKeepAliveTime(5, TimeUnit.SECONDS);
+        var builder = transport.builder(address).permitKeepAliveTime(5, TimeUnit.SECONDS);
         services.addTo(builder);
         // The directory holds no agents, so the host's are never run.
         var installed = new InstalledAgents(shared.directory(), shared.timeout());
@@ -60,7 +59,7 @@ final class NodeApi {
         try {
             server = builder.build().start();
         } catch (IOException e) {
-            closeServices();
+            release();
             throw new UncheckedIOException("node " + config.node() + " cannot listen on " + address, e);
         }
     }
@@ -68,24 +67,28 @@ final class NodeApi {
     /// Breaks all connections without finishing their calls, as a crash does.
     /// The port is free afterwards, unless the timeout passed or the thread was interrupted.
     void abort() {
-        server.shutdownNow();
+        long timeout = shared.timeout().toNanos();
         try {
+            transport.breakSockets().get(timeout, TimeUnit.NANOSECONDS);
             // The transport needs the services' executor until it has closed every stream.
-            if (!server.awaitTermination(shared.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!server.shutdownNow().awaitTermination(timeout, TimeUnit.NANOSECONDS)) {
                 shared.errors().accept(new IllegalStateException("an API server did not stop in time"));
             }
+        } catch (ExecutionException | TimeoutException e) {
+            shared.errors().accept(new IllegalStateException("cannot close the sockets of an API server", e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            closeServices();
+            release();
         }
     }
 
-    private void closeServices() {
+    private void release() {
         services.finishStreams();
         services.close();
         outputs.close();
         agents.close();
+        transport.close();
     }
 
     private record MachineLease(Hands machine) implements OwnLease {

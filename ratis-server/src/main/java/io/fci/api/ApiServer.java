@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 
 /// The listening end of the API on one node. Started once its journal is there, stopped before the journal is closed.
 public final class ApiServer implements AutoCloseable {
-    private static final int MOST_CALLS_PER_CONNECTION = 100;
+    /// Above the sum of the node's limits on calls, waits and streams, so that streams never block calls.
+    private static final int MOST_CALLS_PER_CONNECTION = 1_500;
 
     private final Server server;
     private final ApiServices services;
