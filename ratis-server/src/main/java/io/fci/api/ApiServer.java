@@ -13,7 +13,6 @@ import io.fci.transport.tls.Credentials;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -63,7 +62,7 @@ public final class ApiServer implements AutoCloseable {
                 .permitKeepAliveTime(5, TimeUnit.SECONDS);
         credentials.map(Credentials::server).ifPresent(builder::sslContext);
         services.addTo(builder);
-        builder.addService(ProtoReflectionServiceV1.newInstance());
+        builder.addService(services.reflection());
         more.forEach(builder::addService);
         try {
             return new ApiServer(builder.build().start(), services);
