@@ -28,7 +28,7 @@ public final class FciChannels {
 
     private FciChannels() {}
 
-    /// Returns the builder of a channel that finds an instance through the given client, without global state. A default
+    /// Returns the builder of a channel that finds an instance through the given client, whatever is registered. A default
     /// service config may be set on it, but the load-balancing policy must not be changed.
     ///
     /// @param client a client of the instance's cluster; the caller closes it after the channel
@@ -36,15 +36,13 @@ public final class FciChannels {
     /// @param credentials for the connections to the service, not to the cluster
     /// @return a builder for the default gRPC transport
     /// @throws IllegalArgumentException if `instanceAndPort` is malformed
-    @SuppressWarnings("deprecation") // The replacement of nameResolverFactory is a global registry.
     public static ManagedChannelBuilder<?> newBuilder(FciClient client, String instanceAndPort,
             ChannelCredentials credentials) {
-        var source = new ClientSource.Given(Objects.requireNonNull(client, "client"));
+        var bound = new BoundClient(Objects.requireNonNull(client, "client"));
         var target = Target.parse(Objects.requireNonNull(instanceAndPort, "instanceAndPort"));
-        return Grpc.newChannelBuilder(target.uri(), credentials)
-                .nameResolverFactory(new FciNameResolverProvider(source))
+        return Grpc.newChannelBuilder(Target.SCHEME + "://" + bound.token() + "/" + target.authority(), credentials)
                 .defaultLoadBalancingPolicy(FciLoadBalancerProvider.POLICY)
-                .intercept(CallFence.INSTANCE);
+                .intercept(bound);
     }
 
     /// Makes `fci:///` targets use this client instead of the environment. A channel that has found its instance keeps the

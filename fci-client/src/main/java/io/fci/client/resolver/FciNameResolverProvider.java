@@ -7,17 +7,8 @@ import java.net.URI;
 
 /// Provides the scheme `fci` to gRPC, which finds this class through `META-INF/services`. Applications use [FciChannels].
 public final class FciNameResolverProvider extends NameResolverProvider {
-    /// Null in the global provider, which looks for its client when a channel is first used.
-    private final ClientSource source;
-
-    /// Creates the global provider. Every gRPC program on the class path does this, so it loads nothing.
-    public FciNameResolverProvider() {
-        this(null);
-    }
-
-    FciNameResolverProvider(ClientSource source) {
-        this.source = source;
-    }
+    /// Creates the provider. Every gRPC program with this library on its class path does this, so it loads nothing.
+    public FciNameResolverProvider() {}
 
     /// Creates the resolver of one channel. Newer gRPC releases convert their own URI type and call this method.
     ///
@@ -35,7 +26,8 @@ public final class FciNameResolverProvider extends NameResolverProvider {
             var others = NameResolverRegistry.getDefaultRegistry().asFactory();
             return others.newNameResolver(URI.create(others.getDefaultScheme() + ":///" + uri), args);
         }
-        return new InstanceResolver(Target.parse(uri), source, args);
+        var given = BoundClient.find(uri.getRawAuthority()).map(ClientSource.Given::new);
+        return new InstanceResolver(Target.parse(uri, given.isPresent()), given.orElse(null), args);
     }
 
     /// Names the scheme.

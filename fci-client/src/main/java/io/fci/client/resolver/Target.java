@@ -12,9 +12,10 @@ record Target(String group, int port) {
     private static final Pattern GROUP = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final int MAX_QUOTED_CHARACTERS = 100;
 
-    static Target parse(URI uri) {
+    /// @param bound whether the URI's authority is the token of a [BoundClient]
+    static Target parse(URI uri, boolean bound) {
         var text = uri.toString();
-        if (uri.isOpaque() || uri.getRawAuthority() != null || !uri.getPath().startsWith("/")) {
+        if (uri.isOpaque() || (uri.getRawAuthority() != null && !bound) || !uri.getPath().startsWith("/")) {
             throw malformed(text, "three slashes must follow 'fci:'");
         }
         if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
@@ -47,10 +48,6 @@ record Target(String group, int port) {
 
     String authority() {
         return group + ":" + port;
-    }
-
-    String uri() {
-        return SCHEME + ":///" + authority();
     }
 
     private static IllegalArgumentException malformed(String text, String problem) {
