@@ -3,6 +3,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <artifactId>fci-guard</artifactId>
+  <properties>
+    <module.name>io.fci.guard</module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
   <!-- Nothing at run time but the JDK: what keeps a node's lease must not depend on anybody's release. -->
   <dependencies>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>

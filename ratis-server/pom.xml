@@ -4,7 +4,13 @@
   <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <!-- Not 'ratis-server': Apache's jar of that name lies in the same lib/. -->
   <artifactId>fci-server</artifactId>
-  <properties><test.picked>false</test.picked></properties>
+  <properties>
+    <module.name>io.fci.server</module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- The execution "pure" sets its own skip parameter, which would otherwise ignore -Dmaven.test.skip. -->
+    <maven.test.skip>false</maven.test.skip>
+    <test.picked>${maven.test.skip}</test.picked>
+  </properties>
   <dependencies>
     <dependency><groupId>io.fci</groupId><artifactId>fci-proto</artifactId></dependency>
     <!-- Only io.fci.guard.protocol: the records that travel between the daemon and its guard. -->
