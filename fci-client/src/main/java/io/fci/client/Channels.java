@@ -1,45 +1,113 @@
 package io.fci.client;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/// One channel per endpoint, and which one calls go to: the same until it fails, because one node answers all. Safe for
-/// use by any thread. A single channel over all endpoints would hide behind its own back-off which node failed.
+/// The connections of a client, opened on demand. Each endpoint has its own, because a shared channel would hide which
+/// node failed. Calls share one connection. Streams and long polls use others, so they never make a call wait.
+/// Thread-safe.
 final class Channels implements AutoCloseable {
-    private final List<Channel> channels;
-    private final AtomicInteger present = new AtomicInteger();
+    /// A node's limit. gRPC queues further streams without any sign.
+    private static final int MAX_STREAMS_PER_CONNECTION = 100;
 
-    /// @param index position in the list of endpoints
-    record Channel(int index, Endpoint endpoint, ManagedChannel grpc) {}
+    /// After this many connect timeouts without success, a channel starts over with a new socket.
+    private static final int TIMEOUTS_BEFORE_RESET = 3;
+
+    private final List<Endpoint> endpoints;
+    private final Transport transport;
+    private final List<Connection> connections = new ArrayList<>();
+    private boolean closed;
+
+    enum Lane {
+        CALLS, STREAMS
+    }
 
     Channels(List<Endpoint> endpoints, Transport transport) {
-        var list = new java.util.ArrayList<Channel>();
-        for (var endpoint : endpoints) {
-            list.add(new Channel(list.size(), endpoint, transport.open(endpoint)));
-        }
-        channels = List.copyOf(list);
+        this.endpoints = endpoints;
+        this.transport = transport;
+        // Reports a missing transport or unsupported credentials when the client is built.
+        connections.add(new Connection(0, Lane.CALLS));
     }
 
     int count() {
-        return channels.size();
+        return endpoints.size();
     }
 
-    Channel present() {
-        return channels.get(present.get());
+    Endpoint endpoint(int index) {
+        return endpoints.get(index);
     }
 
-    /// Calls go to the next endpoint from now on, unless somebody has moved on already.
-    void moveOn(Channel failed) {
-        int next = (failed.index() + 1) % channels.size();
-        if (present.compareAndSet(failed.index(), next)) {
-            // Else the channel would fail calls at once for up to two minutes after an early failure, without trying.
-            channels.get(next).grpc().resetConnectBackoff();
+    Transport transport() {
+        return transport;
+    }
+
+    /// Reserves room for one gRPC call, until [#release].
+    synchronized Connection acquire(int index, Lane lane) {
+        if (closed) {
+            throw new ClientClosedException();
         }
+        for (var connection : connections) {
+            if (connection.index == index && connection.lane == lane
+                    && (lane == Lane.CALLS || connection.users < MAX_STREAMS_PER_CONNECTION)) {
+                connection.users++;
+                return connection;
+            }
+        }
+        var added = new Connection(index, lane);
+        added.users++;
+        connections.add(added);
+        return added;
+    }
+
+    synchronized void release(Connection connection) {
+        connection.users--;
     }
 
     @Override
     public void close() {
-        channels.forEach(c -> c.grpc().shutdownNow());
+        List<Connection> open;
+        synchronized (this) {
+            closed = true;
+            open = List.copyOf(connections);
+        }
+        open.forEach(connection -> connection.grpc.shutdownNow());
+    }
+
+    final class Connection {
+        private final int index;
+        private final Lane lane;
+        private final ManagedChannel grpc;
+        private int users;
+        private volatile long connectingSince = System.nanoTime();
+
+        private Connection(int index, Lane lane) {
+            this.index = index;
+            this.lane = lane;
+            this.grpc = transport.open(endpoints.get(index));
+        }
+
+        ManagedChannel grpc() {
+            return grpc;
+        }
+
+        /// Makes a broken channel reconnect now. By itself, gRPC waits up to two minutes after a failure, and the kernel
+        /// repeats an unanswered SYN at ever longer intervals.
+        ///
+        /// @return whether the channel is connected already
+        boolean prepare() {
+            var state = grpc.getState(false);
+            long now = System.nanoTime();
+            if (state == ConnectivityState.READY || state == ConnectivityState.IDLE) {
+                connectingSince = now;
+            } else if (now - connectingSince > TIMEOUTS_BEFORE_RESET * transport.connectTimeout().toNanos()) {
+                connectingSince = now;
+                grpc.enterIdle();
+            } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
+                grpc.resetConnectBackoff();
+            }
+            return state == ConnectivityState.READY;
+        }
     }
 }

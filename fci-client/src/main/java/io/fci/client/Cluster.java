@@ -24,9 +24,13 @@ final class Cluster {
         expected.ifPresent(id::set);
     }
 
+    Optional<String> id() {
+        return Optional.ofNullable(id.get());
+    }
+
     Metadata headers() {
         var headers = new Metadata();
-        Optional.ofNullable(id.get()).ifPresent(known -> headers.put(HEADER, known));
+        id().ifPresent(known -> headers.put(HEADER, known));
         return headers;
     }
 

@@ -3,13 +3,14 @@ package io.fci.client;
 import io.fci.v1.Event;
 import io.fci.v1.HistoryServiceGrpc;
 import io.fci.v1.ListEventsRequest;
+import io.fci.v1.ListEventsResponse;
 import io.fci.v1.PageRequest;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What happened: the last events, as the cluster remembers them.
+/// Calls for the recent events of the cluster.
 public final class Events {
-    /// More than a cluster remembers.
+    /// As many as a cluster remembers.
     private static final int PAGE = 1_000;
 
     private final Calls calls;
@@ -18,10 +19,18 @@ public final class Events {
         this.calls = calls;
     }
 
-    /// Newest first.
+    /// Lists events.
+    ///
+    /// @param settings sets further fields of the request
+    /// @return the events, newest first
     public List<Event> list(Consumer<ListEventsRequest.Builder> settings) {
+        return calls.block(listAction(settings));
+    }
+
+    Action<List<Event>> listAction(Consumer<ListEventsRequest.Builder> settings) {
         var request = ListEventsRequest.newBuilder().setPage(PageRequest.newBuilder().setPageSize(PAGE));
         settings.accept(request);
-        return calls.read(HistoryServiceGrpc.getListEventsMethod(), request.build()).getEventsList();
+        return calls.read(HistoryServiceGrpc.getListEventsMethod(), request.build())
+                .map(ListEventsResponse::getEventsList);
     }
 }

@@ -9,6 +9,7 @@ import io.fci.v1.ErrorReason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +23,35 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
     static final String DOMAIN = "fci";
 
     static Failure of(String message) {
-        return new Failure(Status.Code.UNKNOWN, ErrorReason.ERROR_REASON_UNSPECIFIED, message, Map.of(), List.of(),
-                false, Optional.empty());
+        return of(message, ErrorReason.ERROR_REASON_UNSPECIFIED, Map.of());
+    }
+
+    /// For the public constructors of exceptions, whose type replaces the status code.
+    static Failure of(String message, ErrorReason reason, Map<String, String> metadata) {
+        return local(Status.Code.UNKNOWN, reason, message, Map.copyOf(metadata));
+    }
+
+    static Failure unavailable(String message) {
+        return local(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_UNSPECIFIED, message, Map.of());
+    }
+
+    static Failure limit(String message, long limit) {
+        return local(Status.Code.RESOURCE_EXHAUSTED, ErrorReason.ERROR_REASON_LIMIT_EXCEEDED, message,
+                Map.of("limit", Long.toString(limit)));
+    }
+
+    static Failure selectorIgnored() {
+        return local(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_UPGRADE_UNFINISHED,
+                "the node runs a release that ignores label selectors; upgrade it, or omit the selector",
+                Map.of("feature", "label_selector"));
+    }
+
+    private static Failure local(Status.Code code, ErrorReason reason, String message, Map<String, String> metadata) {
+        return new Failure(code, reason, message, metadata, List.of(), false, Optional.empty());
+    }
+
+    static String describe(Duration time) {
+        return time.toMillis() % 1_000 == 0 ? time.toSeconds() + " s" : time.toMillis() + " ms";
     }
 
     static Failure of(StatusRuntimeException thrown) {
@@ -57,12 +85,21 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         return new Failure(code, reason, sentence, metadata, violations, spoken, cause);
     }
 
+    /// @param thrown may be null
+    Failure causedBy(Throwable thrown) {
+        return new Failure(code, reason, message, metadata, violations, spoken, Optional.ofNullable(thrown));
+    }
+
+    boolean onlyThisNodeIsTooOld() {
+        return !spoken && reason == ErrorReason.ERROR_REASON_UPGRADE_UNFINISHED;
+    }
+
     /// Another node, or the same one later, may answer.
     boolean worthRetrying() {
         return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED || onlyThisNodeIsFull();
     }
 
-    private boolean onlyThisNodeIsFull() {
+    boolean onlyThisNodeIsFull() {
         return reason == ErrorReason.ERROR_REASON_LIMIT_EXCEEDED && "true".equals(metadata.get("ask_another_node"));
     }
 
@@ -81,9 +118,8 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         };
     }
 
-    /// The cluster looked at the request and said no. With the same request id that also means that no earlier attempt had
-    /// been done by then.
-    boolean judged() {
+    /// The cluster looked at the request and refused it.
+    private boolean judged() {
         return spoken && switch (code) {
             case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, FAILED_PRECONDITION, ABORTED, OUT_OF_RANGE -> true;
             case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS,

@@ -2,6 +2,7 @@ package io.fci.client;
 
 import io.fci.v1.ConfigServiceGrpc;
 import io.fci.v1.Incident;
+import io.fci.v1.ObjectKind;
 import io.fci.v1.ReadOutputRequest;
 import io.fci.v1.SimulateRequest;
 import io.fci.v1.SimulateResponse;
@@ -9,6 +10,7 @@ import io.fci.v1.WatchRequest;
 import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
+import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Path;
@@ -22,76 +24,140 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A cluster, as its users see it. One instance serves any number of threads; calls block, so use virtual threads where
-/// there are many. Any node serves any call, so one reachable endpoint is enough.
+/// A connection to a cluster. Any node serves any call, so one reachable endpoint is enough. Calls block; [#async] has
+/// the same calls with futures. A client is thread-safe, and one per process is enough.
 public final class FciClient implements AutoCloseable {
-    private final Channels channels;
-    private final Cluster cluster;
+    private final Session session;
     private final Calls calls;
-    private final Duration budget;
-    private final Duration perAttempt;
+    private final Instances instances;
 
     private FciClient(Builder settings, Transport transport) {
-        budget = settings.budget;
-        perAttempt = settings.perAttempt;
-        channels = new Channels(settings.endpoints, transport);
-        cluster = new Cluster(settings.clusterId);
-        calls = new Calls(channels, cluster, settings.budget, settings.perAttempt);
+        session = new Session(new Runner(), new Channels(settings.endpoints, transport),
+                new Cluster(settings.clusterId),
+                new EndpointCursor(settings.endpoints.size(), 0), settings.budget, settings.perAttempt);
+        calls = new Calls(session);
+        instances = new Instances(calls);
     }
 
+    /// {@return a builder with the default settings}
     public static Builder builder() {
         return new Builder();
     }
 
+    /// {@return the calls for groups}
     public Groups groups() {
         return new Groups(calls, operations());
     }
 
+    /// {@return the calls for nodes}
     public Nodes nodes() {
         return new Nodes(calls, operations());
     }
 
+    /// {@return the calls for code that runs inside a group}
     public Instances instances() {
-        return new Instances(calls);
+        return instances;
     }
 
+    /// {@return the calls for single resources}
     public Resources resources() {
         return new Resources(calls, operations());
     }
 
-    /// Maintenance and locks.
+    /// {@return the calls for maintenance and locks}
     public Holds holds() {
         return new Holds(calls);
     }
 
-    /// What would happen if these happened together; nothing is changed.
-    public SimulateResponse simulate(List<Incident> incidents) {
-        return calls.read(ConfigServiceGrpc.getSimulateMethod(),
-                SimulateRequest.newBuilder().addAllIncidents(incidents).build());
-    }
-
-    /// What happened.
+    /// {@return the calls for the event history}
     public Events events() {
         return new Events(calls);
     }
 
+    /// {@return the calls for operations}
     public Operations operations() {
         return new Operations(calls, this::watch);
     }
 
-    /// Follows changes; see [Watch]. Nothing is sent before the first event is asked for.
+    /// {@return the calls of this client, with futures}
+    public AsyncClient async() {
+        return new AsyncClient(this, calls);
+    }
+
+    /// Predicts what the cluster would do. Changes nothing.
+    ///
+    /// @param incidents failures and drains that happen together
+    /// @return the plan
+    public SimulateResponse simulate(List<Incident> incidents) {
+        return calls.block(simulateAction(incidents));
+    }
+
+    Action<SimulateResponse> simulateAction(List<Incident> incidents) {
+        return calls.read(ConfigServiceGrpc.getSimulateMethod(),
+                SimulateRequest.newBuilder().addAllIncidents(incidents).build());
+    }
+
+    /// Follows changes. Nothing is sent until the watch is read.
+    ///
+    /// @param request what to watch
+    /// @return a watch that the caller must close
     public Watch watch(WatchRequest request) {
-        return new Watch(channels, cluster, request, perAttempt);
+        return new Watch(session, request);
     }
 
-    /// What processes printed, and print; see [OutputLines]. Nothing is sent before the first part is asked for.
+    /// Follows the groups whose labels match. A group that stops matching is reported as deleted.
+    ///
+    /// @param labelSelector as in [Groups#list(String)]
+    /// @return a watch that the caller must close
+    public Watch watchGroups(String labelSelector) {
+        return watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_GROUP).setLabelSelector(labelSelector)
+                .build());
+    }
+
+    /// Starts a cache without a listener. See [#cache(WatchRequest, CacheListener)].
+    ///
+    /// @param request what to cache
+    /// @return a cache that the caller must close
+    public WatchCache cache(WatchRequest request) {
+        return cache(request, new CacheListener() {
+        });
+    }
+
+    /// Starts a watch that keeps a local copy of objects and reports their changes. Returns at once.
+    ///
+    /// @param request what to cache; without kinds, all groups, nodes and operations
+    /// @param listener receives the changes
+    /// @return a cache that the caller must close
+    /// @throws IllegalArgumentException if the request asks for events or has a start revision
+    public WatchCache cache(WatchRequest request, CacheListener listener) {
+        return WatchCache.start(session, request, Objects.requireNonNull(listener, "listener"));
+    }
+
+    /// Reads the output of managed processes. Nothing is sent until the stream is read.
+    ///
+    /// @param request what to read
+    /// @return a stream that the caller must close
     public OutputLines output(ReadOutputRequest request) {
-        return new OutputLines(channels, cluster, request, budget);
+        return new OutputLines(session, request);
     }
 
+    /// {@return the id of the cluster that this client is pinned to; empty until it is configured or a node answers}
+    public Optional<String> clusterId() {
+        return session.cluster().id();
+    }
+
+    /// {@return whether [#close] was called}
+    public boolean isClosed() {
+        return session.runner().isClosed();
+    }
+
+    /// Ends all calls, futures, waits, watches and caches with [ClientClosedException], and releases the connections and
+    /// threads. A mutation ends with [MaybeDoneException] if it was sent, and with [NotDoneException] otherwise. Does not
+    /// block, and may be called repeatedly and from a callback.
     @Override
     public void close() {
-        channels.close();
+        session.runner().close();
+        session.channels().close();
     }
 
     /// The settings of a client. It needs endpoints, and exactly one of [#tls], [#channelCredentials] and [#plaintext]:
@@ -105,7 +171,7 @@ public final class FciClient implements AutoCloseable {
         private Optional<ChannelCredentials> channelCredentials = Optional.empty();
         private Optional<CallCredentials> callCredentials = Optional.empty();
         private boolean plaintext;
-        private ChannelFactory channelFactory = Transport::fromClassPath;
+        private ChannelFactory channelFactory = Grpc::newChannelBuilderForAddress;
         private Consumer<ManagedChannelBuilder<?>> configurer = channel -> {};
         private Duration budget = Duration.ofSeconds(10);
         private Duration perAttempt = Duration.ofSeconds(2);
@@ -257,7 +323,7 @@ public final class FciClient implements AutoCloseable {
             return this;
         }
 
-        /// Limits how long an attempt waits for a connection, including the TLS handshake and call credentials.
+        /// Limits how long an attempt waits for a connection, including the TLS handshake.
         ///
         /// @param timeout the limit; 1 s by default
         /// @return this builder
@@ -279,14 +345,14 @@ public final class FciClient implements AutoCloseable {
         ///
         /// @return a client that the caller must close
         /// @throws IllegalArgumentException if the settings are incomplete or contradictory, or a TLS file is unusable
-        /// @throws IllegalStateException if the class path has no gRPC transport
+        /// @throws IllegalStateException if the class path has no gRPC transport, or mixes gRPC versions
         public FciClient build() {
             if (endpoints.isEmpty()) {
                 throw new IllegalArgumentException(
                         "no endpoint is configured; give the host:port of at least one node");
             }
             return new FciClient(this, new Transport(channelFactory, credentials(), callCredentials,
-                    List.copyOf(interceptors), configurer));
+                    List.copyOf(interceptors), configurer, connectTimeout));
         }
 
         private ChannelCredentials credentials() {

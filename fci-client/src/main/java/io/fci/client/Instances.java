@@ -1,28 +1,57 @@
 package io.fci.client;
 
 import io.fci.v1.CheckOwnershipRequest;
+import io.fci.v1.CheckOwnershipResponse;
 import io.fci.v1.InstanceServiceGrpc;
 import java.time.Duration;
+import java.util.Optional;
 
-/// For code that runs inside a group. Names are taken short ("orders") and long ("groups/orders").
+/// Calls for code that runs inside a group. Names may be short ("orders") or long ("groups/orders").
 public final class Instances {
     private final Calls calls;
 
+    /// Where an owner last answered. Separate from the endpoint of other calls, which any node can answer.
+    private volatile EndpointCursor lastOwner;
+
     Instances(Calls calls) {
         this.calls = calls;
+        lastOwner = calls.session().preferred().copy();
     }
 
-    /// Whether the caller may still act for `group` under `epoch`, which it has from `FCI_EPOCH`. Only the node that the
-    /// caller runs on can say yes: give its endpoint first. Where the file in `FCI_LEASE_FILE` can be read, it answers the
-    /// same without a call.
+    /// Asks the owner's node how long the caller may still act for a group. Only that node knows, so the client tries
+    /// the endpoints until it answers. The [lease file][io.fci.client.lease.Lease] gives the same answer without a call.
     ///
-    /// @throws PreconditionException with reason NOT_OWNER when the epoch is over; the caller must stop
+    /// @param group the group's name
+    /// @param epoch the value of `FCI_EPOCH`
+    /// @return the remaining validity, counted from the start of this call. It is zero, and
+    ///     [Ownership#answeredByOwner] is false, if no endpoint belongs to the owner's node.
+    /// @throws PreconditionException with the reason `NOT_OWNER` if the epoch has ended; the caller must stop
+    /// @throws UnavailableException if the owner's node did not answer within the budget
     public Ownership checkOwnership(String group, long epoch) {
-        // Before anything is sent, also by an attempt that fails: from here on the answer counts.
+        return calls.block(checkOwnershipAction(group, epoch));
+    }
+
+    Action<Ownership> checkOwnershipAction(String group, long epoch) {
         long asked = System.nanoTime();
-        var answer = calls.read(InstanceServiceGrpc.getCheckOwnershipMethod(),
-                CheckOwnershipRequest.newBuilder().setGroup(group).setOwnerEpoch(epoch).build());
-        var right = answer.getValidFor();
-        return new Ownership(answer.getOwner(), asked, Duration.ofSeconds(right.getSeconds(), right.getNanos()));
+        var cursor = lastOwner.copy();
+        var request = CheckOwnershipRequest.newBuilder().setGroup(group).setOwnerEpoch(epoch).build();
+        return calls.read(InstanceServiceGrpc.getCheckOwnershipMethod(), request, cursor,
+                response -> isFromOwner(response)
+                        ? Optional.empty()
+                        : Optional.of("only the owner, " + response.getOwner() + ", can confirm ownership"))
+                .map(response -> {
+                    if (isFromOwner(response)) {
+                        lastOwner = cursor;
+                    }
+                    return new Ownership(response.getOwner(), asked, validity(response), isFromOwner(response));
+                });
+    }
+
+    private static boolean isFromOwner(CheckOwnershipResponse response) {
+        return response.getOwner().equals(response.getHeader().getNode()) || !validity(response).isZero();
+    }
+
+    private static Duration validity(CheckOwnershipResponse response) {
+        return Duration.ofSeconds(response.getValidFor().getSeconds(), response.getValidFor().getNanos());
     }
 }

@@ -14,11 +14,12 @@ import io.fci.v1.ReadOptions;
 import io.fci.v1.RemoveNodeRequest;
 import io.fci.v1.ResumeNodeRequest;
 import io.fci.v1.UpdateNodeRequest;
+import io.fci.v1.UpdateNodeResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The members of the cluster. Names are taken short ("n1") and long ("nodes/n1").
+/// Calls for the members of the cluster. Names may be short ("n1") or long ("nodes/n1").
 public final class Nodes {
     /// More than a cluster can have.
     private static final int PAGE = 1_000;
@@ -31,87 +32,156 @@ public final class Nodes {
         this.operations = operations;
     }
 
+    /// Reads a node.
+    ///
+    /// @param name its name
+    /// @return the node
+    /// @throws NotFoundException if it does not exist
     public Node get(String name) {
-        return read(GetNodeRequest.newBuilder().setName(name).build()).getNode();
+        return calls.block(getAction(name));
     }
 
+    /// Reads a node with read options.
+    ///
+    /// @param request the request
+    /// @return the node and the header with its revision
     public GetNodeResponse read(GetNodeRequest request) {
-        return calls.read(NodeServiceGrpc.getGetNodeMethod(), request);
+        return calls.block(readAction(request));
     }
 
-    /// All nodes by name.
+    /// Lists all nodes.
+    ///
+    /// @return the nodes, sorted by name
     public List<Node> list() {
-        return list(ReadOptions.getDefaultInstance()).getNodesList();
+        return calls.block(listAction());
     }
 
+    /// Lists all nodes with read options.
+    ///
+    /// @param read the consistency of the read
+    /// @return the nodes and the header with their revision
     public ListNodesResponse list(ReadOptions read) {
-        return calls.read(NodeServiceGrpc.getListNodesMethod(),
-                ListNodesRequest.newBuilder().setPage(PageRequest.newBuilder().setPageSize(PAGE)).setRead(read)
-                        .build());
+        return calls.block(listAction(read));
     }
 
-    /// Stores the fencing devices of the node. When it carries an etag, as one that was read does, nobody else's change is
-    /// overwritten: [ConflictException].
+    /// Replaces the fencing devices of a node.
     ///
-    /// @return as stored
+    /// @param node the node
+    /// @param settings sets further fields of the request
+    /// @return the stored node
+    /// @throws ConflictException if the node has an etag and has changed since it was read
     public Node update(Node node, Consumer<UpdateNodeRequest.Builder> settings) {
-        var request = UpdateNodeRequest.newBuilder().setNode(node);
-        settings.accept(request);
-        var id = Calls.idOf(request.getRequestId());
-        return calls.mutate(NodeServiceGrpc.getUpdateNodeMethod(), request.setRequestId(id).build(), id).getNode();
+        return calls.block(updateAction(node, settings));
     }
 
-    /// Keeps groups out of a node, and moves away what it owns unless told otherwise.
+    /// Keeps groups off a node and, by default, moves its groups away.
     ///
-    /// @return ends when the node owns nothing, or what is left has nowhere to go; empty: there was nothing to move
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return the operation, if anything has to move; it ends when the node owns nothing, or the rest has nowhere to
+    ///     go
     public Optional<OperationHandle> drain(String name, Consumer<DrainNodeRequest.Builder> settings) {
-        var request = DrainNodeRequest.newBuilder().setName(name);
-        settings.accept(request);
-        var id = Calls.idOf(request.getRequestId());
-        var answer = calls.mutate(NodeServiceGrpc.getDrainNodeMethod(), request.setRequestId(id).build(), id);
-        return answer.hasOperation()
-                ? Optional.of(operations.handle(answer.getOperation(), answer.getHeader().getRevision()))
-                : Optional.empty();
+        return calls.block(drainAction(name, settings));
     }
 
-    /// Lets a node take groups again. Of one that does it changes nothing.
+    /// Lets a node take groups again. Has no effect on a node that already does.
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
     public void resume(String name, Consumer<ResumeNodeRequest.Builder> settings) {
-        var request = ResumeNodeRequest.newBuilder().setName(name);
-        settings.accept(request);
-        var id = Calls.idOf(request.getRequestId());
-        calls.mutate(NodeServiceGrpc.getResumeNodeMethod(), request.setRequestId(id).build(), id);
+        calls.block(resumeAction(name, settings));
     }
 
     /// Removes a node that is down from the cluster and from every list.
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
     public void remove(String name, Consumer<RemoveNodeRequest.Builder> settings) {
+        calls.block(removeAction(name, settings));
+    }
+
+    /// Powers a node off through its fencing devices.
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return the operation, which ends when all devices of a level have confirmed, or all attempts have failed
+    public OperationHandle fence(String name, Consumer<FenceNodeRequest.Builder> settings) {
+        return calls.block(fenceAction(name, settings));
+    }
+
+    /// Declares that a lost node is powered off. FCI cannot verify this: if the node still runs, its groups may run
+    /// twice.
+    ///
+    /// @param name its name
+    /// @param settings must repeat the name as a confirmation
+    /// @return the takeover, if a group was waiting
+    public Optional<OperationHandle> confirmDown(String name, Consumer<ConfirmNodeDownRequest.Builder> settings) {
+        return calls.block(confirmDownAction(name, settings));
+    }
+
+    Action<Node> getAction(String name) {
+        return readAction(GetNodeRequest.newBuilder().setName(name).build()).map(GetNodeResponse::getNode);
+    }
+
+    Action<GetNodeResponse> readAction(GetNodeRequest request) {
+        return calls.read(NodeServiceGrpc.getGetNodeMethod(), request);
+    }
+
+    Action<List<Node>> listAction() {
+        return listAction(ReadOptions.getDefaultInstance()).map(ListNodesResponse::getNodesList);
+    }
+
+    Action<ListNodesResponse> listAction(ReadOptions read) {
+        return calls.read(NodeServiceGrpc.getListNodesMethod(), ListNodesRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setPageSize(PAGE)).setRead(read).build());
+    }
+
+    Action<Node> updateAction(Node node, Consumer<UpdateNodeRequest.Builder> settings) {
+        var request = UpdateNodeRequest.newBuilder().setNode(node);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(NodeServiceGrpc.getUpdateNodeMethod(), request.setRequestId(id).build(), id)
+                .map(UpdateNodeResponse::getNode);
+    }
+
+    Action<Optional<OperationHandle>> drainAction(String name, Consumer<DrainNodeRequest.Builder> settings) {
+        var request = DrainNodeRequest.newBuilder().setName(name);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(NodeServiceGrpc.getDrainNodeMethod(), request.setRequestId(id).build(), id)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+    }
+
+    Action<Void> resumeAction(String name, Consumer<ResumeNodeRequest.Builder> settings) {
+        var request = ResumeNodeRequest.newBuilder().setName(name);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(NodeServiceGrpc.getResumeNodeMethod(), request.setRequestId(id).build(), id)
+                .discardResult();
+    }
+
+    Action<Void> removeAction(String name, Consumer<RemoveNodeRequest.Builder> settings) {
         var request = RemoveNodeRequest.newBuilder().setName(name);
         settings.accept(request);
         var id = Calls.idOf(request.getRequestId());
-        calls.mutate(NodeServiceGrpc.getRemoveNodeMethod(), request.setRequestId(id).build(), id);
+        return calls.mutate(NodeServiceGrpc.getRemoveNodeMethod(), request.setRequestId(id).build(), id)
+                .discardResult();
     }
 
-    /// Turns a node off through its fencing devices.
-    ///
-    /// @return ends when every device of a level has confirmed, or no attempt succeeded
-    public OperationHandle fence(String name, Consumer<FenceNodeRequest.Builder> settings) {
+    Action<OperationHandle> fenceAction(String name, Consumer<FenceNodeRequest.Builder> settings) {
         var request = FenceNodeRequest.newBuilder().setName(name);
         settings.accept(request);
         var id = Calls.idOf(request.getRequestId());
-        var answer = calls.mutate(NodeServiceGrpc.getFenceNodeMethod(), request.setRequestId(id).build(), id);
-        return operations.handle(answer.getOperation(), answer.getHeader().getRevision());
+        return calls.mutate(NodeServiceGrpc.getFenceNodeMethod(), request.setRequestId(id).build(), id)
+                .map(answer -> operations.handle(answer.getOperation(), answer.getHeader()));
     }
 
-    /// States that somebody has seen that a lost node is off. The request has to carry the name a second time: if the node
-    /// is not off, two machines run what waited for it.
-    ///
-    /// @return the takeover that follows, if a group waited
-    public Optional<OperationHandle> confirmDown(String name, Consumer<ConfirmNodeDownRequest.Builder> settings) {
+    Action<Optional<OperationHandle>> confirmDownAction(String name,
+            Consumer<ConfirmNodeDownRequest.Builder> settings) {
         var request = ConfirmNodeDownRequest.newBuilder().setName(name);
         settings.accept(request);
         var id = Calls.idOf(request.getRequestId());
-        var answer = calls.mutate(NodeServiceGrpc.getConfirmNodeDownMethod(), request.setRequestId(id).build(), id);
-        return answer.hasOperation()
-                ? Optional.of(operations.handle(answer.getOperation(), answer.getHeader().getRevision()))
-                : Optional.empty();
+        return calls.mutate(NodeServiceGrpc.getConfirmNodeDownMethod(), request.setRequestId(id).build(), id)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
     }
 }

@@ -8,7 +8,11 @@ public final class OperationFailedException extends FciException {
 
     private final Operation operation;
 
-    OperationFailedException(String message, Operation operation) {
+    /// Creates the exception, for example in a test of error handling.
+    ///
+    /// @param message the message
+    /// @param operation the value of [#operation]
+    public OperationFailedException(String message, Operation operation) {
         super(Failure.of(message));
         this.operation = operation;
     }

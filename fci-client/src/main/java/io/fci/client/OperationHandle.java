@@ -4,18 +4,19 @@ import io.fci.v1.ObjectKind;
 import io.fci.v1.Operation;
 import io.fci.v1.Step;
 import io.fci.v1.WatchRequest;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// An operation that somebody waits for. Waiting survives the loss of the node that is asked and of the leader. Not
-/// thread-safe.
+/// An operation that somebody waits for. Waiting survives the loss of the node that is asked and of the leader.
+/// Thread-safe.
 public final class OperationHandle {
     private final Function<WatchRequest, Watch> watches;
     private final long revision;
-    private Operation latest;
-    private boolean seen;
+    private volatile Operation latest;
 
     /// @param revision a node that has reached it and does not show the operation has forgotten it
     OperationHandle(Operation begun, long revision, Function<WatchRequest, Watch> watches) {
@@ -36,23 +37,72 @@ public final class OperationHandle {
         };
     }
 
+    /// Waits until the operation has succeeded. See [#await(Duration, Consumer)].
+    ///
+    /// @param atMost the timeout
+    /// @return the finished operation
     public Operation await(Duration atMost) {
         return await(atMost, seen -> {});
     }
 
-    /// Waits until it has succeeded.
+    /// Waits until the operation has succeeded. The wait occupies one watch.
     ///
-    /// @param progress called on this thread with each newer state of the operation, its end included
-    /// @throws OperationFailedException it failed, or another operation took over
-    /// @throws WaitTimedOutException it goes on
+    /// @param atMost the timeout
+    /// @param progress called on this thread with each newer state of the operation, including the last
+    /// @return the finished operation
+    /// @throws OperationFailedException if it failed or was superseded
+    /// @throws WaitTimedOutException if it is still running
+    /// @throws LimitException if no node has room for another watch; the operation continues
+    /// @throws ClientClosedException if the client is closed; the operation continues
     public Operation await(Duration atMost, Consumer<Operation> progress) {
+        var watch = watch();
+        return watch.runner().block(waiting(watch, atMost, progress), Context.ROOT);
+    }
+
+    /// Asynchronous form of [#await(Duration)]. Cancelling the future ends the wait, not the operation.
+    ///
+    /// @param atMost the timeout
+    /// @return a future of the finished operation
+    public CompletableFuture<Operation> completion(Duration atMost) {
+        return completion(atMost, seen -> {});
+    }
+
+    /// Asynchronous form of [#await(Duration, Consumer)]. Cancelling the future ends the wait, not the operation.
+    ///
+    /// @param atMost the timeout
+    /// @param progress called on a callback thread, in order, with each newer state of the operation
+    /// @return a future of the finished operation
+    public CompletableFuture<Operation> completion(Duration atMost, Consumer<Operation> progress) {
+        var watch = watch();
+        return watch.runner().async(waiting(watch, atMost, progress), Context.ROOT);
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    /// A concurrent wait on a slower node must not revive a finished operation.
+    synchronized void update(Operation newer) {
         if (!ended()) {
-            if (latest.getName().isEmpty()) {
-                throw new IllegalStateException(
-                        "an operation of a dry run is not carried out, so it cannot be awaited");
-            }
-            follow(System.nanoTime() + atMost.toNanos(), atMost, progress);
+            latest = newer;
         }
+    }
+
+    /// A watch sends nothing until it is read.
+    private Watch watch() {
+        return watches.apply(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_OPERATION)
+                .addNames(latest.getName()).build());
+    }
+
+    private Action<Operation> waiting(Watch watch, Duration atMost, Consumer<Operation> progress) {
+        if (!ended() && latest.getName().isEmpty()) {
+            throw new IllegalStateException("an operation of a dry run is not carried out, so it cannot be awaited");
+        }
+        Action<Void> end = ended() ? Action.of(null) : new OperationWait(this, watch, atMost, progress)::start;
+        return end.map(none -> outcome());
+    }
+
+    private Operation outcome() {
         return switch (latest.getState()) {
             case STATE_SUCCEEDED -> latest;
             case STATE_SUPERSEDED -> throw new OperationFailedException(lastFailure()
@@ -61,39 +111,6 @@ public final class OperationHandle {
             default -> throw new OperationFailedException(
                     name() + " failed: " + latest.getFailure().getMessage(), latest);
         };
-    }
-
-    private void follow(long end, Duration atMost, Consumer<Operation> progress) {
-        var request = WatchRequest.newBuilder()
-                .addKinds(ObjectKind.OBJECT_KIND_OPERATION)
-                .addNames(latest.getName())
-                .build();
-        try (var watch = watches.apply(request)) {
-            while (!ended()) {
-                var event = watch.next(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
-                if (event.isEmpty()) {
-                    throw new WaitTimedOutException(name() + " did not finish within " + atMost.toMillis() / 1_000.0
-                            + " s; it is still running"
-                            + watch.trouble().map(t -> " (" + t.getMessage() + ")").orElse(""),
-                            latest);
-                }
-                take(event.get()).ifPresent(progress);
-            }
-        }
-    }
-
-    private Optional<Operation> take(WatchEvent event) {
-        if (event instanceof WatchEvent.Put put && put.object().hasOperation()) {
-            latest = put.object().getOperation();
-            seen = true;
-            return Optional.of(latest);
-        }
-        boolean forgotten = event instanceof WatchEvent.Synced && !seen && event.revision() >= revision;
-        if (forgotten || event instanceof WatchEvent.Deleted) {
-            throw new OperationFailedException(name() + " is no longer in the history, so its result is unknown",
-                    latest);
-        }
-        return Optional.empty();
     }
 
     /// What went wrong on its way is why something else took over.
@@ -107,7 +124,7 @@ public final class OperationHandle {
                         + step.getFailure().getMessage());
     }
 
-    private String name() {
+    String name() {
         return words(latest.getName());
     }
 

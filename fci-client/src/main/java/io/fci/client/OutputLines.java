@@ -11,52 +11,51 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 
-/// What processes printed, in parts of one process on one node. Goes on with another node after a failure, where it was. Ends when
-/// everything is told; a reader that follows, when the group is deleted, or by [#close].
+/// The output of managed processes, in parts of one process on one node. After a failure, it resumes on another node.
+/// It ends with the stored output or, with `follow`, when the group is deleted.
 ///
-/// For one thread; `close` may be called by any. Takes the next part from the network when its caller has used up the last one.
+/// Reading throws [LimitException] if no node has room for a new stream, [ClientClosedException] once the client is
+/// closed, and the matching [FciException] if the cluster rejects the request.
+///
+/// For one thread. Any thread may call [#close].
 public final class OutputLines implements Iterator<ReadOutputResponse>, AutoCloseable {
-    private static final Duration FOREVER = Duration.ofDays(3650);
+    /// Three times the longest silence of a healthy node.
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
 
-    /// Three times as long as a node says nothing at most.
-    private static final Duration SIGNS = Duration.ofSeconds(15);
-
-    private final Channels channels;
-    private final Cluster cluster;
-    private final ReadOutputRequest request;
-    private final Duration budget;
-
-    private final Backoff backoff = new Backoff();
+    private final boolean follow;
+    private final ResumingStream<ReadOutputRequest, ReadOutputResponse> stream;
     private final Map<String, OutputPlace> places = new LinkedHashMap<>();
 
     private Optional<ReadOutputResponse> ready = Optional.empty();
-    private volatile Optional<AnswerStream<ReadOutputRequest, ReadOutputResponse>> stream = Optional.empty();
-    private int failures;
-    private long heardNanos = System.nanoTime();
-    private volatile boolean ended;
 
-    OutputLines(Channels channels, Cluster cluster, ReadOutputRequest request, Duration budget) {
-        this.channels = channels;
-        this.cluster = cluster;
-        this.request = request;
-        this.budget = budget;
+    OutputLines(Session session, ReadOutputRequest request) {
+        follow = request.getFollow();
+        stream = new ResumingStream<>(session, OutputServiceGrpc.getReadOutputMethod(),
+                () -> request.toBuilder().addAllAfter(places.values()).build(), MAX_SILENCE);
     }
 
-    /// Blocks until there is something; false after the end.
+    /// Blocks until there is another part.
+    ///
+    /// @return false at the end of the output, or after [#close]
     @Override
     public boolean hasNext() {
-        try {
-            while (ready.isEmpty() && !ended) {
-                advance();
+        while (ready.isEmpty() && !stream.isClosed()) {
+            var item = stream.poll();
+            if (item.isEmpty()) {
+                stream.await(Runner.FOREVER_NANOS);
+            } else if (item.get() instanceof ResumingStream.Received<ReadOutputResponse> received) {
+                accept(received.message());
+            } else if (item.get() instanceof ResumingStream.Ended<ReadOutputResponse> ended) {
+                ended.failure().ifPresentOrElse(this::recover, this::close);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            close();
-            throw new UnavailableException(Failure.of("interrupted while waiting for output"));
         }
         return ready.isPresent();
     }
 
+    /// Blocks until there is another part.
+    ///
+    /// @return the part
+    /// @throws NoSuchElementException at the end of the output
     @Override
     public ReadOutputResponse next() {
         if (!hasNext()) {
@@ -67,46 +66,14 @@ public final class OutputLines implements Iterator<ReadOutputResponse>, AutoClos
         return next;
     }
 
+    /// Ends the stream and wakes its reader.
     @Override
     public void close() {
-        ended = true;
-        stream.ifPresent(AnswerStream::cancel);
+        stream.close();
     }
 
-    private void advance() throws InterruptedException {
-        var open = stream.orElseGet(this::open);
-        var heard = open.next(FOREVER);
-        if (heard instanceof AnswerStream.Said<ReadOutputResponse> said) {
-            take(open, said.message());
-        } else if (heard instanceof AnswerStream.Done) {
-            ended = true;
-        } else if (heard instanceof AnswerStream.Ended<ReadOutputResponse> broken) {
-            recover(open.channel(), broken.failure());
-        }
-    }
-
-    private AnswerStream<ReadOutputRequest, ReadOutputResponse> open() {
-        var open = AnswerStream.open(channels.present(), OutputServiceGrpc.getReadOutputMethod(),
-                request.toBuilder().addAllAfter(places.values()).build(), cluster.headers(), SIGNS);
-        stream = Optional.of(open);
-        if (ended) {
-            // Closed by another thread, which may not have seen this stream.
-            open.cancel();
-        }
-        return open;
-    }
-
-    private void take(AnswerStream<ReadOutputRequest, ReadOutputResponse> from, ReadOutputResponse response)
-            throws InterruptedException {
-        var foreign = cluster.check(response, from.channel().endpoint());
-        if (foreign.isPresent()) {
-            from.cancel();
-            recover(from.channel(), foreign.get());
-            return;
-        }
-        failures = 0;
-        backoff.reset();
-        heardNanos = System.nanoTime();
+    private void accept(ReadOutputResponse response) {
+        stream.healthy();
         if (response.hasPlace()) {
             places.put(response.getNode() + "/" + response.getResource(), response.getPlace());
         }
@@ -115,22 +82,11 @@ public final class OutputLines implements Iterator<ReadOutputResponse>, AutoClos
         }
     }
 
-    private void recover(Channels.Channel channel, Failure failure) throws InterruptedException {
-        stream = Optional.empty();
-        if (ended) {
-            return;
-        }
-        if (!failure.worthRetrying()) {
-            throw failure.asException();
-        }
-        // Who follows waits as long as a watch does; others want an answer.
-        if (!request.getFollow() && System.nanoTime() - heardNanos > budget.toNanos()) {
-            throw new UnavailableException(failure.saying(channel.endpoint() + ": " + failure.message()));
-        }
-        channels.moveOn(channel);
-        failures++;
-        if (failures >= channels.count()) {
-            Thread.sleep(backoff.next().toMillis());
+    private void recover(Failure failure) {
+        var trouble = stream.failOver(failure);
+        // A follower retries like a watch. Other readers expect an answer within the budget.
+        if (!follow && stream.overdue()) {
+            throw trouble;
         }
     }
 }

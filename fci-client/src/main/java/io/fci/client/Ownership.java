@@ -10,8 +10,10 @@ public final class Ownership {
     private final String owner;
     private final long askedNanos;
     private final Duration right;
+    private final boolean answeredByOwner;
 
-    Ownership(String owner, long askedNanos, Duration right) {
+    Ownership(String owner, long askedNanos, Duration right, boolean answeredByOwner) {
+        this.answeredByOwner = answeredByOwner;
         this.owner = owner;
         this.askedNanos = askedNanos;
         this.right = right;
@@ -20,6 +22,13 @@ public final class Ownership {
     /// "nodes/n1": the only node that can give a right.
     public String owner() {
         return owner;
+    }
+
+    /// Distinguishes an expired lease from a client that cannot ask the owner.
+    ///
+    /// @return false if no endpoint of the client belongs to [#owner]; the validity is then always zero
+    public boolean answeredByOwner() {
+        return answeredByOwner;
     }
 
     /// What is left of the right now; zero when there is none, or no longer.

@@ -6,15 +6,13 @@ import io.fci.v1.DescribeOcfAgentResponse;
 import io.fci.v1.FailResourceRequest;
 import io.fci.v1.ListResourceTypesRequest;
 import io.fci.v1.ListResourceTypesResponse;
-import io.fci.v1.Operation;
 import io.fci.v1.ResourceServiceGrpc;
 import io.fci.v1.RestartResourceRequest;
 import io.fci.v1.TakeResourceOfflineRequest;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Single resources, named as "groups/orders/resources/app". Each call ends when it is committed; the handle follows what
-/// it set off, and is empty when nothing has to start or move. And what can be one.
+/// Calls for single resources, named like "groups/orders/resources/app", and for resource types.
 public final class Resources {
     /// How long a node may take to ask the others.
     private static final Duration OTHERS = Duration.ofSeconds(3);
@@ -30,52 +28,96 @@ public final class Resources {
         this.operations = operations;
     }
 
-    /// @param requestId empty: a new one
+    /// Restarts a resource.
+    ///
+    /// @param name its name
+    /// @param requestId empty for a new one
+    /// @param validateOnly true for a dry run
+    /// @return the operation, if anything has to start, stop or move
     public Optional<OperationHandle> restart(String name, String requestId, boolean validateOnly) {
-        var id = Calls.idOf(requestId);
-        var answer = calls.mutate(ResourceServiceGrpc.getRestartResourceMethod(), RestartResourceRequest.newBuilder()
-                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id);
-        return handle(answer.hasOperation(), answer.getOperation(), answer.getHeader().getRevision());
+        return calls.block(restartAction(name, requestId, validateOnly));
     }
 
-    /// As if its check had failed.
+    /// Treats a resource as if its health check had failed.
+    ///
+    /// @param name its name
+    /// @param requestId empty for a new one
+    /// @param validateOnly true for a dry run
+    /// @return the operation, if anything has to start, stop or move
     public Optional<OperationHandle> fail(String name, String requestId, boolean validateOnly) {
-        var id = Calls.idOf(requestId);
-        var answer = calls.mutate(ResourceServiceGrpc.getFailResourceMethod(), FailResourceRequest.newBuilder()
-                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id);
-        return handle(answer.hasOperation(), answer.getOperation(), answer.getHeader().getRevision());
+        return calls.block(failAction(name, requestId, validateOnly));
     }
 
-    /// Until it or its group is brought online.
+    /// Stops a resource until it or its group is brought online.
+    ///
+    /// @param name its name
+    /// @param requestId empty for a new one
+    /// @param validateOnly true for a dry run
+    /// @return the operation, if anything has to start, stop or move
     public Optional<OperationHandle> takeOffline(String name, String requestId, boolean validateOnly) {
-        var id = Calls.idOf(requestId);
-        var answer = calls.mutate(ResourceServiceGrpc.getTakeResourceOfflineMethod(), TakeResourceOfflineRequest
-                .newBuilder().setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id);
-        return handle(answer.hasOperation(), answer.getOperation(), answer.getHeader().getRevision());
+        return calls.block(takeOfflineAction(name, requestId, validateOnly));
     }
 
+    /// Starts a resource that was taken offline.
+    ///
+    /// @param name its name
+    /// @param requestId empty for a new one
+    /// @param validateOnly true for a dry run
+    /// @return the operation, if anything has to start, stop or move
     public Optional<OperationHandle> bringOnline(String name, String requestId, boolean validateOnly) {
-        var id = Calls.idOf(requestId);
-        var answer = calls.mutate(ResourceServiceGrpc.getBringResourceOnlineMethod(), BringResourceOnlineRequest
-                .newBuilder().setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id);
-        return handle(answer.hasOperation(), answer.getOperation(), answer.getHeader().getRevision());
+        return calls.block(bringOnlineAction(name, requestId, validateOnly));
     }
 
-    /// What can be a resource, and which nodes have which OCF agents.
+    /// Lists the resource types.
+    ///
+    /// @return the types, and which nodes have which OCF agents
     public ListResourceTypesResponse types() {
+        return calls.block(typesAction());
+    }
+
+    /// Describes an OCF agent.
+    ///
+    /// @param agent its provider and type, such as "heartbeat:pgsql"
+    /// @return the agent's metadata
+    public DescribeOcfAgentResponse describeOcfAgent(String agent) {
+        return calls.block(describeOcfAgentAction(agent));
+    }
+
+    Action<Optional<OperationHandle>> restartAction(String name, String requestId, boolean validateOnly) {
+        var id = Calls.idOf(requestId);
+        return calls.mutate(ResourceServiceGrpc.getRestartResourceMethod(), RestartResourceRequest.newBuilder()
+                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+    }
+
+    Action<Optional<OperationHandle>> failAction(String name, String requestId, boolean validateOnly) {
+        var id = Calls.idOf(requestId);
+        return calls.mutate(ResourceServiceGrpc.getFailResourceMethod(), FailResourceRequest.newBuilder()
+                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+    }
+
+    Action<Optional<OperationHandle>> takeOfflineAction(String name, String requestId, boolean validateOnly) {
+        var id = Calls.idOf(requestId);
+        return calls.mutate(ResourceServiceGrpc.getTakeResourceOfflineMethod(), TakeResourceOfflineRequest.newBuilder()
+                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+    }
+
+    Action<Optional<OperationHandle>> bringOnlineAction(String name, String requestId, boolean validateOnly) {
+        var id = Calls.idOf(requestId);
+        return calls.mutate(ResourceServiceGrpc.getBringResourceOnlineMethod(), BringResourceOnlineRequest.newBuilder()
+                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+    }
+
+    Action<ListResourceTypesResponse> typesAction() {
         return calls.longPoll(ResourceServiceGrpc.getListResourceTypesMethod(),
                 ListResourceTypesRequest.getDefaultInstance(), OTHERS);
     }
 
-    /// What an OCF agent says of itself.
-    ///
-    /// @param agent its provider and type, "heartbeat:pgsql"
-    public DescribeOcfAgentResponse describeOcfAgent(String agent) {
+    Action<DescribeOcfAgentResponse> describeOcfAgentAction(String agent) {
         return calls.longPoll(ResourceServiceGrpc.getDescribeOcfAgentMethod(),
                 DescribeOcfAgentRequest.newBuilder().setAgent(agent).build(), DESCRIPTION);
-    }
-
-    private Optional<OperationHandle> handle(boolean begun, Operation operation, long revision) {
-        return begun ? Optional.of(operations.handle(operation, revision)) : Optional.empty();
     }
 }

@@ -3,36 +3,39 @@ package io.fci.client;
 import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
-import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// The immutable settings from which a client builds its gRPC channels.
 record Transport(ChannelFactory factory, ChannelCredentials credentials, Optional<CallCredentials> callCredentials,
-        List<ClientInterceptor> interceptors, Consumer<ManagedChannelBuilder<?>> configurer) {
+        List<ClientInterceptor> interceptors, Consumer<ManagedChannelBuilder<?>> configurer, Duration connectTimeout) {
     /// A node of an earlier release does not limit the bytes of a page.
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-    /// The default factory, which uses the transport that gRPC finds on the class path.
-    static ManagedChannelBuilder<?> fromClassPath(String host, int port, ChannelCredentials credentials) {
+    ManagedChannel open(Endpoint endpoint) {
         try {
-            return Grpc.newChannelBuilderForAddress(host, port, credentials);
+            return build(endpoint);
+        } catch (LinkageError | ServiceConfigurationError e) {
+            throw unusable(e);
         } catch (RuntimeException e) {
             // gRPC has two internal exception classes of this name.
-            if (!e.getClass().getSimpleName().equals("ProviderNotFoundException")) {
-                throw e;
-            }
-            throw new IllegalStateException("no gRPC transport on the class path supports these credentials; add"
-                    + " io.grpc:grpc-netty-shaded in the version of your other io.grpc libraries (" + e.getMessage()
-                    + ")", e);
+            throw e.getClass().getSimpleName().equals("ProviderNotFoundException") ? unusable(e) : e;
         }
     }
 
-    ManagedChannel open(Endpoint endpoint) {
+    private static IllegalStateException unusable(Throwable cause) {
+        return new IllegalStateException("gRPC cannot create a channel. All io.grpc jars must have the same version"
+                + " (import io.grpc:grpc-bom or io.fci:fci-bom), and a transport such as grpc-netty-shaded must be"
+                + " present (" + cause + ")", cause);
+    }
+
+    private ManagedChannel build(Endpoint endpoint) {
         var builder = factory.newBuilder(endpoint.host(), endpoint.port(), credentials);
         builder.maxInboundMessageSize(MAX_RESPONSE_BYTES);
         // Detects a dead node while a long poll or a watch waits for it.

@@ -8,7 +8,11 @@ public final class WaitTimedOutException extends FciException {
 
     private final Operation operation;
 
-    WaitTimedOutException(String message, Operation operation) {
+    /// Creates the exception, for example in a test of error handling.
+    ///
+    /// @param message the message
+    /// @param operation the value of [#operation]
+    public WaitTimedOutException(String message, Operation operation) {
         super(Failure.of(message));
         this.operation = operation;
     }

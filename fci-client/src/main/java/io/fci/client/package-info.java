@@ -1,7 +1,7 @@
-/// The Java client of a cluster: verbs are methods here, nouns are the messages of `io.fci.v1`.
+/// The Java client of an FCI cluster. Start with [io.fci.client.FciClient]; the data types are the messages of `io.fci.v1`.
 ///
-/// Promise: every call ends within its budget; a mutation is sent with one request id however often it is retried, so it
-/// takes effect at most once; and a caller can tell by type what was not done from what may have been done.
-/// Deliberately absent: server classes, third-party types in signatures other than the generated messages, caches, and
-/// threads of its own beyond one event loop.
+/// Every call ends within its time budget. A mutation keeps one request id through all retries, so it takes effect at
+/// most once. The type of an exception tells whether a mutation may have taken effect.
+///
+/// The client uses only the `io.grpc` API, so it works with any gRPC transport.
 package io.fci.client;

@@ -10,6 +10,7 @@ import io.fci.v1.ReadOutputRequest;
 import io.fci.v1.ReadOutputResponse;
 import io.grpc.Status;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class OutputLinesTest {
     void start() throws IOException {
         one = new ScriptedNode();
         two = new ScriptedNode();
-        client = FciClient.builder().endpoints(one.endpoint(), two.endpoint()).plaintext().build();
+        client = FciClient.builder().endpoints(one.endpoint(), two.endpoint()).plaintext()
+                .connectTimeout(Duration.ofSeconds(30)).build();
     }
 
     @AfterEach

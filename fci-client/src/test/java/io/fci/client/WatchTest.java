@@ -40,7 +40,8 @@ class WatchTest {
     void start() throws IOException {
         one = new ScriptedNode();
         two = new ScriptedNode();
-        client = FciClient.builder().endpoints(one.endpoint(), two.endpoint()).plaintext().build();
+        client = FciClient.builder().endpoints(one.endpoint(), two.endpoint()).plaintext()
+                .connectTimeout(Duration.ofSeconds(30)).build();
     }
 
     @AfterEach

@@ -1,0 +1,117 @@
+package io.fci.client;
+
+import io.fci.v1.ConfirmNodeDownRequest;
+import io.fci.v1.DrainNodeRequest;
+import io.fci.v1.FenceNodeRequest;
+import io.fci.v1.GetNodeRequest;
+import io.fci.v1.GetNodeResponse;
+import io.fci.v1.ListNodesResponse;
+import io.fci.v1.Node;
+import io.fci.v1.ReadOptions;
+import io.fci.v1.RemoveNodeRequest;
+import io.fci.v1.ResumeNodeRequest;
+import io.fci.v1.UpdateNodeRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// The calls of [Nodes] with futures. See [AsyncClient] for threads and cancellation.
+public final class AsyncNodes {
+    private final Calls calls;
+    private final Nodes nodes;
+
+    AsyncNodes(Calls calls, Nodes nodes) {
+        this.calls = calls;
+        this.nodes = nodes;
+    }
+
+    /// Asynchronous form of [Nodes#get(String)].
+    ///
+    /// @param name its name
+    /// @return a future of the node
+    public CompletableFuture<Node> get(String name) {
+        return calls.async(nodes.getAction(name));
+    }
+
+    /// Asynchronous form of [Nodes#read(GetNodeRequest)].
+    ///
+    /// @param request the request
+    /// @return a future of the node and the header with its revision
+    public CompletableFuture<GetNodeResponse> read(GetNodeRequest request) {
+        return calls.async(nodes.readAction(request));
+    }
+
+    /// Asynchronous form of [Nodes#list()].
+    ///
+    /// @return a future of the nodes, sorted by name
+    public CompletableFuture<List<Node>> list() {
+        return calls.async(nodes.listAction());
+    }
+
+    /// Asynchronous form of [Nodes#list(ReadOptions)].
+    ///
+    /// @param read the consistency of the read
+    /// @return a future of the nodes and the header with their revision
+    public CompletableFuture<ListNodesResponse> list(ReadOptions read) {
+        return calls.async(nodes.listAction(read));
+    }
+
+    /// Asynchronous form of [Nodes#update(Node, Consumer)].
+    ///
+    /// @param node the node
+    /// @param settings sets further fields of the request
+    /// @return a future of the stored node
+    public CompletableFuture<Node> update(Node node, Consumer<UpdateNodeRequest.Builder> settings) {
+        return calls.async(nodes.updateAction(node, settings));
+    }
+
+    /// Asynchronous form of [Nodes#drain(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return a future of the operation, if anything has to move; it ends when the node owns nothing, or the rest has
+    ///     nowhere to go
+    public CompletableFuture<Optional<OperationHandle>> drain(String name,
+            Consumer<DrainNodeRequest.Builder> settings) {
+        return calls.async(nodes.drainAction(name, settings));
+    }
+
+    /// Asynchronous form of [Nodes#resume(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return a future that completes when the change is committed
+    public CompletableFuture<Void> resume(String name, Consumer<ResumeNodeRequest.Builder> settings) {
+        return calls.async(nodes.resumeAction(name, settings));
+    }
+
+    /// Asynchronous form of [Nodes#remove(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return a future that completes when the change is committed
+    public CompletableFuture<Void> remove(String name, Consumer<RemoveNodeRequest.Builder> settings) {
+        return calls.async(nodes.removeAction(name, settings));
+    }
+
+    /// Asynchronous form of [Nodes#fence(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return a future of the operation, which ends when all devices of a level have confirmed, or all attempts have
+    ///     failed
+    public CompletableFuture<OperationHandle> fence(String name, Consumer<FenceNodeRequest.Builder> settings) {
+        return calls.async(nodes.fenceAction(name, settings));
+    }
+
+    /// Asynchronous form of [Nodes#confirmDown(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings must repeat the name as a confirmation
+    /// @return a future of the takeover, if a group was waiting
+    public CompletableFuture<Optional<OperationHandle>> confirmDown(String name,
+            Consumer<ConfirmNodeDownRequest.Builder> settings) {
+        return calls.async(nodes.confirmDownAction(name, settings));
+    }
+}

@@ -1,0 +1,122 @@
+package io.fci.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// One gRPC call to one node, unary or streaming. Its listeners run on a transport thread and must not block.
+final class Attempt<Q, A> {
+    private final Session session;
+    private final Context.CancellableContext context;
+    private final Consumer<A> onMessage;
+    private final Consumer<Outcome> onClose;
+    private final Sent sent = new Sent();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private volatile Channels.Connection connection;
+    private volatile ClientCall<Q, A> call;
+    private volatile Future<?> connectTimer;
+    private volatile boolean connectTimedOut;
+
+    /// @param failure empty if the node completed the call
+    /// @param sent whether the request may have left this process
+    record Outcome(Optional<Failure> failure, boolean sent) {}
+
+    /// @param parent cancels the attempt
+    /// @param onClose called exactly once after [#start], whatever happens
+    Attempt(Session session, Context parent, Consumer<A> onMessage, Consumer<Outcome> onClose) {
+        this.session = session;
+        this.context = parent.withCancellation();
+        this.onMessage = onMessage;
+        this.onClose = onClose;
+    }
+
+    /// Sends the request and asks for the first response.
+    void start(int endpoint, Channels.Lane lane, MethodDescriptor<Q, A> method, Q request, CallOptions options) {
+        var transport = session.channels().transport();
+        var previous = context.attach();
+        boolean started = false;
+        try {
+            connection = session.channels().acquire(endpoint, lane);
+            if (!connection.prepare()) {
+                // The io.grpc API has no connect timeout, and a dead machine never answers.
+                connectTimer = session.runner().schedule(transport.connectTimeout().toNanos(), this::cancelIfUnsent);
+            }
+            // The tracer goes innermost, where an interceptor that replaces the options cannot remove it.
+            Channel channel = ClientInterceptors.intercept(ClientInterceptors.intercept(connection.grpc(), sent),
+                    transport.interceptors());
+            call = channel.newCall(method,
+                    transport.callCredentials().map(options::withCallCredentials).orElse(options));
+            call.start(new Listener(), session.cluster().headers());
+            started = true;
+            call.request(1);
+            call.sendMessage(request);
+            call.halfClose();
+        } catch (RuntimeException e) {
+            var status = e instanceof StatusRuntimeException given
+                    ? given
+                    : Status.CANCELLED.withDescription("the call could not be started").withCause(e)
+                            .asRuntimeException();
+            close(new Outcome(Optional.of(Failure.of(status)), started));
+        } finally {
+            context.detach(previous);
+        }
+    }
+
+    void requestNext() {
+        call.request(1);
+    }
+
+    /// Unlike `ClientCall.cancel`, this is safe from any thread.
+    void cancel() {
+        context.cancel(null);
+    }
+
+    private void cancelIfUnsent() {
+        if (!sent.yes()) {
+            connectTimedOut = true;
+            cancel();
+        }
+    }
+
+    private void close(Outcome outcome) {
+        if (closed.compareAndSet(false, true)) {
+            if (connectTimer != null) {
+                connectTimer.cancel(false);
+            }
+            cancel();
+            if (connection != null) {
+                session.channels().release(connection);
+            }
+            onClose.accept(outcome);
+        }
+    }
+
+    private final class Listener extends ClientCall.Listener<A> {
+        @Override
+        public void onMessage(A message) {
+            onMessage.accept(message);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            var reported = connectTimedOut && status.getCode() == Status.Code.CANCELLED
+                    ? Status.UNAVAILABLE.withDescription("connection timed out after "
+                            + Failure.describe(session.channels().transport().connectTimeout()))
+                    : status;
+            close(new Outcome(
+                    reported.isOk() ? Optional.empty() : Optional.of(Failure.of(reported.asRuntimeException(trailers))),
+                    sent.yes()));
+        }
+    }
+}

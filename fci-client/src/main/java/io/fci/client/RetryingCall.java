@@ -1,0 +1,175 @@
+package io.fci.client;
+
+import com.google.protobuf.Message;
+import io.fci.v1.ErrorReason;
+import io.fci.v1.UpdateGroupRequest;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// One unary call with its retries: which node is next, when to give up, and what is then known about a mutation.
+/// Its steps run one after another on the scope's executor.
+final class RetryingCall<Q extends Message, A extends Message> {
+    /// A shorter attempt could not be answered, and would only make the outcome of a mutation unknown.
+    private static final long MIN_ATTEMPT_NANOS = 50_000_000;
+
+    private final Session session;
+    private final Scope scope;
+    private final Plan<Q, A> plan;
+    private final Duration budget;
+    private final long end;
+
+    private final CompletableFuture<A> result = new CompletableFuture<>();
+    private final Backoff backoff = new Backoff();
+    private final Map<Integer, Failure> failures = new TreeMap<>();
+    private final Set<Integer> unsuitable = new HashSet<>();
+    private boolean maybeDone;
+    private int attempts;
+
+    /// @param requestId present for a mutation; every attempt sends the same bytes
+    /// @param held how long the node may hold the response back
+    /// @param objection why a response should come from another node. If that is so for all, the last one is returned.
+    record Plan<Q, A>(MethodDescriptor<Q, A> method, Q request, Optional<String> requestId, Duration held,
+            EndpointCursor cursor, Function<A, Optional<String>> objection) {}
+
+    RetryingCall(Session session, Scope scope, Plan<Q, A> plan) {
+        this.session = session;
+        this.scope = scope;
+        this.plan = plan;
+        budget = session.budget().plus(plan.held());
+        end = System.nanoTime() + Runner.nanos(budget);
+    }
+
+    CompletableFuture<A> start() {
+        step(this::attempt);
+        return result;
+    }
+
+    /// Ends the call with whatever a step throws.
+    private void step(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    private void attempt() {
+        throwIfStopped();
+        long left = end - System.nanoTime();
+        if (attempts > 0 && left < MIN_ATTEMPT_NANOS) {
+            throw budgetExhausted();
+        }
+        attempts++;
+        int endpoint = plan.cursor().current();
+        var response = new AtomicReference<A>();
+        long timeout = Math.min(left, Runner.nanos(session.perAttempt().plus(plan.held())));
+        new Attempt<Q, A>(session, scope.context(), response::set,
+                outcome -> scope.steps().execute(() -> step(() -> finish(endpoint, outcome, response.get()))))
+                .start(endpoint, plan.held().isZero() ? Channels.Lane.CALLS : Channels.Lane.STREAMS, plan.method(),
+                        plan.request(), CallOptions.DEFAULT.withDeadlineAfter(timeout, TimeUnit.NANOSECONDS));
+    }
+
+    private void finish(int endpoint, Attempt.Outcome outcome, A response) {
+        var failure = outcome.failure().or(() -> response == null
+                ? Optional.of(Failure.of("the node completed the call without a response"))
+                : session.cluster().check(response, session.channels().endpoint(endpoint)));
+        if (failure.isPresent()) {
+            maybeDone |= plan.requestId().isPresent() && failure.get().mayBeDone(outcome.sent());
+            retry(endpoint, failure.get());
+            return;
+        }
+        var objection = plan.objection().apply(response);
+        if (objection.isPresent()) {
+            unsuitable.add(endpoint);
+        }
+        if (objection.isEmpty() || unsuitable.size() == session.channels().count()) {
+            result.complete(response);
+        } else {
+            retry(endpoint, Failure.unavailable(objection.get()));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A step reports its own failure.
+    private void retry(int endpoint, Failure failure) {
+        if (!failure.spoken() || failure.worthRetrying()) {
+            throwIfStopped();
+        }
+        if (!failure.worthRetrying()) {
+            throw finalError(failure);
+        }
+        int count = session.channels().count();
+        failures.put(endpoint, failure.saying(session.channels().endpoint(endpoint) + ": " + failure.message()));
+        plan.cursor().advanceFrom(endpoint);
+        // The other endpoints are tried at once: one node's failure says nothing about them.
+        var pause = attempts % count == 0 ? backoff.next() : Duration.ZERO;
+        boolean allForeign = failures.size() == count
+                && failures.values().stream().allMatch(f -> f.reason() == ErrorReason.ERROR_REASON_WRONG_CLUSTER);
+        if (allForeign || end - System.nanoTime() - pause.toNanos() < MIN_ATTEMPT_NANOS) {
+            throw budgetExhausted();
+        }
+        if (pause.isZero()) {
+            attempt();
+        } else {
+            scope.pause(pause).thenRunAsync(() -> step(this::attempt), scope.steps());
+        }
+    }
+
+    private void throwIfStopped() {
+        var stopped = scope.stopped();
+        if (stopped.isPresent()) {
+            throw plan.requestId().isEmpty()
+                    ? stopped.get()
+                    : unanswered(Failure.of(stopped.get().getMessage()).causedBy(stopped.get()));
+        }
+    }
+
+    /// For a failure that another node would repeat.
+    private FciException finalError(Failure failure) {
+        var error = failure.asException();
+        if (maybeDone && !provesNotApplied(failure)) {
+            return unanswered(failure.causedBy(error));
+        }
+        return error instanceof UnavailableException ? unanswered(failure) : error;
+    }
+
+    /// Whether a refusal also settles an earlier attempt that got no answer. Most do not. The cluster does not remember
+    /// refusals, so a delayed attempt can still succeed once the state has changed. A node of an earlier release may
+    /// even refuse a request that was applied. These two reasons are permanent, and follow the lookup of the request id.
+    private boolean provesNotApplied(Failure failure) {
+        // Without an etag from the caller, the mismatch is the node's own and does not last.
+        boolean unconditional = plan.request() instanceof UpdateGroupRequest update
+                && update.getGroup().getMeta().getEtag().isEmpty();
+        return failure.reason() == ErrorReason.ERROR_REASON_REQUEST_ID_REUSED
+                || (failure.reason() == ErrorReason.ERROR_REASON_ETAG_MISMATCH && !unconditional);
+    }
+
+    private UnavailableException budgetExhausted() {
+        // A node's own error explains more than a transport error.
+        var cause = failures.values().stream().filter(Failure::spoken).findFirst()
+                .orElse(failures.values().iterator().next());
+        return unanswered(cause.saying("no node could answer within " + Failure.describe(budget) + ": "
+                + failures.values().stream().map(Failure::message).collect(Collectors.joining("; "))));
+    }
+
+    private UnavailableException unanswered(Failure failure) {
+        if (plan.requestId().isEmpty()) {
+            return new UnavailableException(failure);
+        }
+        var id = plan.requestId().get();
+        return maybeDone
+                ? new MaybeDoneException(failure.saying(failure.message() + ". The request may still have been applied:"
+                        + " check, or retry with request id " + id + ", which applies it only once"), id)
+                : new NotDoneException(failure);
+    }
+}
