@@ -12,6 +12,7 @@ final class Bench {
             var options = new Options(List.of(arguments).subList(1, arguments.length));
             bench = switch (arguments[0]) {
                 case "api" -> new ApiBench(options);
+                case "channels" -> new ChannelsBench(options);
                 case "peers" -> new PeersBench(options);
                 case "scale" -> new ScaleBench(options);
                 default -> throw new IllegalArgumentException("no benchmark '" + arguments[0] + "'");

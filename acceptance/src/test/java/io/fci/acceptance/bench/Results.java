@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +20,21 @@ final class Results {
 
     private final Map<Cell, List<Double>> cells = new LinkedHashMap<>();
     private final Map<Cell, List<String>> flaws = new HashMap<>();
+    private final String legend;
+    private final Function<Samples, String> summary;
+
+    Results() {
+        this("min / **median** / max (samples)", Samples::summary);
+    }
+
+    private Results(String legend, Function<Samples, String> summary) {
+        this.legend = legend;
+        this.summary = summary;
+    }
+
+    static Results withP90() {
+        return new Results("**median** / p90 / max (samples)", Samples::summaryWithP90);
+    }
 
     /// Each sample is also told at once, so that a run that fails later has not been in vain.
     void add(String measure, String subject, double value) {
@@ -40,7 +56,7 @@ final class Results {
         var subjects = subjects();
         var ratios = wanted.stream().filter(r -> subjects.contains(r.of) && subjects.contains(r.to)).toList();
         var table = new StringBuilder("\n");
-        table.append(row("min / **median** / max (samples)", ratios.stream().map(r -> r.of + " : " + r.to),
+        table.append(row(legend, ratios.stream().map(r -> r.of + " : " + r.to),
                 subjects.stream()));
         table.append("|---".repeat(1 + ratios.size() + subjects.size())).append("|\n");
         cells.keySet().stream().map(Cell::measure).distinct().forEach(measure -> table.append(row(measure,
@@ -60,7 +76,7 @@ final class Results {
 
     private String text(Cell cell) {
         var found = flaws.getOrDefault(cell, List.of());
-        return samples(cell).map(Samples::summary).orElse("-") + found.stream().distinct()
+        return samples(cell).map(summary).orElse("-") + found.stream().distinct()
                 .map(flaw -> ", **" + flaw + "** in " + Collections.frequency(found, flaw))
                 .collect(Collectors.joining());
     }

@@ -24,7 +24,16 @@ final class Samples {
 
     /// By nearest rank.
     double p99() {
-        return sorted[Math.ceilDiv(count() * 99, 100) - 1];
+        return percentile(99);
+    }
+
+    private double percentile(int percent) {
+        return sorted[Math.ceilDiv(count() * percent, 100) - 1];
+    }
+
+    String summaryWithP90() {
+        return "**%s** / %s / %s (%d)".formatted(figure(median()), figure(percentile(90)), figure(percentile(100)),
+                count());
     }
 
     String summary() {
