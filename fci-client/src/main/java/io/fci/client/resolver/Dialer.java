@@ -173,9 +173,12 @@ final class Dialer {
         listener.disconnected(subchannel);
     }
 
-    /// gRPC describes most failures as "io exception", and the cause has the facts.
+    /// gRPC describes most failures as "io exception", and the innermost cause has the facts.
     private static String reasonOf(Status status) {
         var cause = status.getCause();
+        while (cause != null && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
         if (cause != null && cause.getMessage() != null) {
             return cause.getMessage();
         }
