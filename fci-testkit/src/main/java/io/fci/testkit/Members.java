@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 final class Members {
     private static final Profile PROFILE = Profile.LAN;
 
-    private final UUID clusterId = UUID.randomUUID();
+    private final UUID clusterId = InstanceAddresses.newClusterId();
     private final Shared shared;
     private final SharedLog log;
     private final String zone;

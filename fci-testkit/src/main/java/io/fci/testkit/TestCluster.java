@@ -1,6 +1,7 @@
 package io.fci.testkit;
 
 import io.fci.client.FciClient;
+import io.fci.client.resolver.FciChannels;
 import io.fci.core.command.Command;
 import io.fci.core.explain.Explain;
 import io.fci.core.state.Group;
@@ -10,6 +11,9 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
+import io.fci.v1.WatchProto;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +56,7 @@ public final class TestCluster implements AutoCloseable {
     private final Instances instances = new Instances();
     private final ResponseDropper dropper = new ResponseDropper();
     private final AtomicReference<Throwable> firstError = new AtomicReference<>();
+    private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final ScheduledExecutorService timers = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("fci-testkit-timers").factory());
@@ -124,6 +130,8 @@ public final class TestCluster implements AutoCloseable {
 
         /// Starts a new cluster, and returns when all its nodes are up.
         public TestCluster start() {
+            // In a cold JVM, this overlaps the loading of protobuf with that of the transport.
+            Thread.ofPlatform().daemon().name("fci-testkit-preload").start(WatchProto::getDescriptor);
             var cluster = new TestCluster(this);
             try {
                 cluster.open();
@@ -136,6 +144,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private void open() {
+        InstanceAddresses.add(members.clusterId(), instances);
         members.start();
         timers.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -165,6 +174,17 @@ public final class TestCluster implements AutoCloseable {
     public FciClient.Builder clientBuilder() {
         requireOpen();
         return FciClient.builder().endpoints(endpoints().toArray(String[]::new)).plaintext();
+    }
+
+    /// A plaintext channel that follows a [registered][#register(String, InstanceFactory)] service. It is closed with the
+    /// cluster. For code that builds its own channels, pass [#client] to [FciChannels#register].
+    ///
+    /// @param target `fci:///orders:9000` or `orders:9000`
+    public ManagedChannel channel(String target) {
+        var channel = FciChannels.newBuilder(client(), withoutPrefix("fci:///", target),
+                InsecureChannelCredentials.create()).build();
+        channels.add(channel);
+        return channel;
     }
 
     /// Runs your service in place of the group's only process, wherever the group is online. Call this before you
@@ -292,7 +312,7 @@ public final class TestCluster implements AutoCloseable {
         log.commit(new Command.ActOnResource(found.name(), name, Command.ActOnResource.Act.FAIL));
     }
 
-    /// Closes the instances, the nodes and [#client]. Further calls do nothing.
+    /// Closes the instances, the nodes, [#client] and the channels of [#channel]. Further calls do nothing.
     ///
     /// @throws IllegalStateException if closing an instance failed or timed out, now or earlier
     @Override
@@ -305,8 +325,10 @@ public final class TestCluster implements AutoCloseable {
 
     private void release() {
         timers.shutdownNow();
+        channels.forEach(ManagedChannel::shutdownNow);
         members.stop();
         client.close();
+        InstanceAddresses.remove(members.clusterId());
         SimulatedLease.delete(directory);
     }
 
