@@ -89,6 +89,17 @@ final class Attempt<Q, A> {
         }
     }
 
+    private Status explainCancellation(Status status) {
+        if (connectTimedOut) {
+            return Status.UNAVAILABLE.withDescription("connection timed out after "
+                    + Failure.describe(session.channels().transport().connectTimeout()));
+        }
+        // A node that stops abruptly resets its streams. A local cancellation has a cause or a cancelled context.
+        return status.getCause() == null && !context.isCancelled()
+                ? Status.UNAVAILABLE.withDescription("the node cancelled the call (" + status.getDescription() + ")")
+                : status;
+    }
+
     private void close(Outcome outcome) {
         if (closed.compareAndSet(false, true)) {
             if (connectTimer != null) {
@@ -110,10 +121,7 @@ final class Attempt<Q, A> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            var reported = connectTimedOut && status.getCode() == Status.Code.CANCELLED
-                    ? Status.UNAVAILABLE.withDescription("connection timed out after "
-                            + Failure.describe(session.channels().transport().connectTimeout()))
-                    : status;
+            var reported = status.getCode() == Status.Code.CANCELLED ? explainCancellation(status) : status;
             close(new Outcome(
                     reported.isOk() ? Optional.empty() : Optional.of(Failure.of(reported.asRuntimeException(trailers))),
                     sent.yes()));

@@ -63,7 +63,8 @@ class CallsTest {
     }
 
     private static FciClient client(Duration budget, Duration attempt, String... endpoints) {
-        return FciClient.builder().endpoints(endpoints).plaintext().budget(budget).attempt(attempt).build();
+        return FciClient.builder().endpoints(endpoints).plaintext().budget(budget).attempt(attempt)
+                .connectTimeout(budget).build();
     }
 
     /// What follows from answers. An attempt that is begun with a millisecond of the budget left, or while this machine

@@ -69,7 +69,7 @@ class InstancesTest {
 
     private Ownership check(Duration attempt) {
         try (var client = FciClient.builder().endpoints(one.endpoint(), two.endpoint()).plaintext()
-                .budget(Duration.ofSeconds(10)).attempt(attempt).build()) {
+                .budget(Duration.ofSeconds(10)).attempt(attempt).connectTimeout(attempt).build()) {
             return client.instances().checkOwnership("orders", 7);
         }
     }

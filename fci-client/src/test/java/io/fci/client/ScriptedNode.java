@@ -6,15 +6,21 @@ import io.fci.v1.CheckOwnershipRequest;
 import io.fci.v1.CheckOwnershipResponse;
 import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.CreateGroupResponse;
+import io.fci.v1.DeleteGroupRequest;
+import io.fci.v1.DeleteGroupResponse;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.GroupServiceGrpc;
 import io.fci.v1.InstanceServiceGrpc;
+import io.fci.v1.ListGroupsRequest;
+import io.fci.v1.ListGroupsResponse;
 import io.fci.v1.OutputServiceGrpc;
 import io.fci.v1.ReadOutputRequest;
 import io.fci.v1.ReadOutputResponse;
 import io.fci.v1.ResponseHeader;
+import io.fci.v1.UpdateGroupRequest;
+import io.fci.v1.UpdateGroupResponse;
 import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
 import io.fci.v1.WatchServiceGrpc;
@@ -42,6 +48,8 @@ final class ScriptedNode implements AutoCloseable {
 
     final List<CreateGroupRequest> created = new CopyOnWriteArrayList<>();
     final List<GetGroupRequest> asked = new CopyOnWriteArrayList<>();
+    final List<UpdateGroupRequest> updated = new CopyOnWriteArrayList<>();
+    final List<ListGroupsRequest> listed = new CopyOnWriteArrayList<>();
     final List<WatchRequest> watched = new CopyOnWriteArrayList<>();
     final List<ReadOutputRequest> read = new CopyOnWriteArrayList<>();
     final List<Metadata> headers = new CopyOnWriteArrayList<>();
@@ -51,15 +59,36 @@ final class ScriptedNode implements AutoCloseable {
     private final Queue<Consumer<StreamObserver<WatchResponse>>> watches = new ArrayDeque<>();
     private final Queue<Consumer<StreamObserver<ReadOutputResponse>>> outputs = new ArrayDeque<>();
     private final Queue<Consumer<StreamObserver<CheckOwnershipResponse>>> checks = new ArrayDeque<>();
+    private final Queue<Consumer<StreamObserver<UpdateGroupResponse>>> updates = new ArrayDeque<>();
+    private final Queue<Consumer<StreamObserver<ListGroupsResponse>>> lists = new ArrayDeque<>();
+    private final Queue<Consumer<StreamObserver<DeleteGroupResponse>>> deletes = new ArrayDeque<>();
     private final Server server;
 
     ScriptedNode() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .maxConcurrentCallsPerConnection(100)
                 .addService(new GroupServiceGrpc.GroupServiceImplBase() {
                     @Override
                     public void createGroup(CreateGroupRequest request, StreamObserver<CreateGroupResponse> caller) {
                         created.add(request);
                         next(creates).accept(caller);
+                    }
+
+                    @Override
+                    public void updateGroup(UpdateGroupRequest request, StreamObserver<UpdateGroupResponse> caller) {
+                        updated.add(request);
+                        next(updates).accept(caller);
+                    }
+
+                    @Override
+                    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
+                        listed.add(request);
+                        next(lists).accept(caller);
+                    }
+
+                    @Override
+                    public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
+                        next(deletes).accept(caller);
                     }
 
                     @Override
@@ -112,6 +141,21 @@ final class ScriptedNode implements AutoCloseable {
 
     ScriptedNode onGet(Consumer<StreamObserver<GetGroupResponse>> what) {
         gets.add(what);
+        return this;
+    }
+
+    ScriptedNode onUpdate(Consumer<StreamObserver<UpdateGroupResponse>> what) {
+        updates.add(what);
+        return this;
+    }
+
+    ScriptedNode onList(Consumer<StreamObserver<ListGroupsResponse>> what) {
+        lists.add(what);
+        return this;
+    }
+
+    ScriptedNode onDelete(Consumer<StreamObserver<DeleteGroupResponse>> what) {
+        deletes.add(what);
         return this;
     }
 

@@ -1,0 +1,140 @@
+package io.fci.client;
+
+import static io.fci.client.ScriptedNode.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fci.v1.GetGroupRequest;
+import io.fci.v1.GetGroupResponse;
+import io.fci.v1.GroupServiceGrpc;
+import io.grpc.CallCredentials;
+import io.grpc.Metadata;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("thorough")
+class ConnectingTest extends TwoNodes {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    @TempDir
+    private Path directory;
+
+    private static Metadata token(String value) {
+        var headers = new Metadata();
+        headers.put(TOKEN, value);
+        return headers;
+    }
+
+    @Test
+    void credentialsAndInterceptorsApplyToCallsAndStreamsAsTheyWereAtBuildTime() {
+        one.onGet(answer(GOT)).onWatch(snapshot(5));
+        var builder = builder().intercept(MetadataUtils.newAttachHeadersInterceptor(token("interceptor")))
+                .callCredentials(new CallCredentials() {
+                    @Override
+                    public void applyRequestMetadata(RequestInfo info, Executor executor, MetadataApplier applier) {
+                        applier.apply(token("credentials"));
+                    }
+                });
+        try (var built = builder.build()) {
+            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(token("late"))).endpoints(two.endpoint());
+            built.groups().get("orders");
+            assertThat(built.watch(ALL).hasNext()).isTrue();
+        }
+        assertThat(one.headers).hasSize(2).allSatisfy(
+                headers -> assertThat(headers.getAll(TOKEN)).containsExactlyInAnyOrder("interceptor", "credentials"));
+    }
+
+    @Test
+    void anEndpointThatNeverCompletesTheHandshakeIsSkippedAndNothingWasSent() throws IOException {
+        one.onGet(answer(GOT));
+        try (var mute = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            var endpoint = "127.0.0.1:" + mute.getLocalPort();
+            var builder = builder().connectTimeout(Duration.ofMillis(200));
+            try (var both = builder.endpoints(endpoint, one.endpoint()).build();
+                    var alone = builder.endpoints(endpoint).budget(Duration.ofMillis(400)).build()) {
+                assertThat(both.groups().get("orders")).isEqualTo(ORDERS);
+                assertThatThrownBy(() -> alone.groups().create(ORDERS)).isInstanceOf(NotDoneException.class);
+            }
+        }
+    }
+
+    @Test
+    void theEnvironmentMustChoosePlaintextExplicitly() {
+        one.onGet(answer(GOT));
+        var endpoints = " " + one.endpoint() + " ,";
+        try (var built = FciClient.builder()
+                .fromEnvironment(Map.of("FCI_ENDPOINTS", endpoints, "FCI_PLAINTEXT", "true"))
+                .budget(LONG).build()) {
+            assertThat(built.groups().get("orders")).isEqualTo(ORDERS);
+        }
+        Map.of(Map.of("FCI_ENDPOINTS", endpoints), "not neither", Map.of("FCI_PLAINTEXT", "yes"), "true or false",
+                Map.of("FCI_ENDPOINTS", "a:b"), "FCI_ENDPOINTS: ",
+                Map.of("FCI_PLAINTEXT", "true", "FCI_TLS_DIR", "/tls"), "not both",
+                Map.of("FCI_ENDPOINTS", endpoints, "FCI_TLS_DIR", directory.toString()), "No such file")
+                .forEach((environment, message) -> assertThatThrownBy(
+                        () -> FciClient.builder().fromEnvironment(environment).build())
+                        .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"genrsa -traditional", "ecparam -name secp521r1 -genkey", "genpkey -algorithm ed25519"})
+    void mutualTlsWorksWithEachKeyFormatAndChecksTheHostName(String keyCommand)
+            throws IOException, InterruptedException {
+        openssl(keyCommand + " -out client.key");
+        openssl("req -x509 -subj /CN=alice -key client.key -out client.pem");
+        openssl("req -x509 -subj /CN=n1 -addext subjectAltName=IP:127.0.0.1 -nodes -newkey ec"
+                + " -pkeyopt ec_paramgen_curve:P-256 -keyout node.key -out ca.pem");
+        var credentials = TlsServerCredentials.newBuilder()
+                .keyManager(directory.resolve("ca.pem").toFile(), directory.resolve("node.key").toFile())
+                .trustManager(directory.resolve("client.pem").toFile())
+                .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE).build();
+        var server = NettyServerBuilder
+                .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
+                .addService(new GroupServiceGrpc.GroupServiceImplBase() {
+                    @Override
+                    public void getGroup(GetGroupRequest request, StreamObserver<GetGroupResponse> caller) {
+                        answer(GOT).accept(caller);
+                    }
+                }).build().start();
+        var rejection = new CompletableFuture<FciException>();
+        var builder = FciClient.builder().endpoints("127.0.0.1:" + server.getPort()).tls(Tls.fromDirectory(directory))
+                .budget(Duration.ofSeconds(30)).attempt(LONG).connectTimeout(LONG);
+        try (var trusting = builder.build();
+                var misnamed = builder.configureChannels(channel -> channel.overrideAuthority("other.test"))
+                        .build();
+                var cache = misnamed.cache(ALL, new CacheListener() {
+                    @Override
+                    public void onStale(FciException cause) {
+                        rejection.complete(cause);
+                    }
+                })) {
+            assertThat(trusting.groups().get("orders")).isEqualTo(ORDERS);
+            assertThat(rejection.join()).hasMessageContaining("other.test");
+            assertThat(cache.isCurrent()).isFalse();
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    private void openssl(String arguments) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(("openssl " + arguments).split(" ", -1)).directory(directory.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        assertThat(process.waitFor()).as(arguments).isZero();
+    }
+}
