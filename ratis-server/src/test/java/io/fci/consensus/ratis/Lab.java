@@ -12,7 +12,6 @@ import io.fci.guard.protocol.Profile;
 import io.fci.time.SystemClock;
 import io.fci.transport.tls.Credentials;
 import io.fci.transport.tls.Unusable;
-import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +71,15 @@ public final class Lab implements AutoCloseable {
     private Optional<Wires> wires = Optional.empty();
     private Profile profile = Profile.LAN;
 
-    private record Running(RaftJournal journal, Server api, Optional<Credentials> credentials) {}
+    private Api api = this::serve;
+
+    /// What listens on a node's API port. It must include the journal's forward service.
+    public interface Api {
+        /// @return stops it
+        Runnable serve(NodeConfig config, Optional<Credentials> credentials, RaftJournal journal);
+    }
+
+    private record Running(RaftJournal journal, Runnable stopApi, Optional<Credentials> credentials) {}
 
     public Lab(Path data, int snapshotEvery, Applicator rules, Map<NodeName, NodeConfig.Tls> tls) {
         this(NAMES, data, snapshotEvery, rules, tls);
@@ -103,15 +110,27 @@ public final class Lab implements AutoCloseable {
 
     /// With a network between them that can be cut.
     static Lab wired(Path data) throws CannotStart {
-        var lab = new Lab(data, 20_000, Cluster::apply, Map.of());
-        lab.wires = Optional.of(new Wires(addresses(NAMES), lab.ports));
-        // What happens here must come of the cut, and not of a machine that is busy for a moment.
-        lab.profile = Profile.RELAXED;
+        var lab = wiredAndStopped(data, 20_000);
         lab.startAll();
         return lab;
     }
 
-    Wires wires() {
+    /// Like [#wired(Path)], with the caller's API server. The caller starts the nodes.
+    public static Lab wiredAndStopped(Path data, int snapshotEvery, Api api) {
+        var lab = wiredAndStopped(data, snapshotEvery);
+        lab.api = api;
+        return lab;
+    }
+
+    private static Lab wiredAndStopped(Path data, int snapshotEvery) {
+        var lab = new Lab(data, snapshotEvery, Cluster::apply, Map.of());
+        lab.wires = Optional.of(new Wires(addresses(NAMES), lab.ports));
+        // What happens here must come of the cut, and not of a machine that is busy for a moment.
+        lab.profile = Profile.RELAXED;
+        return lab;
+    }
+
+    public Wires wires() {
         return wires.orElseThrow();
     }
 
@@ -167,15 +186,15 @@ public final class Lab implements AutoCloseable {
                 count.incrementAndGet();
             }
         });
-        running.put(name, new Running(journal, serve(config, credentials, journal), credentials));
+        running.put(name, new Running(journal, api.serve(config, credentials, journal), credentials));
         journal.start();
     }
 
-    private Server serve(NodeConfig config, Optional<Credentials> credentials, RaftJournal journal) {
+    private Runnable serve(NodeConfig config, Optional<Credentials> credentials, RaftJournal journal) {
         try {
             var builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.address(), ports.api()));
             credentials.map(Credentials::server).ifPresent(builder::sslContext);
-            return builder.addService(journal.forwardService()).build().start();
+            return builder.addService(journal.forwardService()).build().start()::shutdownNow;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -254,7 +273,7 @@ public final class Lab implements AutoCloseable {
     /// What a crash looks like to the others.
     public void kill(NodeName name) {
         var node = running.remove(name);
-        node.api().shutdownNow();
+        node.stopApi().run();
         node.journal().close();
     }
 
@@ -287,7 +306,7 @@ public final class Lab implements AutoCloseable {
         var nodes = List.copyOf(running.values());
         running.clear();
         nodes.parallelStream().forEach(node -> {
-            node.api().shutdownNow();
+            node.stopApi().run();
             node.journal().close();
         });
     }

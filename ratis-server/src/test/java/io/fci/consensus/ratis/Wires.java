@@ -12,19 +12,24 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The network between the nodes of a [Lab]: each goes to each other one through an address of its own, 127.0.2.x.
 ///
 /// A cut swallows what is sent and closes nothing, as lost packets do. A connection that met one stays dumb when the wire is
 /// mended: so it is for as long as TCP waits before it repeats what was lost, which after a long cut is minutes.
-final class Wires implements AutoCloseable {
+public final class Wires implements AutoCloseable {
     private final SortedMap<NodeName, InetAddress> real = new TreeMap<>();
     private final List<Wire> wires = new ArrayList<>();
-    private final List<Closeable> open = new CopyOnWriteArrayList<>();
+    private final List<Closeable> listeners = new ArrayList<>();
+    private final Set<NodeName> down = ConcurrentHashMap.newKeySet();
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     Wires(SortedMap<NodeName, InetAddress> nodes, NodeConfig.Ports ports) {
         real.putAll(nodes);
@@ -51,7 +56,7 @@ final class Wires implements AutoCloseable {
         return seen;
     }
 
-    void cut(NodeName node) {
+    public void cut(NodeName node) {
         of(node).forEach(wire -> wire.cut = true);
     }
 
@@ -60,8 +65,24 @@ final class Wires implements AutoCloseable {
         of(node).forEach(wire -> wire.nanosPerByte = 1_000_000_000L / bytesPerSecond);
     }
 
-    void mend(NodeName node) {
+    public void mend(NodeName node) {
         of(node).forEach(wire -> wire.cut = false);
+    }
+
+    /// Delays all traffic to and from the node until `release` opens. Unlike a cut, this loses nothing.
+    public void hold(NodeName node, CountDownLatch release) {
+        of(node).forEach(wire -> wire.release = release);
+    }
+
+    /// Closes all connections to and from the node and refuses new ones, as happens when its process dies.
+    public void disconnect(NodeName node) {
+        down.add(node);
+        of(node).forEach(wire -> closeAll(wire.sockets));
+    }
+
+    /// Ends [#disconnect].
+    public void reconnect(NodeName node) {
+        down.remove(node);
     }
 
     /// How many connections the one has made to the Raft port of the other, also those that are over.
@@ -89,6 +110,12 @@ final class Wires implements AutoCloseable {
 
     @Override
     public void close() {
+        closeAll(listeners);
+        real.keySet().forEach(this::disconnect);
+        closed.countDown();
+    }
+
+    private static void closeAll(Iterable<? extends Closeable> open) {
         for (var each : open) {
             try {
                 each.close();
@@ -105,6 +132,8 @@ final class Wires implements AutoCloseable {
         private volatile boolean cut;
         private volatile boolean met;
         private volatile long nanosPerByte;
+        private volatile CountDownLatch release = new CountDownLatch(0);
+        private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
         /// Of each connection to the Raft port, in their order.
         private final List<AtomicBoolean> silent = new CopyOnWriteArrayList<>();
 
@@ -118,7 +147,7 @@ final class Wires implements AutoCloseable {
             var listening = new ServerSocket();
             listening.setReuseAddress(true);
             listening.bind(new InetSocketAddress(address, port));
-            open.add(listening);
+            listeners.add(listening);
             Thread.ofVirtual().start(() -> {
                 try {
                     while (true) {
@@ -133,14 +162,21 @@ final class Wires implements AutoCloseable {
         }
 
         private void connect(Socket near, int port, AtomicBoolean silenced) throws IOException {
-            open.add(near);
+            sockets.removeIf(Socket::isClosed);
+            sockets.add(near);
+            if (down.contains(from) || down.contains(to)) {
+                near.close();
+                return;
+            }
             if (cut) {
                 met = true;
                 return;
             }
             try {
                 var far = new Socket(real.get(to), port);
-                open.add(far);
+                sockets.add(far);
+                near.setTcpNoDelay(true);
+                far.setTcpNoDelay(true);
                 Thread.ofVirtual().start(() -> carry(near, far, silenced));
                 Thread.ofVirtual().start(() -> carry(far, near, silenced));
             } catch (IOException e) {
@@ -154,9 +190,11 @@ final class Wires implements AutoCloseable {
             try (source; sink) {
                 int length;
                 while ((length = source.getInputStream().read(bytes)) >= 0) {
+                    release.await();
                     met |= cut;
                     if (cut || silenced.get()) {
-                        Thread.sleep(Long.MAX_VALUE);
+                        closed.await();
+                        return;
                     }
                     if (nanosPerByte > 0) {
                         Thread.sleep(Duration.ofNanos(nanosPerByte * length));
