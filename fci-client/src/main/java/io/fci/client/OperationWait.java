@@ -54,7 +54,7 @@ final class OperationWait {
                     ended.complete(null);
                 } else if (timedOut) {
                     throw new WaitTimedOutException(handle.name() + " did not finish within "
-                            + Runner.nanos(timeout) / 1_000_000 / 1_000.0 + " s; it is still running"
+                            + timeout.toMillis() / 1_000.0 + " s; it is still running"
                             + watch.trouble().map(trouble -> " (" + trouble.getMessage() + ")").orElse(""),
                             handle.operation());
                 } else if (event.isEmpty()) {
