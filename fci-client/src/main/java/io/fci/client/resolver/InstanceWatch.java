@@ -3,6 +3,7 @@ package io.fci.client.resolver;
 import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import io.fci.client.LimitException;
+import io.fci.client.UnavailableException;
 import io.fci.client.Watch;
 import io.fci.client.WatchEvent;
 import io.fci.client.resolver.Location.Availability;
@@ -64,8 +65,11 @@ final class InstanceWatch implements Runnable {
     @Override
     public void run() {
         try {
-            while (!Thread.currentThread().isInterrupted()) {
+            while (!Thread.currentThread().isInterrupted() && !isClientClosed()) {
                 followOrPause();
+            }
+            if (isClientClosed()) {
+                publish(Location.CLIENT_CLOSED);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -76,6 +80,10 @@ final class InstanceWatch implements Runnable {
         }
     }
 
+    private boolean isClientClosed() {
+        return client != null && client.isClosed();
+    }
+
     private void followOrPause() throws InterruptedException {
         try {
             if (client == null) {
@@ -83,12 +91,13 @@ final class InstanceWatch implements Runnable {
             }
             follow();
         } catch (RuntimeException | UnknownHostException e) {
-            if (Thread.currentThread().isInterrupted()) {
+            if (Thread.currentThread().isInterrupted() || isClientClosed()) {
                 return;
             }
             LOG.log(failing ? Level.FINE : Level.WARNING, "Cannot watch {0}, retrying: {1}", new Object[]{name, e});
             failing = true;
-            boolean mayPass = e instanceof LimitException || e instanceof UnknownHostException;
+            boolean mayPass = e instanceof UnavailableException || e instanceof LimitException
+                    || e instanceof UnknownHostException;
             publish(reported.isKnown()
                     ? reported.outdated()
                     : Location.unknown(mayPass ? Availability.DOWN : Availability.INVALID,
@@ -102,7 +111,7 @@ final class InstanceWatch implements Runnable {
         try (var watch = client.watch(request())) {
             boolean synced = false;
             boolean inSnapshot = false;
-            while (!Thread.currentThread().isInterrupted()) {
+            while (!client.isClosed() && !Thread.currentThread().isInterrupted()) {
                 var event = watch.next(TROUBLE_POLL).orElse(null);
                 if (event == null) {
                     publishHealth(watch, synced);
@@ -124,7 +133,7 @@ final class InstanceWatch implements Runnable {
                         acceptAbsence(event.revision());
                     }
                 }
-                if (synced && !update()) {
+                if (synced && !update(watch)) {
                     return;
                 }
             }
@@ -166,7 +175,7 @@ final class InstanceWatch implements Runnable {
     }
 
     /// Returns false if the watch must be opened again with other names.
-    private boolean update() throws UnknownHostException {
+    private boolean update(Watch watch) throws UnknownHostException {
         if (group == null) {
             report(Location.absent(revision, "it does not exist in the cluster"));
             return true;
@@ -175,6 +184,10 @@ final class InstanceWatch implements Runnable {
         boolean covered = !GroupLocator.usesNodeAddress(group) || coverNodes(status);
         if (covered || nodeAddresses.containsKey(status.getOwner())) {
             report(GroupLocator.locate(revision, group, nodeAddresses, reported.addresses()));
+        }
+        if (status.getState() == GroupStatus.State.STATE_ONLINE) {
+            // A crashed owner cannot report its own loss. The watch moves only now, so that it delays no failover.
+            watch.avoidNode(status.getOwner());
         }
         return covered;
     }
@@ -205,13 +218,7 @@ final class InstanceWatch implements Runnable {
     }
 
     private void report(Location location) {
-        if (clusterId.isEmpty() && group != null) {
-            clusterId = client.groups().read(GetGroupRequest.newBuilder().setName(name)
-                    .setRead(io.fci.v1.ReadOptions.newBuilder()
-                            .setConsistency(io.fci.v1.ReadOptions.Consistency.CONSISTENCY_LOCAL)
-                            .setMinRevision(revision))
-                    .build()).getHeader().getClusterId();
-        }
+        clusterId = client.clusterId().orElse("");
         reported = location;
         publishIfChanged(location);
     }
