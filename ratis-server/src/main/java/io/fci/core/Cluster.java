@@ -122,12 +122,13 @@ public final class Cluster {
                 return new Outcome.Refused(refusal.get());
             }
             var before = turn.state();
-            run(turn, proposal.command());
-            ProbeRules.settle(before, turn, proposal.command());
+            var command = RequestRules.rebased(before, proposal.command());
+            run(turn, command);
+            ProbeRules.settle(before, turn, command);
             WaitingGroups.settle(turn);
             DrainRules.settle(turn);
-            QuotaRules.enforce(before, turn, proposal.command());
-            return accepted(before, turn, proposal.command());
+            QuotaRules.enforce(before, turn, command);
+            return accepted(before, turn, command);
         } catch (Refused refused) {
             return new Outcome.Refused(refused.refusal(turn.state(), Wording::of));
         }

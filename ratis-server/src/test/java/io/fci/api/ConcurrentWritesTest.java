@@ -10,17 +10,22 @@ import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.GroupServiceGrpc;
 import io.fci.v1.UpdateGroupResponse;
 import io.grpc.StatusRuntimeException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Etags, uids and merges when somebody else writes the same group.
+@Tag("thorough")
 class ConcurrentWritesTest {
     private static TextCalls cluster(int level) throws StartFailed {
         return new TextCalls(TextCalls.cluster(level, TestNode.birth()));
@@ -125,18 +130,57 @@ class ConcurrentWritesTest {
     void maskedUpdatesWithoutAnEtagAllSucceed(int level) throws StartFailed {
         try (var api = cluster(level); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             api.createOffline("g");
-            // One certain conflict on the local state, and one after the barrier.
-            api.node.journal.beforeNextProposal(() -> {
-                api.label("g", "w0", "a");
-                api.node.journal.beforeNextProposal(() -> api.label("g", "w0", "b"));
-            });
-            api.label("g", "w1", "a");
-            assertThat(api.get("g").getLabelsMap()).isEqualTo(Map.of("w0", "b", "w1", "a"));
-
             IntStream.range(0, 4).mapToObj(writer -> CompletableFuture.runAsync(
                     () -> IntStream.range(0, 10).forEach(i -> api.label("g", "w" + writer, "" + i)), threads))
                     .toList().forEach(CompletableFuture::join);
             assertThat(api.get("g").getLabelsMap()).isEqualTo(Map.of("w0", "9", "w1", "9", "w2", "9", "w3", "9"));
+        }
+    }
+
+    /// Each path is written once while all the others are written concurrently.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aMaskedUpdateKeepsEveryConcurrentChangeOfAnotherField(int level) throws StartFailed {
+        var group = "labels {key: 'a' value: '1'} spec {description: 'text' priority: 7 safety {takeover: TAKEOVER_MANUAL}"
+                + " placement {possible_nodes: ['n1', 'n2'] preferred_nodes: 'n2' anti_affinity_keys: 'db'}"
+                + " failover {max_failovers: 5} failback {mode: MODE_IMMEDIATE}"
+                + " resources {id: 'p' process {command: '/bin/cat'}}}";
+        var paths = List.of("labels.a", "labels.gone", "spec.description", "spec.priority", "spec.safety",
+                "spec.placement.possible_nodes", "spec.placement.preferred_nodes", "spec.placement.anti_affinity_keys",
+                "spec.failover", "spec.failback", "spec.resources");
+        try (var api = cluster(level)) {
+            BiConsumer<String, List<String>> update = (name, mask) -> api.call("UpdateGroup", "group {name: '" + name
+                    + "' " + group + "} update_mask {paths: ['" + String.join("', '", mask) + "']}");
+            api.createOffline("expected");
+            update.accept("expected", paths);
+            var expected = api.get("expected");
+            for (var path : paths) {
+                var name = "g" + paths.indexOf(path);
+                api.createOffline(name);
+                api.label(name, "gone", "soon");
+                api.node.journal.beforeNextProposal(
+                        () -> update.accept(name, paths.stream().filter(other -> !other.equals(path)).toList()));
+                int proposed = api.node.journal.proposed().size();
+                update.accept(name, List.of(path));
+                assertThat(api.get(name).getSpec()).as(path).isEqualTo(expected.getSpec());
+                assertThat(api.get(name).getLabelsMap()).as(path).isEqualTo(expected.getLabelsMap());
+                boolean mergedAgain = level < 3 || path.endsWith("anti_affinity_keys");
+                assertThat(api.node.journal.proposed()).as(path).hasSize(proposed + (mergedAgain ? 3 : 2));
+            }
+        }
+    }
+
+    @Test
+    void concurrentUpdatesCannotExceedTheLimitOnLabels() throws StartFailed {
+        try (var api = cluster(3)) {
+            api.createOffline("g");
+            api.call("UpdateGroup", IntStream.range(0, 63).mapToObj(i -> "labels {key: 'k" + i + "'}")
+                    .collect(Collectors.joining(" ", "group {name: 'g' ", "}")));
+            api.node.journal.beforeNextProposal(() -> api.label("g", "theirs", ""));
+            assertThat(TestNode
+                    .reason(catchThrowableOfType(StatusRuntimeException.class, () -> api.label("g", "mine", ""))))
+                    .isEqualTo("INVALID_FIELD");
+            assertThat(api.get("g").getLabelsCount()).isEqualTo(64);
         }
     }
 

@@ -6,6 +6,7 @@ import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
+import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
@@ -128,7 +129,9 @@ public final class CoreRandom {
                     1 + random.nextInt(100), flag());
             case 20 -> new Command.ResumeNode(nodeName(), of(Command.ResumeNode.Back.values()));
             case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()), lacks());
-            case 3 -> new Command.UpdateGroup(groupName(), spec(), labels(), maybeNatural(), flag(), flag(), lacks());
+            case 3 -> new Command.UpdateGroup(groupName(), spec(), labels(), maybeNatural(), flag(), flag(), lacks(),
+                    maybe(() -> new UpdateMask(new TreeSet<>(some(() -> of(UpdateMask.Part.values()))),
+                            new TreeSet<>(some(this::text)))));
             case 4 -> new Command.DeleteGroup(groupName(), maybeNatural(), flag());
             case 5 -> new Command.BringOnline(groupName(), maybe(this::nodeName), maybeNatural());
             case 6 -> new Command.TakeOffline(groupName(), maybeNatural());

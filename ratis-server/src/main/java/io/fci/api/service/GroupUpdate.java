@@ -15,6 +15,7 @@ import io.fci.core.Cluster;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -35,7 +36,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// One UpdateGroup call. Its command carries the whole merged group and the version that it was merged into, so the log
-/// refuses it after a concurrent change instead of undoing that change. Without an etag the call then merges again.
+/// refuses it after a concurrent change instead of undoing that change. Without an etag, the state machine merges the
+/// masked parts itself where it can, and otherwise this call merges again.
 final class GroupUpdate {
     private static final Duration MAX_MERGE_TIME = Duration.ofSeconds(20);
     private static final int MAX_BACKOFF_MILLIS = 50;
@@ -101,17 +103,14 @@ final class GroupUpdate {
         }
     }
 
-    /// The group for the response. If a later write has overtaken it, this call still knows what it stored.
+    /// The group for the response. If a later write has overtaken it, this call still knows what it merged.
     io.fci.v1.Group written(Done done) {
         var group = Written.group(done, name);
         if (group.hasSpec() || base == null || !(done.command().orElse(null) instanceof Command.UpdateGroup command)) {
             return group;
         }
-        boolean changed = !command.spec().equals(base.spec()) || !command.labels().equals(base.labels());
-        return group.getMeta().getGeneration() == base.versions().generation() + (changed ? 1 : 0)
-                ? group.toBuilder().setSpec(SpecWriter.write(command.spec(), base.desired()))
-                        .putAllLabels(command.labels()).build()
-                : group;
+        return group.toBuilder().setSpec(SpecWriter.write(command.spec(), base.desired()))
+                .putAllLabels(command.labels()).build();
     }
 
     private Optional<Refusal> mismatch(Etag seen, State state) {
@@ -121,7 +120,9 @@ final class GroupUpdate {
     private Done submit(Attempt attempt, Etag seen, State state) {
         var stored = GroupCalls.find(state, name);
         base = stored;
-        var command = command(seen, stored);
+        var command = command(seen, stored).withMask(seen.generation().isEmpty() && Feature.MASKED_UPDATES.isIn(state)
+                ? GroupMerge.mask(request)
+                : Optional.empty());
         var target = Optional.of(new Proposal.Target(name, Optional.of(stored.uid())));
         return limits.admit(state, name, Footprint.of(command.spec(), command.labels()),
                 () -> attempt.submit(command.withLacks(check(state, stored, command.spec())), target));

@@ -5,10 +5,12 @@ import static io.fci.consensus.codec.SpecCodec.NODE;
 import static io.fci.consensus.codec.SpecCodec.RESOURCE;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.UpdateMask;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceName;
 import io.fci.proto.journal.EntryProto;
+import java.util.TreeSet;
 
 /// Commands about groups and their resources, as entries hold them.
 final class GroupCommandCodec {
@@ -41,6 +43,8 @@ final class GroupCommandCodec {
                 .setDefer(update.defer())
                 .addAllLacks(LackCodec.encode(update.lacks()));
         update.generation().ifPresent(out::setGeneration);
+        update.mask().ifPresent(mask -> out.getMaskBuilder()
+                .addAllParts(mask.parts().stream().map(UpdateMask.Part::name).toList()).addAllLabels(mask.labels()));
         return out.build();
     }
 
@@ -50,7 +54,14 @@ final class GroupCommandCodec {
                 at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
                 SpecCodec.labels("labels", in.getLabelsList(), at),
                 at.natural("generation", in.hasGeneration(), in.getGeneration()), in.getAllowDisruption(),
-                in.getDefer(), LackCodec.byNode(in.getLacksList(), at));
+                in.getDefer(), LackCodec.byNode(in.getLacksList(), at),
+                at.optional("mask", in.hasMask(), in.getMask(), GroupCommandCodec::mask));
+    }
+
+    private static UpdateMask mask(EntryProto.UpdateGroup.Mask in, At at) {
+        at.known(in);
+        return new UpdateMask(new TreeSet<>(at.list("parts", in.getPartsList(), At.text(UpdateMask.Part::valueOf))),
+                new TreeSet<>(in.getLabelsList()));
     }
 
     static EntryProto.DeleteGroup encode(Command.DeleteGroup c) {

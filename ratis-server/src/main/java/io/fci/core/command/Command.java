@@ -78,8 +78,10 @@ public sealed interface Command {
     /// @param allowDisruption permits a change that restarts what is online
     /// @param defer what would restart something takes effect when it is started next
     /// @param lacks what nodes said beforehand that they lack of it
+    /// @param mask if present, another generation is no reason to refuse: these parts are written into the present group
     record UpdateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, OptionalLong generation,
-            boolean allowDisruption, boolean defer, SortedMap<NodeName, List<Lack>> lacks) implements Command {
+            boolean allowDisruption, boolean defer, SortedMap<NodeName, List<Lack>> lacks, Optional<UpdateMask> mask)
+            implements Command {
         public UpdateGroup {
             labels = Sorted.copyOf(labels);
             lacks = Sorted.copyOf(lacks);
@@ -87,16 +89,21 @@ public sealed interface Command {
 
         public UpdateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, OptionalLong generation,
                 boolean allowDisruption, boolean defer) {
-            this(group, spec, labels, generation, allowDisruption, defer, Sorted.empty());
+            this(group, spec, labels, generation, allowDisruption, defer, Sorted.empty(), Optional.empty());
         }
 
         public UpdateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
-            return new UpdateGroup(group, spec, labels, generation, allowDisruption, defer, found);
+            return new UpdateGroup(group, spec, labels, generation, allowDisruption, defer, found, mask);
+        }
+
+        public UpdateGroup withMask(Optional<UpdateMask> next) {
+            return new UpdateGroup(group, spec, labels, generation, allowDisruption, defer, lacks, next);
         }
 
         @Override
         public Optional<Feature> needs() {
-            return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+            return mask.map(_ -> Feature.MASKED_UPDATES).or(spec::needs)
+                    .or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
         }
     }
 

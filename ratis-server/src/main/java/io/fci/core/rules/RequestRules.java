@@ -7,6 +7,7 @@ import io.fci.core.command.Refusal;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
+import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
@@ -15,8 +16,12 @@ import io.fci.core.state.State;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Rules for all client requests: retries, and the identity of the group that a request is for.
+/// Rules for all client requests: retries, the identity of the group that a request is for, and concurrent updates.
 public final class RequestRules {
+    /// These two are within the API's limits for one group. Beyond them the API must merge again and check the result.
+    private static final int MAX_REBASED_LABELS = 64;
+    private static final int MAX_REBASED_BYTES = 400_000;
+
     private RequestRules() {}
 
     /// The outcome of a request whose id is remembered: its first outcome, or a refusal if the content differs.
@@ -37,6 +42,21 @@ public final class RequestRules {
                         "the etag or uid is not that of the present group '"
                                 + group.name() + "', which may have been deleted and created again; read it again",
                         "expected", target.uid().orElse(""), "actual", group.uid()));
+    }
+
+    /// A masked update, merged into the present group. Any other command is returned unchanged, and so is an update that
+    /// cannot be merged here, which its generation then refuses.
+    public static Command rebased(State state, Command command) {
+        if (!(command instanceof Command.UpdateGroup c) || c.mask().isEmpty() || !c.lacks().isEmpty()) {
+            return command;
+        }
+        var mask = c.mask().get();
+        return state.group(c.group())
+                .map(group -> new Command.UpdateGroup(c.group(), mask.merge(group.spec(), c.spec()),
+                        mask.merge(group.labels(), c.labels()), OptionalLong.empty(), c.allowDisruption(), c.defer()))
+                .filter(merged -> merged.labels().size() <= MAX_REBASED_LABELS
+                        && Footprint.of(merged.spec(), merged.labels()).bytes() <= MAX_REBASED_BYTES)
+                .orElse(c);
     }
 
     /// For the commands whose response has more than the revision and the operation that they began.

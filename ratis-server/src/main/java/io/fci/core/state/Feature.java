@@ -76,7 +76,9 @@ public enum Feature {
     /// Outcomes and remembered requests have a [Receipt].
     RECEIPTS(3),
     /// A proposal may name the uid of its group, so that it cannot affect a later group of the same name.
-    UID_PRECONDITIONS(3);
+    UID_PRECONDITIONS(3),
+    /// An update may name the parts that it writes, and is then applied to a group that has changed since it was merged.
+    MASKED_UPDATES(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

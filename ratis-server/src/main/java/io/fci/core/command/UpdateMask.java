@@ -1,0 +1,38 @@
+package io.fci.core.command;
+
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Sorted;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// What an update writes. Everything else keeps the value that is stored when the update is applied.
+///
+/// @param labels keys that are set or removed
+public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
+    /// The names are stored in the log.
+    public enum Part {
+        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS
+    }
+
+    public UpdateMask {
+        parts = Sorted.copyOf(parts);
+        labels = Sorted.copyOf(labels);
+    }
+
+    public GroupSpec merge(GroupSpec stored, GroupSpec given) {
+        Function<Part, GroupSpec> source = part -> parts.contains(part) ? given : stored;
+        return new GroupSpec(source.apply(Part.POSSIBLE_NODES).possibleNodes(),
+                source.apply(Part.PREFERRED_NODES).preferredNodes(), source.apply(Part.FAILOVER).failover(),
+                source.apply(Part.RESOURCES).resources(), source.apply(Part.DESCRIPTION).description(),
+                source.apply(Part.TAKEOVER).takeover(), source.apply(Part.FAILBACK).failback(),
+                source.apply(Part.APART).apart(), source.apply(Part.PRIORITY).priority());
+    }
+
+    public SortedMap<String, String> merge(SortedMap<String, String> stored, SortedMap<String, String> given) {
+        var merged = new TreeMap<>(parts.contains(Part.LABELS) ? given : stored);
+        labels.forEach(key -> merged.compute(key, (_, _) -> given.get(key)));
+        return merged;
+    }
+}
