@@ -36,7 +36,7 @@ class ClientKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"genrsa -traditional", "genrsa", "ecparam -name prime256v1 -genkey",
-            "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256"})
+            "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256", "genpkey -algorithm ed25519"})
     void keysLoadAloneAndCombinedWithCrlf(String command) throws IOException, InterruptedException {
         generate(command);
         var both = Files.readString(directory.resolve("certificate")) + Files.readString(directory.resolve("key"));

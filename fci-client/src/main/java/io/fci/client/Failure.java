@@ -184,6 +184,10 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         while (cause.getCause() != null && cause.getCause() != cause) {
             cause = cause.getCause();
         }
+        if (String.valueOf(cause.getMessage()).contains("TLSV1_ALERT_CERTIFICATE_REQUIRED")) {
+            return "the node received no client certificate; use one that its CA signed, with an RSA or EC key, because"
+                    + " the native TLS library of this transport cannot use Ed25519 (" + cause.getMessage() + ")";
+        }
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }
 }

@@ -93,7 +93,8 @@ class ConnectingTest extends TwoNodes {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"genrsa -traditional", "ecparam -name secp521r1 -genkey", "genpkey -algorithm ed25519"})
+    @ValueSource(strings = {"genrsa -traditional", "ecparam -name secp521r1 -genkey",
+            "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256"})
     void mutualTlsWorksWithEachKeyFormatAndChecksTheHostName(String keyCommand)
             throws IOException, InterruptedException {
         openssl(keyCommand + " -out client.key");
