@@ -124,7 +124,8 @@ class ExamplesTest {
     @Test
     void theExampleInJavaCompiles(@TempDir Path directory) throws IOException {
         var file = Files.writeString(directory.resolve("Example.java"), "import io.fci.client.*; import java.time.*;\n"
-                + "class Example { void run() throws Exception {\n" + Manual.examples("api.md", "java").getFirst()
+                + "class Example { void run() throws Exception {\n"
+                + Manual.examples("java-client.md", "java").getFirst()
                 + "} }");
         var errors = new StringWriter();
         var compiler = ToolProvider.getSystemJavaCompiler();

@@ -143,6 +143,9 @@ public final class FakeCluster implements AutoCloseable {
     /// Whether what was started has ended at once.
     public volatile boolean shortLived;
 
+    /// Like a node of an earlier release.
+    volatile boolean ignoresSelectors;
+
     /// The answer to the next request is withheld, as if it came too late.
     public final AtomicBoolean withholdAnswer = new AtomicBoolean();
     private final Set<Message> changes = ConcurrentHashMap.newKeySet();
@@ -374,7 +377,8 @@ public final class FakeCluster implements AutoCloseable {
         @Override
         public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
             answer(request, local(request.getRead()), caller,
-                    ListGroupsResponse.newBuilder().setHeader(HEADER).addGroups(group()).build());
+                    ListGroupsResponse.newBuilder().setHeader(HEADER).addGroups(group())
+                            .setLabelSelector(ignoresSelectors ? "" : request.getLabelSelector()).build());
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.DescribeOcfAgentRequest;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.GroupSpec.DesiredState;
+import io.fci.v1.ListGroupsRequest;
 import io.fci.v1.MoveGroupRequest;
 import io.fci.v1.Operation;
 import io.fci.v1.ReadOutputRequest;
@@ -373,6 +374,29 @@ class FciTest {
         assertThat(out.toString()).startsWith("orders\nNODES  STATE").contains("12         move  orders  succeeded")
                 .contains("\n{\n  \"name\": \"orders\"").contains("{\n  \"groups\": [\n");
         assertThat(fci("get", "tapes")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"get groups -o table", "get groups -o json", "get groups -o name", "status"})
+    void aSelectorIsSentAndAnOldNodeThatIgnoresItIsAnError(String command) {
+        var arguments = (command + " -l team=orders").split(" ");
+        cluster.ignoresSelectors = true;
+        assertThat(fci(arguments)).isNotZero();
+        assertThat(out.toString()).isEmpty();
+        assertThat(err.toString()).contains("ignores label selectors");
+
+        cluster.ignoresSelectors = false;
+        assertThat(fci(arguments)).isZero();
+        assertThat(out.toString()).contains("orders");
+        assertThat(asked(ListGroupsRequest.class).getLabelSelector()).isEqualTo("team=orders");
+    }
+
+    @Test
+    void aSelectorIsRefusedWhereItWouldBeIgnored() {
+        assertThat(fci("get", "nodes", "-l", "a")).isEqualTo(2);
+        assertThat(fci("get", "group", "orders", "-l", "a")).isEqualTo(2);
+        assertThat(fci("status", "orders", "-l", "a")).isEqualTo(2);
+        assertThat(cluster.asked).isEmpty();
     }
 
     @Test

@@ -118,7 +118,10 @@ public final class CreateCommand implements Callable<Integer> {
 
     /// What is stored is known; where it runs by now is worth a look.
     private static Group latest(Groups groups, Groups.Committed committed) {
-        return committed.operation().isPresent() ? groups.get(committed.group().getName()) : committed.group();
+        // The response has no status if the group was changed again, as it may be when a request id is repeated.
+        return committed.operation().isPresent() || !committed.group().hasStatus()
+                ? groups.get(committed.group().getName())
+                : committed.group();
     }
 
     private void show(Group group) {

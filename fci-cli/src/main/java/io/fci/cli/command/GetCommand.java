@@ -2,6 +2,7 @@ package io.fci.cli.command;
 
 import com.google.protobuf.Message;
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.SelectorOption;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Json;
 import io.fci.cli.output.Output;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 /// `fci get`: objects as they are.
 @Command(name = "get", mixinStandardHelpOptions = true, description = "List groups, nodes or operations.", footer = {
         "  fci get groups",
+        "  fci get groups -l team=orders -o name",
         "  fci get node n1 -o json"})
 public final class GetCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -41,6 +43,9 @@ public final class GetCommand implements Callable<Integer> {
     @Parameters(index = "1..*", paramLabel = "NAME", description = "Objects to show. Default: all.")
     private List<String> names = List.of();
 
+    @Mixin
+    private SelectorOption selector = new SelectorOption();
+
     @Option(names = "--hide-secrets", description = "With -o json, hide values whose names look like secrets. Do not use this for a backup,"
             + " which needs them.")
     private boolean hideSecrets;
@@ -54,9 +59,10 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        selector.requireApplicable(kind.equals("group") || kind.equals("groups"), names);
         switch (kind) {
             case "group", "groups" -> {
-                var groups = read(c -> c.groups().list(), (c, name) -> c.groups().get(name));
+                var groups = read(c -> c.groups().list(selector.text()), (c, name) -> c.groups().get(name));
                 print("groups", groups, Group::getName, () -> groups(groups));
 
             }

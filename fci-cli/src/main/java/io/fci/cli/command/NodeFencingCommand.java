@@ -108,11 +108,13 @@ final class NodeFencingCommand implements Callable<Integer> {
                     .build());
             devices.sort(Comparator.comparingInt(FencingDevice::getLevel));
         }
-        return client.nodes().update(io.fci.v1.Node.newBuilder()
+        var written = client.nodes().update(io.fci.v1.Node.newBuilder()
                 .setName(stored.getName())
                 .setMeta(stored.getMeta())
                 .setSpec(NodeSpec.newBuilder().addAllFencingDevices(devices))
                 .build(), r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+        // The response has no devices if another write has replaced them already.
+        return written.hasSpec() ? written : client.nodes().get(node);
     }
 
     private void show(io.fci.v1.Node shown) {

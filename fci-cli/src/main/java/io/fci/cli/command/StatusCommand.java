@@ -1,6 +1,7 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.SelectorOption;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output;
 import io.fci.cli.output.Output.Format;
@@ -50,6 +51,9 @@ public final class StatusCommand implements Callable<Integer> {
     @Parameters(arity = "0..*", paramLabel = "GROUP", description = "Show only these groups, with their resources.")
     private List<String> names = List.of();
 
+    @Mixin
+    private SelectorOption selector = new SelectorOption();
+
     @Option(names = {"-w", "--watch"}, description = "Refresh on every change until interrupted.")
     private boolean watch;
 
@@ -62,6 +66,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        selector.requireApplicable(true, names);
         try (var client = connection.open(PATIENCE)) {
             return watch ? watch(client) : once(client).number();
         }
@@ -103,7 +108,9 @@ public final class StatusCommand implements Callable<Integer> {
     /// Only JSON shows the specifications, which can be far larger than the status.
     private List<Group> groups(FciClient client, ReadOptions read) {
         var groups = client.groups();
-        return (output.format() == Format.JSON ? groups.list(read) : groups.summaries(read)).getGroupsList();
+        return (output.format() == Format.JSON
+                ? groups.list(read, selector.text())
+                : groups.summaries(read, selector.text())).getGroupsList();
     }
 
     private static Group group(FciClient client, String name, ReadOptions read) {

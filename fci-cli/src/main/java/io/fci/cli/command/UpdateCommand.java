@@ -62,7 +62,8 @@ public final class UpdateCommand implements Callable<Integer> {
                     .setAllowDisruption(allowDisruption)
                     .setDefer(defer));
             committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
-            show(committed.operation().isPresent() && !options.dryRun()
+            // The response has no status if the group was changed again, as it may be when a request id is repeated.
+            show((committed.operation().isPresent() || !committed.group().hasStatus()) && !options.dryRun()
                     ? client.groups().get(committed.group().getName())
                     : committed.group());
         }
