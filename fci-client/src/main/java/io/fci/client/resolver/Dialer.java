@@ -11,8 +11,10 @@ import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Opens a gRPC connection as soon as one of several addresses accepts it. Runs in the channel's synchronization context.
@@ -50,6 +52,9 @@ final class Dialer {
     private final Listener listener;
     private final PortProbes probes = new PortProbes(this::fail);
     private final Deque<Subchannel> handshakes = new ArrayDeque<>();
+
+    /// Includes those that were given up, until gRPC has shut them down.
+    private final Set<Subchannel> subchannels = new HashSet<>();
 
     private List<EquivalentAddressGroup> addresses = List.of();
     private int firstAddress;
@@ -99,6 +104,13 @@ final class Dialer {
         failure = null;
     }
 
+    /// Also ends the listener's subchannels. gRPC delays the shutdown of a subchannel by five seconds, and with it the
+    /// termination of the channel, unless it is repeated now.
+    void shutdown() {
+        stop();
+        List.copyOf(subchannels).forEach(Subchannel::shutdown);
+    }
+
     /// Why there is no connection; empty while stopped.
     Optional<Status> failure() {
         return Optional.ofNullable(failure);
@@ -141,6 +153,7 @@ final class Dialer {
         probeAfter(HANDSHAKE_MILLIS << handshakes.size());
         var subchannel = helper
                 .createSubchannel(CreateSubchannelArgs.newBuilder().setAddresses(addresses.get(index)).build());
+        subchannels.add(subchannel);
         handshakes.add(subchannel);
         subchannel.start(state -> stateChanged(subchannel, address, state));
         subchannel.requestConnection();
@@ -150,6 +163,9 @@ final class Dialer {
         var state = info.getState();
         if (state == ConnectivityState.CONNECTING) {
             return;
+        }
+        if (state == ConnectivityState.SHUTDOWN) {
+            subchannels.remove(subchannel);
         }
         if (!handshakes.remove(subchannel)) {
             if (state != ConnectivityState.READY) {

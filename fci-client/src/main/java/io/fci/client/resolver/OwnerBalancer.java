@@ -159,11 +159,10 @@ final class OwnerBalancer extends LoadBalancer implements Dialer.Listener {
 
     @Override
     public void shutdown() {
-        dialer.stop();
+        dialer.shutdown();
         if (waitTimer != null) {
             waitTimer.cancel();
         }
-        connections.forEach(connection -> connection.subchannel.shutdown());
         current = null;
     }
 
