@@ -29,7 +29,7 @@ public final class FciChannels {
     private FciChannels() {}
 
     /// Returns the builder of a channel that finds an instance through the given client, whatever is registered. A default
-    /// service config may be set on it, but the load-balancing policy must not be changed.
+    /// service config may be set on it, but neither it nor the builder may change the load-balancing policy.
     ///
     /// @param client a client of the instance's cluster; the caller closes it after the channel
     /// @param instanceAndPort the group's name and the service's port, such as `orders:9000`

@@ -26,6 +26,13 @@ final class GroupLocator {
                 && group.getSpec().getResourcesList().stream().allMatch(resource -> addressOf(resource).isEmpty());
     }
 
+    static Owner ownerOf(Group group) {
+        var status = group.getStatus();
+        return status.getOwner().isEmpty()
+                ? Owner.NONE
+                : new Owner(shortName(status.getOwner()), status.getOwnerEpoch());
+    }
+
     /// Blocks if a node's address is a host name.
     ///
     /// @param nodes `host:port` by the full name of the node
@@ -34,9 +41,7 @@ final class GroupLocator {
     static Location locate(long revision, Group group, Map<String, String> nodes, Addresses previous)
             throws UnknownHostException {
         var status = group.getStatus();
-        var owner = status.getOwner().isEmpty()
-                ? Owner.NONE
-                : new Owner(shortName(status.getOwner()), status.getOwnerEpoch());
+        var owner = ownerOf(group);
         var addresses = usesNodeAddress(group) ? ofOwner(group, nodes, previous) : ofResources(group, previous);
         var description = new StringBuilder("it is ")
                 .append(status.getState().name().replace("STATE_", "").replace('_', ' ').toLowerCase(Locale.ROOT))

@@ -128,13 +128,15 @@ final class InstanceWatch implements Runnable {
                     accept(gone.revision(), null);
                 } else if (event instanceof WatchEvent.Synced && !synced) {
                     synced = true;
-                    failing = false;
                     if (!inSnapshot) {
                         acceptAbsence(event.revision());
                     }
                 }
-                if (synced && !update(watch)) {
-                    return;
+                if (synced) {
+                    if (!update(watch)) {
+                        return;
+                    }
+                    failing = false;
                 }
             }
         }
@@ -183,13 +185,28 @@ final class InstanceWatch implements Runnable {
         var status = group.getStatus();
         boolean covered = !GroupLocator.usesNodeAddress(group) || coverNodes(status);
         if (covered || nodeAddresses.containsKey(status.getOwner())) {
-            report(GroupLocator.locate(revision, group, nodeAddresses, reported.addresses()));
+            locate();
         }
-        if (status.getState() == GroupStatus.State.STATE_ONLINE) {
-            // A crashed owner cannot report its own loss. The watch moves only now, so that it delays no failover.
+        // A crashed owner cannot report its own loss. Moving the watch must not delay the report of an address.
+        var addresses = reported.addresses();
+        if (status.getState() != GroupStatus.State.STATE_STARTING || addresses.online().equals(addresses.possible())) {
             watch.avoidNode(status.getOwner());
         }
         return covered;
+    }
+
+    private void locate() throws UnknownHostException {
+        try {
+            report(GroupLocator.locate(revision, group, nodeAddresses, reported.addresses()));
+        } catch (UnknownHostException e) {
+            // The last addresses remain valid only for the same owner.
+            var owner = GroupLocator.ownerOf(group);
+            if (!owner.equals(reported.owner())) {
+                report(new Location(revision, Availability.DOWN, owner, Location.Addresses.NONE,
+                        "it is on " + owner + ", whose host cannot be resolved: " + e.getMessage(), e));
+            }
+            throw e;
+        }
     }
 
     /// Standby nodes are watched too, so that a failover needs no lookup. Returns whether they already were.

@@ -15,6 +15,8 @@ record Location(long revision, Availability availability, Owner owner, Addresses
     /// Final, and therefore newer than anything that the cluster reported.
     static final Location CLIENT_CLOSED = absent(Long.MAX_VALUE, "the channel's FciClient is closed");
 
+    private static final String OUTDATED = "its current state is unknown; when the cluster last reported, ";
+
     /// What calls do while the channel has no connection.
     enum Availability {
         /// Ordinary calls wait for a limited time.
@@ -56,11 +58,11 @@ record Location(long revision, Availability availability, Owner owner, Addresses
 
     /// The instance may have moved or started since this was reported, so any of its addresses may be online.
     Location outdated() {
-        if (addresses.possible.isEmpty()) {
+        if (equals(CLIENT_CLOSED) || description.startsWith(OUTDATED)) {
             return this;
         }
-        return new Location(revision, Availability.EXPECTED, owner,
+        return new Location(revision, addresses.possible.isEmpty() ? availability : Availability.EXPECTED, owner,
                 new Addresses(addresses.possible, addresses.possible, addresses.networkName),
-                "its current state is unknown; when the cluster last reported, " + description, null);
+                OUTDATED + description, cause);
     }
 }

@@ -83,6 +83,7 @@ class ChannelSetupTest extends ChannelFixture {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("thorough")
     void theCallersContextStillCancelsItsCalls(Way way) throws IOException {
         cluster.put(Orders.on("n1", 7, VIP));
         var channel = channel(way, server("first", VIP, 0).port);

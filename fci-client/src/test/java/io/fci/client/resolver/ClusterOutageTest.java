@@ -4,6 +4,7 @@ import static io.fci.v1.GroupStatus.State.STATE_STARTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.client.FciClient;
+import io.fci.v1.GroupStatus;
 import io.fci.v1.ResourceStatus;
 import io.grpc.Status;
 import java.io.IOException;
@@ -94,16 +95,48 @@ class ClusterOutageTest extends ChannelFixture {
     }
 
     @Test
-    void theWatchLeavesTheOwnerSoThatItOutlivesItsCrash() throws IOException {
+    void aNewOwnerWhoseHostCannotBeResolvedStillEndsTheCallsToTheOldOne() throws IOException {
+        var first = server("first", "127.0.0.1", 0);
+        server("second", "127.0.0.2", first.port);
+        // The JDK rejects this host without a DNS query.
+        cluster.setHost("n2", "[unknown]");
+        cluster.put(Orders.on("n1", 7));
+        var channel = channel(first.port);
+        var running = TestCall.held(channel);
+
+        cluster.put(Orders.on("n2", 9));
+
+        assertThat(running.unavailable()).contains("the owner changed", "n2 (epoch 9)", "[unknown]");
+        var patient = TestCall.waitForReady(channel);
+        cluster.setHost("n2", "127.0.0.2");
+        assertThat(patient.server()).isEqualTo("second");
+    }
+
+    @Test
+    void anAbsenceIsNotReportedAsCurrentWithoutTheCluster() {
+        var channel = channel(9000);
+        awaitReason(channel, "it does not exist");
+
+        cluster.close();
+
+        awaitReason(channel, "its current state is unknown; when the cluster last reported, it does not exist");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATE_ONLINE", "STATE_PARTIALLY_ONLINE", "STATE_STARTING", "STATE_BLOCKED"})
+    void theWatchLeavesTheOwnerSoThatItOutlivesItsCrash(GroupStatus.State state) throws IOException {
         var owner = closing(new ScriptedCluster("n1"));
         var server = server("first", VIP, 0);
-        owner.put(Orders.on("n1", 7, VIP));
-        cluster.put(Orders.on("n1", 7, VIP));
+        owner.put(Orders.inState(Orders.on("n1", 7, VIP), state));
+        cluster.put(Orders.inState(Orders.on("n1", 7, VIP), state));
         client = closing(FciClient.builder().endpoints("127.0.0.1:" + owner.port(), "127.0.0.1:" + cluster.port())
                 .plaintext().build());
         var running = TestCall.held(channel(server.port));
 
-        await("the watch has moved", () -> owner.openWatches() == 0 && cluster.openWatches() == 1);
+        await("the watch has moved", () -> {
+            owner.sendBookmarks();
+            return owner.openWatches() == 0 && cluster.openWatches() == 1;
+        });
         cluster.put(Orders.on("n2", 9, VIP));
 
         assertThat(running.unavailable()).contains("the owner changed");

@@ -46,6 +46,7 @@ class FailoverTest extends ChannelFixture {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("thorough")
     void aPlannedMoveFailsNoCall(Way way) throws IOException, InterruptedException {
         var first = server("first", VIP, 0);
         cluster.put(Orders.on("n1", 7, VIP));
@@ -72,6 +73,7 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    @Tag("thorough")
     void aCallThatOutlastsTheGracefulStopFailsWithTheNewEpoch() throws IOException {
         var first = server("first", VIP, 0);
         cluster.put(Orders.on("n1", 7, VIP));
@@ -86,6 +88,7 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    @Tag("thorough")
     void aResponseThatHasArrivedCanBeReadAfterTheMove() throws IOException {
         var first = server("first", VIP, 0);
         cluster.put(Orders.on("n1", 7, VIP));
@@ -115,6 +118,7 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    @Tag("thorough")
     void aCallThatACallbackStartsOutlivesTheFencedCall() throws IOException {
         var first = server("first", "127.0.0.1", 0);
         server("second", "127.0.0.2", first.port);
@@ -176,6 +180,7 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    @Tag("thorough")
     void onlyTheRemovalOfItsOwnAddressEndsAConnectionWithinAnEpoch() throws IOException {
         var first = server("first", "127.0.0.1", 0);
         server("second", "127.0.0.2", first.port);
@@ -193,6 +198,7 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    @Tag("thorough")
     void anAddressThatRefusesDoesNotHideAnother() throws IOException {
         var server = server("second", "127.0.0.2", 0);
         cluster.put(Orders.withAddress(Orders.on("n1", 7, "127.0.0.3"), "b", "127.0.0.2",
@@ -202,6 +208,7 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    @Tag("thorough")
     void aNameThatIsDeletedAndUsedAgainIsFollowed() throws IOException {
         var first = server("first", "127.0.0.1", 0);
         server("second", "127.0.0.2", first.port);

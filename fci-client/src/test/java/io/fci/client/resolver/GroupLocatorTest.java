@@ -46,6 +46,14 @@ class GroupLocatorTest {
     }
 
     @Test
+    void anOutdatedLocationSaysSoOnce() throws UnknownHostException {
+        var outdated = locate(Orders.on("n1", 7)).outdated();
+
+        assertThat(outdated.description()).startsWith("its current state is unknown");
+        assertThat(outdated.outdated()).isEqualTo(outdated);
+    }
+
+    @Test
     void ipv6AndTunnelAddressesCount() throws UnknownHostException {
         var group = Orders.on("n1", 7, "2001:db8::50");
         group.getSpecBuilder().addResourcesBuilder().setId("t").getIpv6TunnelAddressBuilder()

@@ -39,8 +39,7 @@ final class ScriptedCluster implements AutoCloseable {
     ScriptedCluster(String node) throws IOException {
         this.node = node;
         for (int i = 1; i <= 3; i++) {
-            objects.put("nodes/n" + i, WatchedObject.newBuilder().setNode(Node.newBuilder().setName("nodes/n" + i)
-                    .setSpec(NodeSpec.newBuilder().setClientAddress("127.0.0." + i + ":7400"))).build());
+            setHost("n" + i, "127.0.0." + i);
         }
         server = Loopback.server("127.0.0.1", 0, null).addService(new WatchServiceGrpc.WatchServiceImplBase() {
             @Override
@@ -72,6 +71,12 @@ final class ScriptedCluster implements AutoCloseable {
         return watches.size();
     }
 
+    /// Only later snapshots show the change.
+    synchronized void setHost(String name, String host) {
+        objects.put("nodes/" + name, WatchedObject.newBuilder().setNode(Node.newBuilder().setName("nodes/" + name)
+                .setSpec(NodeSpec.newBuilder().setClientAddress(host + ":7400"))).build());
+    }
+
     synchronized void put(Group.Builder group) {
         var object = WatchedObject.newBuilder().setGroup(group).build();
         objects.put(group.getName(), object);
@@ -80,6 +85,11 @@ final class ScriptedCluster implements AutoCloseable {
 
     synchronized void delete(String name) {
         send(Change.Type.TYPE_DELETE, objects.remove(name));
+    }
+
+    /// Without bookmarks, a watch leaves this node after five seconds.
+    synchronized void sendBookmarks() {
+        watches.keySet().forEach(watch -> watch.onNext(response(WatchResponse.Kind.KIND_BOOKMARK).build()));
     }
 
     /// The group was committed, but this node has not applied it yet.
