@@ -87,8 +87,7 @@ class ProbeRoundTest {
         create(NEW, AGENT);
         report(NEW, A, List.of());
         report(NEW, B, List.of());
-        apply(new Command.UpdateGroup(NEW, spec(UNIT), Sorted.empty(), OptionalLong.empty(), true, false,
-                Sorted.empty()));
+        apply(new Command.UpdateGroup(NEW, spec(UNIT), Sorted.empty(), OptionalLong.empty(), true, false));
         assertThat(competitors(NEW)).containsExactly(OLD);
         assertThat(competitors(OLD)).containsExactly(NEW);
         report(NEW, B, ACTIVE);

@@ -45,8 +45,7 @@ class ProbeRulesTest {
         report(A);
         report(B);
         apply(new Command.UpdateGroup(SQL, spec("s1", "s2", "s3", "s4", "s5"), Sorted.empty(), OptionalLong.empty(),
-                true,
-                false, Sorted.empty()));
+                true, false));
         assertThat(state.groups().get(SQL).probes().heldResources()).containsExactly(new ResourceName("s5"));
     }
 

@@ -104,7 +104,7 @@ class StorageRulesTest {
 
     private String update(String name, ResourceSpec... resources) {
         return refusal(new Command.UpdateGroup(new GroupName(name), spec(Takeover.LEASE, resources), Sorted.empty(),
-                OptionalLong.empty(), true, false, Sorted.empty()));
+                OptionalLong.empty(), true, false));
     }
 
     private String refusal(Command command) {
