@@ -19,7 +19,7 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <!-- Only the entries above, not those of the parent. -->
-        <configuration><pomElements><dependencyManagement>interpolate</dependencyManagement></pomElements></configuration>
+        <configuration><pomElements><dependencyManagement>extended_interpolate</dependencyManagement></pomElements></configuration>
       </plugin>
     </plugins>
   </build>
