@@ -57,7 +57,7 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
     static Failure of(StatusRuntimeException thrown) {
         var code = thrown.getStatus().getCode();
         var text = Optional.ofNullable(thrown.getStatus().getDescription()).orElse(code.toString());
-        var status = StatusProto.fromThrowable(thrown);
+        var status = detailsOf(thrown);
         if (status != null) {
             var violations = new ArrayList<Violation>();
             Optional<ErrorInfo> info = Optional.empty();
@@ -152,6 +152,15 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> new UnavailableException(this);
             case OK, UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> new ServerException(this);
         };
+    }
+
+    /// @return null if the details are missing, damaged or contradict the status, as after a proxy has changed its code
+    private static com.google.rpc.Status detailsOf(StatusRuntimeException thrown) {
+        try {
+            return StatusProto.fromThrowable(thrown);
+        } catch (IllegalArgumentException unusable) {
+            return null;
+        }
     }
 
     private static ErrorReason reasonOf(String name) {

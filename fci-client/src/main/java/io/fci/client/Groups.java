@@ -159,8 +159,8 @@ public final class Groups {
     }
 
     /// Replaces the spec and the labels of a group. Pass a group that was read and then changed: its etag protects
-    /// concurrent changes, and an empty label map removes all labels. A group without `meta` keeps its labels unless it
-    /// has some.
+    /// concurrent changes, and an empty label map removes all labels. A group without `meta` or `status` was not
+    /// read, and keeps the stored labels unless it has some.
     ///
     /// @param group the group
     /// @return the stored group
@@ -340,7 +340,7 @@ public final class Groups {
     Action<Committed> updateAction(Group group, Consumer<UpdateGroupRequest.Builder> settings) {
         var request = UpdateGroupRequest.newBuilder().setGroup(group);
         settings.accept(request);
-        if (request.getUpdateMask().getPathsCount() == 0 && request.getGroup().hasMeta()) {
+        if (request.getUpdateMask().getPathsCount() == 0 && wasRead(request.getGroup())) {
             // Without a mask, a node takes an empty label map as "unchanged".
             var mask = request.getUpdateMaskBuilder().addPaths("labels");
             if (request.getGroup().hasSpec()) {
@@ -468,7 +468,12 @@ public final class Groups {
             throw new IllegalArgumentException(
                     "an update cannot rename " + read.getName() + " to " + wanted.getName() + "; use rename");
         }
-        return wanted.toBuilder().setName(read.getName()).setMeta(read.getMeta()).build();
+        return wanted.toBuilder().setName(read.getName()).setMeta(read.getMeta()).setStatus(read.getStatus()).build();
+    }
+
+    /// An etag alone does not tell: a caller may add one to a new spec, and expects the stored labels to stay.
+    private static boolean wasRead(Group group) {
+        return group.hasMeta() && group.hasStatus();
     }
 
     /// The result of a create or an update.

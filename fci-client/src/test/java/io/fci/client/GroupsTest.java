@@ -15,6 +15,7 @@ import io.fci.v1.ListGroupsResponse;
 import io.fci.v1.UpdateGroupResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class GroupsTest extends TwoNodes {
@@ -26,6 +27,7 @@ class GroupsTest extends TwoNodes {
         var group = ORDERS.toBuilder();
         group.getMetaBuilder().setEtag(etag);
         group.getSpecBuilder();
+        group.getStatusBuilder();
         return group.build();
     }
 
@@ -35,9 +37,10 @@ class GroupsTest extends TwoNodes {
         client.groups().update(read("1"));
         client.groups().update(read("1").toBuilder().clearSpec().build());
         client.groups().update(read("1").toBuilder().clearMeta().build());
+        client.groups().update(read("1").toBuilder().clearStatus().build());
         client.groups().update(read("1"), request -> request.getUpdateMaskBuilder().addPaths("labels.team"));
         assertThat(one.updated).extracting(request -> String.join(",", request.getUpdateMask().getPathsList()))
-                .containsExactly("labels,spec", "labels", "", "labels.team");
+                .containsExactly("labels,spec", "labels", "", "", "labels.team");
     }
 
     @Test
@@ -50,6 +53,7 @@ class GroupsTest extends TwoNodes {
         assertThat(committed.revision()).isEqualTo(8);
         assertThat(one.updated).extracting(request -> request.getGroup().getMeta().getEtag()
                 + request.getGroup().getLabelsOrThrow("seen")).containsExactly("11", "22");
+        assertThat(one.updated.get(1).getUpdateMask().getPathsList()).containsExactly("labels");
         assertThat(failureOf(client.async().groups().update("orders", group -> group.toBuilder().setName("x").build())))
                 .isInstanceOf(IllegalArgumentException.class);
     }
@@ -69,6 +73,14 @@ class GroupsTest extends TwoNodes {
         try (var fresh = builder().build()) {
             return failureOf(fresh.async().groups().update(group));
         }
+    }
+
+    @Test
+    void aStatusThatContradictsItsDetailsStillEndsTheCall() {
+        // A proxy that maps status codes forwards the node's details unchanged.
+        one.onUpdate(refuse(Status.INTERNAL.withDescription("mapped").asRuntimeException(MISMATCH.getTrailers())));
+        assertThat(failureOf(client.async().groups().update(read("1")).orTimeout(20, TimeUnit.SECONDS)))
+                .isInstanceOf(MaybeDoneException.class).hasMessageContaining("mapped");
     }
 
     @Test
