@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// The connections of a client, opened on demand. Each endpoint has its own, because a shared channel would hide which
 /// node failed. Calls share one connection. Streams and long polls use others, so they never make a call wait.
@@ -12,8 +13,9 @@ final class Channels implements AutoCloseable {
     /// A node's limit. gRPC queues further streams without any sign.
     private static final int MAX_STREAMS_PER_CONNECTION = 100;
 
-    /// After this many connect timeouts without success, a channel starts over with a new socket.
-    private static final int TIMEOUTS_BEFORE_RESET = 3;
+    /// A channel that is not ready after this time, or after a longer connect timeout, starts over with a new socket.
+    /// That aborts its handshake, which can take seconds in a cold JVM. Netty allows a TLS handshake the same time.
+    private static final long MIN_RESET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final List<Endpoint> endpoints;
     private final Transport transport;
@@ -27,8 +29,15 @@ final class Channels implements AutoCloseable {
     Channels(List<Endpoint> endpoints, Transport transport) {
         this.endpoints = endpoints;
         this.transport = transport;
-        // Reports a missing transport or unsupported credentials when the client is built.
-        connections.add(new Connection(0, Lane.CALLS));
+        // Reports a missing transport, unsupported credentials or a malformed host now, not during a failover.
+        try {
+            for (int index = 0; index < endpoints.size(); index++) {
+                connections.add(new Connection(index, Lane.CALLS));
+            }
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
     int count() {
@@ -101,7 +110,7 @@ final class Channels implements AutoCloseable {
             long now = System.nanoTime();
             if (state == ConnectivityState.READY || state == ConnectivityState.IDLE) {
                 connectingSince = now;
-            } else if (now - connectingSince > TIMEOUTS_BEFORE_RESET * transport.connectTimeout().toNanos()) {
+            } else if (now - connectingSince > Math.max(MIN_RESET_NANOS, transport.connectTimeout().toNanos())) {
                 connectingSince = now;
                 grpc.enterIdle();
             } else if (state == ConnectivityState.TRANSIENT_FAILURE) {

@@ -10,7 +10,6 @@ import io.fci.v1.WatchRequest;
 import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import java.nio.file.Path;
@@ -171,7 +170,7 @@ public final class FciClient implements AutoCloseable {
         private Optional<ChannelCredentials> channelCredentials = Optional.empty();
         private Optional<CallCredentials> callCredentials = Optional.empty();
         private boolean plaintext;
-        private ChannelFactory channelFactory = Grpc::newChannelBuilderForAddress;
+        private Optional<ChannelFactory> channelFactory = Optional.empty();
         private Consumer<ManagedChannelBuilder<?>> configurer = channel -> {};
         private Duration budget = Duration.ofSeconds(10);
         private Duration perAttempt = Duration.ofSeconds(2);
@@ -292,7 +291,7 @@ public final class FciClient implements AutoCloseable {
         /// @param factory creates the builder of each channel
         /// @return this builder
         public Builder channelFactory(ChannelFactory factory) {
-            channelFactory = Objects.requireNonNull(factory, "factory");
+            channelFactory = Optional.of(factory);
             return this;
         }
 
@@ -323,7 +322,8 @@ public final class FciClient implements AutoCloseable {
             return this;
         }
 
-        /// Limits how long an attempt waits for a connection, including the TLS handshake.
+        /// Limits how long an attempt waits for a connection, including the TLS handshake. A slower handshake
+        /// continues, and a later attempt uses its connection.
         ///
         /// @param timeout the limit; 1 s by default
         /// @return this builder
@@ -351,7 +351,8 @@ public final class FciClient implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "no endpoint is configured; give the host:port of at least one node");
             }
-            return new FciClient(this, new Transport(channelFactory, credentials(), callCredentials,
+            var factory = channelFactory.orElseGet(() -> new DefaultChannelFactory(tls.isPresent(), connectTimeout));
+            return new FciClient(this, new Transport(factory, credentials(), callCredentials,
                     List.copyOf(interceptors), configurer, connectTimeout));
         }
 

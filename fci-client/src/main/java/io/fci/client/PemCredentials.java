@@ -28,7 +28,8 @@ import javax.net.ssl.TrustManagerFactory;
 /// Loads PEM files with the JDK alone, so that every transport accepts the same formats and reports the same errors.
 final class PemCredentials {
     private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]+)-----END");
-    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN (?:X509 )?CERTIFICATE-----([^-]+)-----END");
+    private static final Pattern CERTIFICATE = Pattern
+            .compile("-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]+)-----END");
     private static final int MAX_FILE_BYTES = 4 << 20;
     private static final int DER_SEQUENCE = 0x30;
     private static final int DER_OCTET_STRING = 0x04;

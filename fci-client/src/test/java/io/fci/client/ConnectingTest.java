@@ -2,6 +2,7 @@ package io.fci.client;
 
 import static io.fci.client.ScriptedNode.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.v1.GetGroupRequest;
@@ -9,6 +10,7 @@ import io.fci.v1.GetGroupResponse;
 import io.fci.v1.GroupServiceGrpc;
 import io.grpc.CallCredentials;
 import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +79,43 @@ class ConnectingTest extends TwoNodes {
     }
 
     @Test
+    void aHandshakeMayTakeManyConnectTimeouts() throws IOException {
+        one.onGet(answer(GOT));
+        try (var link = new SlowLink(Endpoint.parse(one.endpoint()), Duration.ofSeconds(1));
+                var distant = builder().endpoints(link.endpoint()).connectTimeout(Duration.ofMillis(100))
+                        .budget(Duration.ofSeconds(30)).build()) {
+            // A steady caller, because the pauses of a single one grow until a handshake fits into them.
+            var impatient = new AtomicBoolean(true);
+            var steady = inThread(() -> {
+                while (impatient.get()) {
+                    var call = distant.async().groups().get("orders");
+                    failureOf(call.orTimeout(50, TimeUnit.MILLISECONDS));
+                }
+            });
+            try {
+                assertThat(distant.groups().get("orders")).isEqualTo(ORDERS);
+            } finally {
+                impatient.set(false);
+                steady.join();
+            }
+        }
+    }
+
+    @Test
+    void anEndpointThatGrpcRejectsFailsTheBuildInAnyPosition() {
+        assertThatThrownBy(() -> builder().endpoints(one.endpoint(), "no host:7400").build())
+                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("no host");
+    }
+
+    @Test
+    void aCertificateWithTrustSettingsLoads() throws IOException, InterruptedException {
+        openssl("req -x509 -subj /CN=alice -nodes -newkey ed25519 -keyout client.key -out client.pem");
+        openssl("x509 -in client.pem -addtrust serverAuth -out ca.pem");
+        assertThat(directory.resolve("ca.pem")).content().startsWith("-----BEGIN TRUSTED CERTIFICATE");
+        assertThatCode(() -> PemCredentials.load(Tls.fromDirectory(directory))).doesNotThrowAnyException();
+    }
+
+    @Test
     void theEnvironmentMustChoosePlaintextExplicitly() {
         one.onGet(answer(GOT));
         var endpoints = " " + one.endpoint() + " ,";
@@ -93,17 +134,22 @@ class ConnectingTest extends TwoNodes {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"genrsa -traditional", "ecparam -name secp521r1 -genkey",
+    @ValueSource(strings = {"genrsa -traditional", "ecparam -name secp521r1 -genkey", "genpkey -algorithm ed25519",
             "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256"})
     void mutualTlsWorksWithEachKeyFormatAndChecksTheHostName(String keyCommand)
             throws IOException, InterruptedException {
         openssl(keyCommand + " -out client.key");
-        openssl("req -x509 -subj /CN=alice -key client.key -out client.pem");
-        openssl("req -x509 -subj /CN=n1 -addext subjectAltName=IP:127.0.0.1 -nodes -newkey ec"
-                + " -pkeyopt ec_paramgen_curve:P-256 -keyout node.key -out ca.pem");
-        var credentials = TlsServerCredentials.newBuilder()
-                .keyManager(directory.resolve("ca.pem").toFile(), directory.resolve("node.key").toFile())
-                .trustManager(directory.resolve("client.pem").toFile())
+        openssl(keyCommand + " -out ca.key");
+        openssl(keyCommand + " -out node.key");
+        openssl("req -x509 -subj /CN=ca -key ca.key -out ca.pem");
+        var signed = "req -x509 -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE";
+        openssl(signed + " -subj /CN=alice -key client.key -out client.pem");
+        openssl(signed + " -subj /CN=n1 -addext subjectAltName=IP:127.0.0.1 -key node.key -out node.pem");
+        var node = (TlsChannelCredentials) PemCredentials
+                .load(new Tls(directory.resolve("ca.pem"), directory.resolve("node.pem"),
+                        directory.resolve("node.key")));
+        var credentials = TlsServerCredentials.newBuilder().keyManager(node.getKeyManagers().get(0))
+                .trustManager(node.getTrustManagers().get(0))
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE).build();
         var server = NettyServerBuilder
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
