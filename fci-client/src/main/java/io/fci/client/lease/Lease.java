@@ -89,8 +89,8 @@ public final class Lease implements AutoCloseable {
         return epoch;
     }
 
-    /// How long this process may still act; zero if it may not, or after [#close]. The node extends the lease several
-    /// times a second, so the value is always short. It is rounded down by at most 10 ms.
+    /// How long this process may still act; zero if it may not, or after [#close]. The node extends the lease in short
+    /// steps, so the value is at most 270 ms with the `lan` profile. It is rounded down by at most 10 ms.
     ///
     /// @throws LeaseException if the clock cannot be read
     public Duration remaining() {

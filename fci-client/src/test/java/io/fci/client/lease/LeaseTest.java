@@ -11,6 +11,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -121,13 +122,47 @@ class LeaseTest {
 
     @Test
     void theClockRoundsUpAndRejectsAContainersUptime() throws IOException {
-        var uptime = Files.writeString(directory.resolve("uptime"), "120.08 230.11\n");
-        assertThat(BootClock.nanos(uptime, 120_089_000_000L)).isEqualTo(120_090_000_000L);
-        assertThat(BootClock.nanos(uptime, 5)).as("after a suspend").isEqualTo(120_090_000_000L);
-        assertFails(() -> BootClock.nanos(uptime, 121_000_000_000L), Reason.NO_CLOCK, "container");
-        assertFails(() -> BootClock.nanos(directory.resolve("hidden"), 0), Reason.NO_CLOCK, "hidden");
-        Files.writeString(uptime, "");
-        assertFails(() -> BootClock.nanos(uptime, 0), Reason.NO_CLOCK, "uptime");
+        var clock = BootClock.open(proc());
+        assertThat(clock.read(120_089_000_000L)).isEqualTo(120_090_000_000L);
+        assertThat(clock.read(5)).as("after a suspend").isEqualTo(120_090_000_000L);
+        assertFails(() -> clock.read(121_000_000_000L), Reason.NO_CLOCK, "container");
+        assertFails(() -> BootClock.open(directory.resolve("hidden")), Reason.NO_CLOCK, "hidden");
+        Files.writeString(directory.resolve("uptime"), "");
+        assertFails(() -> clock.read(0), Reason.NO_CLOCK, "uptime");
+    }
+
+    /// After a suspend, such a clock can lag and still be ahead of the monotonic one.
+    @Test
+    void anUptimeFromAnotherFileSystemIsRejected() throws IOException {
+        Files.writeString(directory.resolve("uptime"), "120.08 230.11\n");
+        var self = Files.createSymbolicLink(directory.resolve("self"), Path.of("/proc/self"));
+        assertFails(() -> BootClock.open(directory), Reason.NO_CLOCK, "container runtime");
+        Files.delete(self);
+    }
+
+    @Test
+    void aShiftedTimeNamespaceIsRejected() throws IOException {
+        var offsets = proc().resolve("self/timens_offsets");
+        Files.writeString(offsets, "monotonic           0         0\nboottime            0         0\n");
+        assertThat(BootClock.open(directory).read(0)).isPositive();
+        for (var shifted : List.of("monotonic -1000 0\nboottime -1000 0\n", "monotonic 0 0\nboottime 0 500\n")) {
+            Files.writeString(offsets, shifted);
+            assertFails(() -> BootClock.open(directory), Reason.NO_CLOCK, "time namespace");
+        }
+    }
+
+    /// Opening a file fails once the process has run out of file descriptors.
+    @Test
+    void readingTheClockOpensNoFile() throws IOException {
+        var clock = BootClock.open(proc());
+        Files.delete(Files.writeString(directory.resolve("uptime"), "121.00 231.00\n"));
+        assertThat(clock.read(0)).isEqualTo(121_010_000_000L);
+    }
+
+    private Path proc() throws IOException {
+        Files.createDirectory(directory.resolve("self"));
+        Files.writeString(directory.resolve("uptime"), "120.08 230.11\n");
+        return directory;
     }
 
     private static void assertFails(ThrowingCallable call, Reason reason, String text) {
