@@ -4,10 +4,12 @@ import io.fci.config.NodeConfig;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.guard.protocol.Profile;
+import io.fci.transport.guard.GroupClaim;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -82,6 +84,13 @@ final class Members {
     /// Without a quorum, the state still names owners that have lost their lease.
     boolean holdsLease(Ownership.Owned owner) {
         return nodes.get(owner.node()).incarnation() == owner.incarnation();
+    }
+
+    /// The state shows an exit only after the instance is closed.
+    boolean hasStoppingProcess(Group group) {
+        return group.owner().filter(owner -> nodes.get(owner.node())
+                .hasStoppingProcess(new GroupClaim(owner.incarnation(), group.name().value(), owner.epoch())))
+                .isPresent();
     }
 
     void tick() {

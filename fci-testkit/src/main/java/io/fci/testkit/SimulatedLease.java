@@ -1,6 +1,7 @@
 package io.fci.testkit;
 
 import io.fci.client.lease.BootClock;
+import io.fci.client.lease.LeaseException;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -31,7 +32,16 @@ final class SimulatedLease {
             memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
         }
         LONGS.setRelease(memory, 0, epoch);
-        setDeadline(BootClock.nanos() + VALIDITY.toNanos());
+        setDeadline(firstDeadline());
+    }
+
+    private static long firstDeadline() {
+        try {
+            return BootClock.nanos() + VALIDITY.toNanos();
+        } catch (LeaseException noClock) {
+            // Only a service that opens its lease needs the clock, and it gets this exception itself.
+            return Long.MAX_VALUE;
+        }
     }
 
     Path path() {
@@ -40,7 +50,7 @@ final class SimulatedLease {
 
     /// Leaves a deadline in the past, as on a machine whose guard is frozen.
     void expire() {
-        setDeadline(BootClock.nanos() - Duration.ofSeconds(1).toNanos());
+        setDeadline(1);
     }
 
     void end() {

@@ -82,6 +82,11 @@ final class SimulatedMachine implements Hands {
         }
     }
 
+    synchronized boolean hasStoppingProcess(GroupClaim claim) {
+        var epoch = epochs.get(claim);
+        return epoch != null && epoch.processes().values().stream().anyMatch(SimulatedProcess::isStopping);
+    }
+
     private synchronized List<SimulatedProcess> processes() {
         var all = new ArrayList<SimulatedProcess>();
         epochs.values().forEach(epoch -> all.addAll(epoch.processes().values()));

@@ -83,6 +83,10 @@ final class SimulatedProcess {
         }
     }
 
+    boolean isStopping() {
+        return exit.isDone();
+    }
+
     /// @return false if the instance is still starting or closing after `timeout`
     boolean awaitStop(Duration timeout) throws InterruptedException {
         return thread().join(timeout);

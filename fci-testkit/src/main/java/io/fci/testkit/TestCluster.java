@@ -210,11 +210,13 @@ public final class TestCluster implements AutoCloseable {
         instances.register(group.value(), resource, factory);
     }
 
-    /// Waits until all resources of the group are online on a node that holds its lease.
+    /// Waits until all resources of the group are online on a node that holds its lease. After
+    /// [InstanceContext#exit], this waits for the restart or failover.
     public Owner awaitOnline(String group) {
         return ownerOf(await(group, "online", found -> {
             instances.requireFit(found);
-            return hasLiveOwner(found) && GroupStates.of(found) == GroupState.ONLINE;
+            return hasLiveOwner(found) && GroupStates.of(found) == GroupState.ONLINE
+                    && !members.hasStoppingProcess(found);
         }));
     }
 
@@ -340,7 +342,8 @@ public final class TestCluster implements AutoCloseable {
             throwFirstError();
             var state = log.state();
             var found = find(state, name);
-            if (reached.test(found)) {
+            // The test also reads the machines, which may be ahead of this state by now.
+            if (reached.test(found) && log.state().group(name).equals(Optional.of(found))) {
                 return found;
             }
             if (System.nanoTime() - end >= 0) {

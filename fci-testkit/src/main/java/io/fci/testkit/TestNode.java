@@ -58,6 +58,10 @@ final class TestNode {
         return machine.incarnation();
     }
 
+    boolean hasStoppingProcess(GroupClaim claim) {
+        return machine.hasStoppingProcess(claim);
+    }
+
     /// Called by one thread.
     void tick() {
         timekeeper.look();

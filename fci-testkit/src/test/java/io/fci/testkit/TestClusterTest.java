@@ -109,6 +109,26 @@ class TestClusterTest {
     }
 
     @Test
+    void anInstanceThatHasExitedDoesNotSatisfyAWait() {
+        var context = new CompletableFuture<InstanceContext>();
+        var release = new CompletableFuture<Boolean>();
+        try (var cluster = TestCluster.builder().timeout(SHORT).start()) {
+            cluster.register("orders", started -> {
+                context.complete(started);
+                return release::join;
+            });
+            cluster.client().groups().create(Service.orders().toGroup()).operation().orElseThrow()
+                    .await(Duration.ofSeconds(30));
+            try {
+                context.join().exit(1);
+                assertThatThrownBy(() -> cluster.awaitOnline("orders")).isInstanceOf(AssertionError.class);
+            } finally {
+                release.complete(true);
+            }
+        }
+    }
+
+    @Test
     void anInstanceThatDoesNotStopBlocksItsSuccessor() {
         var release = new CompletableFuture<Boolean>();
         try (var cluster = TestCluster.builder().timeout(SHORT).start()) {
