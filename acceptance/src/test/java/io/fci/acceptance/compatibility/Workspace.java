@@ -64,6 +64,24 @@ final class Workspace implements AutoCloseable {
         mavenOutput = ran.out() + ran.err();
     }
 
+    /// Runs `mvn package` in a copy of a project in the checkout, and returns the copy.
+    Path packageCopyOf(String project) throws IOException {
+        var copy = Files.createDirectory(directory.resolve(Path.of(project).getFileName()));
+        for (var part : List.of("pom.xml", "src")) {
+            copy(ROOT.resolve(project).resolve(part), copy.resolve(part));
+        }
+        maven(copy, "-Dmaven.repo.local=" + repository, "package").orFail();
+        return copy;
+    }
+
+    static void copy(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (var file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
     /// The jars that Maven selected for a project, in its order.
     List<Path> jars(Project project) throws IOException {
         var file = classes(project).resolveSibling("jars");
