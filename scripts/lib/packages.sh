@@ -14,11 +14,11 @@ need() {
   fi
   echo "installing ${missing[*]}"
   # Another script may be installing at the same time.
-  local log command=(apt-get install -y --no-install-recommends -o DPkg::Lock::Timeout=600 "${missing[@]}")
+  local log apt_get=(apt-get install -y --no-install-recommends -o DPkg::Lock::Timeout=600 "${missing[@]}")
   log=$(mktemp)
   # The list may be older than the mirror, so a first failure is asked again with a fresh one.
-  if ! DEBIAN_FRONTEND=noninteractive "${command[@]}" < /dev/null > "$log" 2>&1 \
-    && ! { apt-get update && DEBIAN_FRONTEND=noninteractive "${command[@]}"; } < /dev/null >> "$log" 2>&1; then
+  if ! DEBIAN_FRONTEND=noninteractive "${apt_get[@]}" < /dev/null > "$log" 2>&1 \
+    && ! { apt-get update && DEBIAN_FRONTEND=noninteractive "${apt_get[@]}"; } < /dev/null >> "$log" 2>&1; then
     echo "${0##*/}: cannot install ${missing[*]}:" >&2
     tail -n 5 "$log" >&2
     rm -f "$log"
