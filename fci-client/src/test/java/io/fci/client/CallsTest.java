@@ -24,6 +24,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CallsTest {
@@ -123,6 +124,7 @@ class CallsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aMutationThatNoNodeTookIsNotDone() throws IOException {
         one.onCreate(refuse(status(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "n1 is alone")));
         try (var client = client(SHORT, ANSWER, deadEndpoint(), one.endpoint())) {
@@ -135,6 +137,7 @@ class CallsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aMutationThatWasSentAndNotAnsweredMayBeDone() {
         one.onCreate(silence());
         two.onCreate(refuse(status(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "n2 is alone")));
@@ -200,6 +203,7 @@ class CallsTest {
     }
 
     @Test
+    @Tag("thorough")
     void anotherClusterIsNotListenedTo() {
         one.onGet(answer(got(ScriptedNode.CLUSTER)))
                 .onGet(refuse(status(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NODE_NOT_READY, "stopping")));
