@@ -75,8 +75,12 @@ final class RecordingClient {
             case ApiRequest.Label(var group, var key, var value) -> {
                 var next = Group.newBuilder().setName(PREFIX + group);
                 value.ifPresent(text -> next.putLabels(key, text));
-                yield written(groups.update(next.build(),
-                        r -> r.setRequestId(id).setUpdateMask(FieldMask.newBuilder().addPaths("labels." + key))));
+                var committed = groups.update(next.build(),
+                        r -> r.setRequestId(id).setUpdateMask(FieldMask.newBuilder().addPaths("labels." + key)));
+                // An overtaken response has what the node proposed, which may lack a concurrent change of other fields.
+                var stored = committed.group();
+                yield written(committed.revision(),
+                        stored.hasStatus() ? stored : stored.toBuilder().clearSpec().build());
             }
             case ApiRequest.Rename(var group, var to, var etag) -> {
                 var renamed = groups.rename(group,
