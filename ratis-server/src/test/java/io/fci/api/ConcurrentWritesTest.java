@@ -164,9 +164,41 @@ class ConcurrentWritesTest {
                 update.accept(name, List.of(path));
                 assertThat(api.get(name).getSpec()).as(path).isEqualTo(expected.getSpec());
                 assertThat(api.get(name).getLabelsMap()).as(path).isEqualTo(expected.getLabelsMap());
-                boolean mergedAgain = level < 3 || path.endsWith("anti_affinity_keys");
+                boolean mergedAgain = level < 3 || path.endsWith("anti_affinity_keys")
+                        || path.endsWith("possible_nodes") || path.endsWith("resources");
                 assertThat(api.node.journal.proposed()).as(path).hasSize(proposed + (mergedAgain ? 3 : 2));
             }
+        }
+    }
+
+    /// The size of an entry bounds the time to apply it only if each command is about as large as its group.
+    @Test
+    void aSmallCommandIsNotMergedIntoALargeGroup() throws StartFailed {
+        try (var api = cluster(3)) {
+            api.createOffline("g");
+            var arguments = (" command: '" + "x".repeat(4_000) + "'").repeat(10);
+            api.node.journal.beforeNextProposal(() -> api.call("UpdateGroup",
+                    "group {name: 'g' spec {resources {id: 'p' process {command: '/bin/cat'" + arguments + "}}}}"));
+            int proposed = api.node.journal.proposed().size();
+            api.label("g", "a", "1");
+            assertThat(api.node.journal.proposed()).hasSize(proposed + 3);
+            assertThat(api.get("g").getLabelsMap()).containsOnlyKeys("a");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aRetryOnANodeThatIsBehindDoesNotReturnALaterWritersContent(int level) throws StartFailed {
+        try (var api = cluster(level)) {
+            var behind = api.node.journal.state();
+            api.createOffline("g");
+            var request = "group {name: 'g' labels {key: 'mine'}} update_mask {paths: 'labels.mine'} request_id: 'r'";
+            api.call("UpdateGroup", request);
+            api.label("g", "theirs", "1");
+            api.node.journal.fallBehindTo(behind);
+            var again = ((UpdateGroupResponse) api.call("UpdateGroup", request)).getGroup();
+            assertThat(again.getMeta().getGeneration()).isEqualTo(2);
+            assertThat(again.getLabelsMap()).doesNotContainKey("theirs");
         }
     }
 

@@ -109,6 +109,11 @@ final class GroupUpdate {
         if (group.hasSpec() || base == null || !(done.command().orElse(null) instanceof Command.UpdateGroup command)) {
             return group;
         }
+        // The log may have answered a retry, which this call had merged into a later version or another group.
+        var uid = group.getMeta().getUid();
+        if (base.versions().modRevision() > done.revision() || !(uid.isEmpty() || uid.equals(base.uid()))) {
+            return group;
+        }
         return group.toBuilder().setSpec(SpecWriter.write(command.spec(), base.desired()))
                 .putAllLabels(command.labels()).build();
     }
@@ -154,9 +159,7 @@ final class GroupUpdate {
         var before = stored.spec();
         if (checked == null || !checked.before().equals(before) || !checked.after().equals(spec)) {
             site.require(spec, Optional.of(before));
-            boolean mayGetOwner = stored.owner().isEmpty()
-                    && !(before.resources().equals(spec.resources())
-                            && before.possibleNodes().equals(spec.possibleNodes()));
+            boolean mayGetOwner = stored.owner().isEmpty() && !before.hasSameResourcesAndNodes(spec);
             checked = new Checked(before, spec, mayGetOwner ? site.nodes().lacks(state, name, spec) : Sorted.empty());
         }
         return checked.lacks();

@@ -16,11 +16,13 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /// What may be asked of the state. Every command is either applied as a whole or refused with a reason.
 public sealed interface Command {
@@ -102,8 +104,9 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            return mask.map(_ -> Feature.MASKED_UPDATES).or(spec::needs)
-                    .or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+            var ofContent = spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+            return Stream.concat(ofContent.stream(), mask.map(_ -> Feature.MASKED_UPDATES).stream())
+                    .max(Comparator.comparingInt(Feature::level));
         }
     }
 

@@ -2,7 +2,9 @@ package io.fci.core.command;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A command with who asks for it.
 ///
@@ -22,7 +24,8 @@ public record Proposal(Optional<Request> request, String principal, Command comm
 
     /// Like [Command#needs], for the whole proposal.
     public Optional<Feature> needs() {
-        return target.map(_ -> Feature.UID_PRECONDITIONS).or(command::needs);
+        return Stream.concat(command.needs().stream(), target.map(_ -> Feature.UID_PRECONDITIONS).stream())
+                .max(Comparator.comparingInt(Feature::level));
     }
 
     /// @param id chosen by the client, unique per request

@@ -4,6 +4,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
+import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
@@ -21,6 +22,8 @@ public final class RequestRules {
     /// These two are within the API's limits for one group. Beyond them the API must merge again and check the result.
     private static final int MAX_REBASED_LABELS = 64;
     private static final int MAX_REBASED_BYTES = 400_000;
+    /// The limit on an entry's bytes bounds the time to apply it only if no merged group is much larger than its command.
+    private static final int MAX_REBASED_GROWTH_BYTES = 16 << 10;
 
     private RequestRules() {}
 
@@ -50,13 +53,20 @@ public final class RequestRules {
         if (!(command instanceof Command.UpdateGroup c) || c.mask().isEmpty() || !c.lacks().isEmpty()) {
             return command;
         }
-        var mask = c.mask().get();
-        return state.group(c.group())
-                .map(group -> new Command.UpdateGroup(c.group(), mask.merge(group.spec(), c.spec()),
-                        mask.merge(group.labels(), c.labels()), OptionalLong.empty(), c.allowDisruption(), c.defer()))
-                .filter(merged -> merged.labels().size() <= MAX_REBASED_LABELS
-                        && Footprint.of(merged.spec(), merged.labels()).bytes() <= MAX_REBASED_BYTES)
-                .orElse(c);
+        return state.group(c.group()).flatMap(group -> merged(group, c, c.mask().get())).orElse(c);
+    }
+
+    private static Optional<Command.UpdateGroup> merged(Group group, Command.UpdateGroup c, UpdateMask mask) {
+        var spec = mask.merge(group.spec(), c.spec());
+        var labels = mask.merge(group.labels(), c.labels());
+        long maxBytes = Math.min(MAX_REBASED_BYTES,
+                Footprint.of(c.spec(), c.labels()).bytes() + MAX_REBASED_GROWTH_BYTES);
+        // Only a node can check resources against their possible nodes, and none has seen a new combination of them.
+        boolean checked = spec.hasSameResourcesAndNodes(group.spec()) || spec.hasSameResourcesAndNodes(c.spec());
+        return checked && labels.size() <= MAX_REBASED_LABELS && Footprint.of(spec, labels).bytes() <= maxBytes
+                ? Optional.of(new Command.UpdateGroup(c.group(), spec, labels, OptionalLong.empty(),
+                        c.allowDisruption(), c.defer()))
+                : Optional.empty();
     }
 
     /// For the commands whose response has more than the revision and the operation that they began.

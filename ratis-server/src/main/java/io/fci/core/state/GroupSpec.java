@@ -87,6 +87,11 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
         return resources.stream().flatMap(resource -> ip(resource).stream()).toList();
     }
 
+    /// Whether both have the same resources and possible nodes, which determine their prerequisites.
+    public boolean hasSameResourcesAndNodes(GroupSpec other) {
+        return resources.equals(other.resources) && possibleNodes.equals(other.possibleNodes);
+    }
+
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     public Optional<Feature> needs() {
         var ofChecks = resources.stream().flatMap(resource -> resource.checks().stream())
