@@ -127,6 +127,9 @@ public final class FakeCluster implements AutoCloseable {
 
     volatile ResponseHeader nodesHeader = HEADER;
 
+    /// If set, a create or update is answered like a retry whose group is gone, and a read fails with this.
+    volatile Optional<StatusRuntimeException> gone = Optional.empty();
+
     /// As long as it is set, everything but local reads is refused with it.
     public volatile Optional<StatusRuntimeException> refusal = Optional.empty();
 
@@ -307,6 +310,10 @@ public final class FakeCluster implements AutoCloseable {
     private final class Groups extends GroupServiceGrpc.GroupServiceImplBase {
         @Override
         public void getGroup(GetGroupRequest request, StreamObserver<GetGroupResponse> caller) {
+            if (gone.isPresent()) {
+                caller.onError(gone.get());
+                return;
+            }
             var group = group().toBuilder();
             if (shortLived) {
                 group.getStatusBuilder().setState(GroupStatus.State.STATE_FAILED).getLastChangeBuilder()
@@ -385,7 +392,7 @@ public final class FakeCluster implements AutoCloseable {
         public void createGroup(CreateGroupRequest request, StreamObserver<CreateGroupResponse> caller) {
             answer(request, false, caller, CreateGroupResponse.newBuilder()
                     .setHeader(HEADER)
-                    .setGroup(group())
+                    .setGroup(written(group().toBuilder()))
                     .setOperation(operation(Operation.State.STATE_RUNNING))
                     .build());
         }
@@ -397,7 +404,12 @@ public final class FakeCluster implements AutoCloseable {
             if (request.getDefer()) {
                 stored.getStatusBuilder().addPendingRestart("groups/orders/resources/ip");
             }
-            answer(request, false, caller, UpdateGroupResponse.newBuilder().setHeader(HEADER).setGroup(stored).build());
+            answer(request, false, caller,
+                    UpdateGroupResponse.newBuilder().setHeader(HEADER).setGroup(written(stored)).build());
+        }
+
+        private Group.Builder written(Group.Builder group) {
+            return gone.isPresent() ? group.clearSpec().clearStatus() : group;
         }
 
         @Override

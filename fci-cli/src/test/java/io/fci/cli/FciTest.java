@@ -391,6 +391,16 @@ class FciTest {
         assertThat(asked(ListGroupsRequest.class).getLabelSelector()).isEqualTo("team=orders");
     }
 
+    @ParameterizedTest
+    @CsvSource({"create", "update"})
+    void aRetrySucceedsAfterItsGroupWasDeleted(String command, @TempDir Path directory) throws IOException {
+        var file = Files.writeString(directory.resolve("g.yaml"), "name: orders\nspec: {description: text}\n");
+        cluster.gone = Optional
+                .of(FakeCluster.refusal(Code.NOT_FOUND, ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "gone"));
+        assertThat(fci(command, "-f", file.toString(), "--request-id", "once")).as("%s", err).isZero();
+        assertThat(out.toString()).contains("renamed or deleted since");
+    }
+
     @Test
     void aSelectorIsRefusedWhereItWouldBeIgnored() {
         assertThat(fci("get", "nodes", "-l", "a")).isEqualTo(2);

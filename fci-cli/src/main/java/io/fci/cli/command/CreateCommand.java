@@ -14,7 +14,6 @@ import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
 import io.fci.client.FailoverInstance;
-import io.fci.client.Groups;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
@@ -83,9 +82,9 @@ public final class CreateCommand implements Callable<Integer> {
                     .create(GroupSecrets.restored(wanted, client.groups()::get),
                             r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
             committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
-            var group = options.dryRun() ? committed.group() : latest(client.groups(), committed);
+            var group = options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed);
             show(group);
-            return committed.operation().isPresent() && options.waits()
+            return committed.operation().isPresent() && options.waits() && group.hasStatus()
                     ? ShortLived.exit(group, terminal)
                     : ExitCode.OK.number();
         }
@@ -116,14 +115,6 @@ public final class CreateCommand implements Callable<Integer> {
         return instance.toGroup();
     }
 
-    /// What is stored is known; where it runs by now is worth a look.
-    private static Group latest(Groups groups, Groups.Committed committed) {
-        // The response has no status if the group was changed again, as it may be when a request id is repeated.
-        return committed.operation().isPresent() || !committed.group().hasStatus()
-                ? groups.get(committed.group().getName())
-                : committed.group();
-    }
-
     private void show(Group group) {
         switch (options.format()) {
             case JSON -> terminal.line(Json.text(group));
@@ -136,6 +127,9 @@ public final class CreateCommand implements Callable<Integer> {
         var shown = ShortNames.of(group.getName());
         if (options.dryRun()) {
             return shown + " can be created. Nothing was changed.";
+        }
+        if (!group.hasStatus()) {
+            return shown + " was created, and has been renamed or deleted since.";
         }
         var reach = group.getStatus().hasInstance()
                 ? ": " + group.getStatus().getInstance().getNetworkName() + " ("

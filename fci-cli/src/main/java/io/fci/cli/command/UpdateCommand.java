@@ -62,10 +62,7 @@ public final class UpdateCommand implements Callable<Integer> {
                     .setAllowDisruption(allowDisruption)
                     .setDefer(defer));
             committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
-            // The response has no status if the group was changed again, as it may be when a request id is repeated.
-            show((committed.operation().isPresent() || !committed.group().hasStatus()) && !options.dryRun()
-                    ? client.groups().get(committed.group().getName())
-                    : committed.group());
+            show(options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed));
         }
         return ExitCode.OK.number();
     }
@@ -82,6 +79,9 @@ public final class UpdateCommand implements Callable<Integer> {
         var shown = ShortNames.of(group.getName());
         if (options.dryRun()) {
             return shown + " can be changed. Nothing was changed.";
+        }
+        if (!group.hasStatus()) {
+            return shown + " was changed, and has been renamed or deleted since.";
         }
         var waits = group.getStatus().getPendingRestartList();
         return terminal.mark(true) + shown + " is at generation " + group.getMeta().getGeneration() + ", "
