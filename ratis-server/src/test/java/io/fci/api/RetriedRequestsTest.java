@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -110,6 +111,16 @@ class RetriedRequestsTest {
         }
         try (var restarted = new TextCalls(StateCodec.decodeState(StateCodec.encode(later)))) {
             expectFirstAnswer(restarted, rpc, request, first, level);
+        }
+    }
+
+    @Test
+    void theOrderOfMapEntriesDoesNotMakeAnotherRequest() throws StartFailed {
+        var request = "request_id: 'once' group {name: 'g' labels {key: '%1$s'} labels {key: '%2$s'} spec {resources {"
+                + " id: 'p' process {command: '/bin/cat' environment {key: '%1$s'} environment {key: '%2$s'}}}}}";
+        try (var api = new TextCalls(cluster(3))) {
+            var first = api.call("CreateGroup", request.formatted("A", "B"));
+            assertThat(essence(api.call("CreateGroup", request.formatted("B", "A")))).isEqualTo(essence(first));
         }
     }
 
