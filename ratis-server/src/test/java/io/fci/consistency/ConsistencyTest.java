@@ -35,8 +35,7 @@ class ConsistencyTest {
     }
 
     private static void check(long seed, Path data, RunCounts counts) {
-        var replay = "seed " + seed + " failed\nreplay: ./scripts/dev test -Dtest=ConsistencyTest -Dconsistency.seed="
-                + seed;
+        var replay = "seed " + seed + " failed\nreplay: ./scripts/dev consistency --seed " + seed;
         ConsistencyRun.Recording recording;
         try {
             recording = ConsistencyRun.record(RunPlan.of(seed), data);
