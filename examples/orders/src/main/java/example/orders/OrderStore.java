@@ -80,7 +80,7 @@ final class OrderStore implements AutoCloseable {
             var result = work.run();
             connection.commit();
             return result;
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             connection.rollback();
             throw e;
         }
