@@ -77,7 +77,9 @@ class SurfaceTest {
         try (var sources = Files.newDirectoryStream(Path.of("../fci-client/src/main/java/io/fci/client"),
                 "[A-Z]*.java")) {
             for (var source : sources) {
-                add(lines, Class.forName("io.fci.client." + source.getFileName().toString().replace(".java", "")));
+                // Not initialised: the adapter for the shaded transport cannot be, because the command does not have it.
+                var name = "io.fci.client." + source.getFileName().toString().replace(".java", "");
+                add(lines, Class.forName(name, false, getClass().getClassLoader()));
             }
         }
         compare("client.txt", lines);
