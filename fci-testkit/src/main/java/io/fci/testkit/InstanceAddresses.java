@@ -10,9 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Sends `fci:///` channels to the loopback addresses of simulated instances. It is public only because
 /// [java.util.ServiceLoader] requires that.
 public final class InstanceAddresses implements AddressOverride {
-    /// Marks the kit's clusters, so that a channel that outlives one still avoids its virtual IPs. No random UUID has
-    /// this form, because its version is 8.
-    private static final String ID_PREFIX = "fc17e570-0000-8000-";
     /// Nothing can listen on port 0.
     private static final InetSocketAddress NOWHERE = new InetSocketAddress(LoopbackPorts.HOST, 0);
     private static final Map<String, Instances> CLUSTERS = new ConcurrentHashMap<>();
@@ -21,7 +18,8 @@ public final class InstanceAddresses implements AddressOverride {
     public InstanceAddresses() {}
 
     static UUID newClusterId() {
-        return UUID.fromString(ID_PREFIX + UUID.randomUUID().toString().substring(ID_PREFIX.length()));
+        var random = UUID.randomUUID().toString().substring(SIMULATED_CLUSTER_PREFIX.length());
+        return UUID.fromString(SIMULATED_CLUSTER_PREFIX + random);
     }
 
     static void add(String clusterId, Instances instances) {
@@ -34,7 +32,7 @@ public final class InstanceAddresses implements AddressOverride {
 
     @Override
     public Optional<InetSocketAddress> addressOf(String clusterId, String group, long epoch, int port) {
-        if (!clusterId.startsWith(ID_PREFIX)) {
+        if (!clusterId.startsWith(SIMULATED_CLUSTER_PREFIX)) {
             return Optional.empty();
         }
         var instances = CLUSTERS.get(clusterId);

@@ -6,6 +6,10 @@ import java.util.Optional;
 /// Redirects the channels of simulated instances, whose virtual IPs must get no traffic. The test kit implements it;
 /// applications do not need it. Implementations are loaded once with [java.util.ServiceLoader].
 public interface AddressOverride {
+    /// Begins the ID of every simulated cluster. No random UUID has this form, because its version is 8. Without an
+    /// override, as in another process than the cluster's, channels connect only to such a cluster's loopback addresses.
+    String SIMULATED_CLUSTER_PREFIX = "fc17e570-0000-8000-";
+
     /// Returns the only address that a channel may connect to. Called whenever the group changes and the channel would
     /// connect somewhere. It must not block or throw.
     ///

@@ -6,6 +6,7 @@ import io.grpc.InternalConfigSelector;
 import io.grpc.LoadBalancer;
 import io.grpc.NameResolver;
 import io.grpc.SynchronizationContext;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.concurrent.TimeUnit;
 final class InstanceResolver extends NameResolver {
     /// How long a channel that leaves idle mode waits for the cluster before it uses what it remembers.
     private static final long FRESH_LOCATION_MILLIS = 500;
+
+    /// Nothing can listen on port 0.
+    private static final InetSocketAddress NOWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     /// gRPC replaces the resolver of an idle channel, but keeps the synchronization context.
     private static final Map<SynchronizationContext, Memory> MEMORIES = Collections
@@ -129,14 +133,21 @@ final class InstanceResolver extends NameResolver {
         if (addresses.online().isEmpty()) {
             return List.of();
         }
+        var clusterId = MEMORIES.get(context).clusterId;
         for (var override : OVERRIDES) {
-            var address = override.addressOf(MEMORIES.get(context).clusterId, target.group(), location.owner().epoch(),
-                    target.port());
+            var address = override.addressOf(clusterId, target.group(), location.owner().epoch(), target.port());
             if (address.isPresent()) {
                 return List.of(address.get());
             }
         }
-        return addresses.online().stream().map(address -> new InetSocketAddress(address, target.port())).toList();
+        return addresses.online().stream().map(address -> socketAddress(clusterId, address, target.port())).toList();
+    }
+
+    /// A simulated group often has the virtual IP of the production service, which a test must never reach.
+    static InetSocketAddress socketAddress(String clusterId, InetAddress address, int port) {
+        return clusterId.startsWith(AddressOverride.SIMULATED_CLUSTER_PREFIX) && !address.isLoopbackAddress()
+                ? NOWHERE
+                : new InetSocketAddress(address, port);
     }
 
     /// The only way for a resolver to add an interceptor. The API is internal, but gRPC's own xDS resolver depends on it.
