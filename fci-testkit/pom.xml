@@ -3,7 +3,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.fci</groupId><artifactId>fci-parent</artifactId><version>${revision}</version></parent>
   <artifactId>fci-testkit</artifactId>
-  <properties><module.name>io.fci.testkit</module.name></properties>
+  <properties>
+    <module.name>io.fci.testkit</module.name>
+    <test.moduleForks>1</test.moduleForks>
+  </properties>
   <dependencies>
     <dependency><groupId>io.fci</groupId><artifactId>fci-client</artifactId></dependency>
     <!-- The daemon's libraries stay off the user's class path. The few that the kit needs follow. -->

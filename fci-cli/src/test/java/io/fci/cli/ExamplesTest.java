@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("thorough")
     void theExampleInJavaCompiles(@TempDir Path directory) throws IOException {
         var file = Files.writeString(directory.resolve("Example.java"), "import io.fci.client.*; import java.time.*;\n"
                 + "class Example { void run() throws Exception {\n"

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class FciTest {
     }
 
     @Test
+    @Tag("thorough")
     void whatDoesNotStayOnlineWasNotBroughtOnline() {
         cluster.shortLived = true;
         assertThat(fci("create", "orders", "--process", "/bin/false")).isEqualTo(9);
@@ -166,6 +168,7 @@ class FciTest {
     }
 
     @Test
+    @Tag("thorough")
     void whatAMoveWaitsForIsSaid() {
         cluster.slow = true;
         assertThat(fci("move", "orders", "n2")).isZero();
@@ -340,6 +343,7 @@ class FciTest {
     }
 
     @Test
+    @Tag("thorough")
     void withoutAMajorityStatusTellsWhatOneNodeKnows() {
         cluster.refusal = Optional
                 .of(FakeCluster.refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "alone"));
@@ -519,6 +523,7 @@ class FciTest {
     }
 
     @Test
+    @Tag("thorough")
     void nobodyThereIsSaidWithTheReason() throws IOException {
         String dead;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

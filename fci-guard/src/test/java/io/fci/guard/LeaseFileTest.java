@@ -95,6 +95,7 @@ class LeaseFileTest extends ThreeGuardsFixture {
     }
 
     @Test
+    @Tag("thorough")
     void whoHasTheFileOpenReadsThatItIsOverBeforeTheNodeSaysSo() throws Exception {
         var memory = map();
         assertThat(memory.getLong(0)).isEqualTo(orders.epoch());

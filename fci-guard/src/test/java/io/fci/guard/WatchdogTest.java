@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class WatchdogTest {
 
     /// By real system calls, which the kernel hands to a process of the test bed instead of a driver.
     @Test
+    @Tag("thorough")
     void aDeviceIsSetPettedAndDisarmed() throws Exception {
         assertThat(armed(ALL, 0)).containsExactly("GETSUPPORT", "SETTIMEOUT 4", "a fake: 4 s", "KEEPALIVE", "KEEPALIVE",
                 "SETTIMEOUT 65535", "magic V", "disarmed");

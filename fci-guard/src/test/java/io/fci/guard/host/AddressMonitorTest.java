@@ -8,10 +8,12 @@ import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.Self;
 import io.fci.guard.testbed.Shell;
 import java.net.InetAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AddressMonitorTest {
     @Test
+    @Tag("thorough")
     void anInterfaceThatWentDownAmongMoreChangesThanTheKernelTellsIsKnownToBeDown() throws Exception {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         Shell.run("unshare", "--net", ProcessHandle.current().info().command().orElseThrow(),

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fci.guard.testbed.Shell;
 import java.net.InetAddress;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LocalAddressesTest {
     @Test
+    @Tag("thorough")
     void whatChangedIsKnownAsSoonAsWhoeverChangedItKnows() throws Exception {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         Shell.run("unshare", "--net", ProcessHandle.current().info().command().orElseThrow(),

@@ -195,6 +195,7 @@ class WatchCallsTest {
     }
 
     @Test
+    @Tag("thorough")
     void whatIsForgottenIsSaidToBe() throws Exception {
         // The server of this node began with what the journal had then: nothing before its first revision is remembered.
         var many = new ArrayList<String>();
@@ -242,6 +243,7 @@ class WatchCallsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aNodeThatIsCutOffEndsItsWatchesUnlessStaleIsAllowed() throws Exception {
         var strict = watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_EVENT));
         var lenient = watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_EVENT).setAllowStale(true)

@@ -69,6 +69,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void aNodeThatStartsWithoutAMajorityKnowsWhatWasCommitted() throws Exception {
         lab = Lab.start(data, 20_000);
         var alone = lab.follower();
@@ -81,6 +82,7 @@ class RaftJournalTest {
 
     /// A node that hears no leader for long asks the others for help in the same way, and lives on.
     @Test
+    @Tag("thorough")
     void aFollowerThatHadTheOthersRecordAConcernStillProposes() throws Exception {
         lab = Lab.start(data, 20_000);
         var follower = lab.node(lab.follower());
@@ -90,6 +92,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void manyReadersShareFewBarriers() throws Exception {
         var entries = new AtomicInteger();
         lab = new Lab(data, 20_000, (state, entry) -> {
@@ -137,6 +140,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void leadershipIsHandedOverToWhomItIsMeantFor() throws Exception {
         lab = Lab.start(data, 20_000);
         var from = new AtomicReference<NodeName>();
@@ -161,6 +165,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFollowerThatStandsAgainstALeaderThatLivesIsElectedAndNothingIsLost() throws Exception {
         lab = Lab.start(data, 20_000);
         var leader = lab.leader();
@@ -254,6 +259,7 @@ class RaftJournalTest {
     }
 
     @Test
+    @Tag("thorough")
     void clusterTimeRunsWhileThereIsALeader() throws Exception {
         lab = Lab.start(data, 20_000);
         boolean measured = false;

@@ -58,6 +58,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
+    @Tag("thorough")
     void withoutThemTheReplicaIsNotTakenForAnEmptyOne() throws Exception {
         delete(snapshots);
         assertThatThrownBy(() -> lab.start(N1)).isInstanceOf(CannotStart.class)

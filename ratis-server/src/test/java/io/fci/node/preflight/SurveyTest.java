@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SurveyTest {
@@ -78,6 +79,7 @@ class SurveyTest {
     }
 
     @Test
+    @Tag("thorough")
     void nothingIsKnownOfANodeThatIsAwayAndAllAsSoonAsItIsBack() throws Exception {
         int port = server.getPort();
         assertThat(server.shutdownNow().awaitTermination(20, TimeUnit.SECONDS)).isTrue();

@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class BadProgramsTest {
 
     /// Whoever waited for the end of what is printed would wait for the daemon.
     @Test
+    @Tag("thorough")
     void aCheckThatLeavesADaemonWithItsOutputIsOverAndSoIsTheDaemon() throws Exception {
         start(shell("exec sleep 1000"));
         var answer = (HandsAnswer.Examined) check("sleep 1000 & echo $!", 50_000);
