@@ -70,7 +70,9 @@ final class RecordingClient {
             case ApiRequest.Replace(var group, var description, var labels, var etag) -> {
                 var next = whole(group, description, labels);
                 etag.ifPresent(seen -> next.getMetaBuilder().setEtag(seen.value()));
-                yield written(groups.update(next.build(), r -> r.setRequestId(id)));
+                // Without a mask, an empty label map would mean "unchanged".
+                yield written(groups.update(next.build(), r -> r.setRequestId(id)
+                        .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))));
             }
             case ApiRequest.Label(var group, var key, var value) -> {
                 var next = Group.newBuilder().setName(PREFIX + group);
