@@ -106,13 +106,19 @@ final class InstanceWatch implements Runnable {
         }
     }
 
-    /// Returns when the client is closed, or the watch must cover other nodes.
+    /// Returns when the client is closed, or a new watch is needed.
     private void follow() throws UnknownHostException {
         try (var watch = client.watch(request())) {
             boolean synced = false;
             boolean inSnapshot = false;
+            boolean disconnected = false;
             while (!client.isClosed() && !Thread.currentThread().isInterrupted()) {
                 var event = watch.next(TROUBLE_POLL).orElse(null);
+                if (disconnected && watch.trouble().isEmpty()) {
+                    // The watch would replay what it missed, and the channel would act on states that are long over.
+                    return;
+                }
+                disconnected = synced && watch.trouble().isPresent();
                 if (event == null) {
                     publishHealth(watch, synced);
                     continue;

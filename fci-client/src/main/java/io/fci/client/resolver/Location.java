@@ -56,9 +56,13 @@ record Location(long revision, Availability availability, Owner owner, Addresses
         return revision > 0;
     }
 
+    boolean isOutdated() {
+        return description.startsWith(OUTDATED);
+    }
+
     /// The instance may have moved or started since this was reported, so any of its addresses may be online.
     Location outdated() {
-        if (equals(CLIENT_CLOSED) || description.startsWith(OUTDATED)) {
+        if (equals(CLIENT_CLOSED) || isOutdated()) {
             return this;
         }
         return new Location(revision, addresses.possible.isEmpty() ? availability : Availability.EXPECTED, owner,

@@ -89,7 +89,7 @@ final class OwnerBalancer extends LoadBalancer implements Dialer.Listener {
             current = null;
         }
         connection.fence(Status.UNAVAILABLE.withDescription(describe(reason + " during the call to "
-                + (connection.owner.equals(Location.Owner.NONE) ? "it" : connection.owner)
+                + connection.peer
                 + ", which may have taken effect; now " + location.description())));
         connection.subchannel.shutdown();
     }
@@ -98,7 +98,7 @@ final class OwnerBalancer extends LoadBalancer implements Dialer.Listener {
     public void connected(Subchannel subchannel, InetSocketAddress address) {
         waitTimer.cancel();
         connections.removeIf(connection -> !connection.hasCalls());
-        current = new OwnerConnection(subchannel, address, location.owner());
+        current = new OwnerConnection(subchannel, address, location);
         connections.add(current);
         helper.updateBalancingState(ConnectivityState.READY, current);
     }

@@ -17,14 +17,17 @@ final class OwnerConnection extends SubchannelPicker {
     final Subchannel subchannel;
     final InetSocketAddress address;
     final Owner owner;
+    /// For messages. Without the cluster, the server that answers may belong to a later owner.
+    final String peer;
 
     private final Set<Attempt> running = ConcurrentHashMap.newKeySet();
     private volatile Status fenced;
 
-    OwnerConnection(Subchannel subchannel, InetSocketAddress address, Owner owner) {
+    OwnerConnection(Subchannel subchannel, InetSocketAddress address, Location location) {
         this.subchannel = subchannel;
         this.address = address;
-        this.owner = owner;
+        this.owner = location.owner();
+        this.peer = owner.equals(Owner.NONE) || location.isOutdated() ? "it" : owner.toString();
     }
 
     @Override

@@ -52,6 +52,26 @@ class ClusterOutageTest extends ChannelFixture {
     }
 
     @Test
+    void afterAnOutageItTakesASnapshotInsteadOfReplayingOldStates() throws IOException {
+        var server = server("first", VIP, 0);
+        cluster.put(Orders.on("n1", 7, VIP));
+        var channel = channel(server.port);
+        TestCall.ordinary(channel).server();
+        server.close();
+        cluster.refuse(Status.UNAVAILABLE);
+        awaitReason(channel, "its current state is unknown");
+        server("second", VIP, server.port);
+        var running = TestCall.held(channel);
+        int snapshots = cluster.snapshots.get();
+
+        cluster.put(Orders.on("n2", 9, VIP));
+        cluster.refuse(Status.OK);
+
+        assertThat(running.unavailable()).contains("during the call to it,").endsWith("online on n2 (epoch 9)");
+        assertThat(cluster.snapshots).hasValue(snapshots + 1);
+    }
+
+    @Test
     void aRefusalAndALaggingSnapshotDisturbNoCall() throws IOException {
         var older = server("older", "127.0.0.1", 0);
         server("newer", "127.0.0.2", older.port);
