@@ -198,6 +198,7 @@ public final class Groups {
     /// @param settings sets further fields of the request
     /// @return the stored group
     /// @throws ConflictException if every try met a concurrent change
+    /// @throws InvalidException with the reason `REQUEST_ID_REUSED` if an earlier call with this request ID was applied
     public Committed update(String name, UnaryOperator<Group> change, Consumer<UpdateGroupRequest.Builder> settings) {
         return calls.block(updateAction(name, change, settings));
     }
@@ -448,6 +449,13 @@ public final class Groups {
         var once = getAction(name).mapInCallback(read -> updateAction(changed(read, change), settings))
                 .then(write -> write);
         return scope -> once.start(scope).exceptionallyCompose(thrown -> {
+            if (Action.unwrap(thrown) instanceof InvalidException reused
+                    && reused.reason() == ErrorReason.ERROR_REASON_REQUEST_ID_REUSED) {
+                // A repeated call reads its own result and so sends another request. The node would advise a new ID.
+                return CompletableFuture.failedFuture(new InvalidException("a write with this request ID has already"
+                        + " been applied, so the change was not applied again; read the group to see the result",
+                        reused.reason(), reused.metadata(), reused.violations()));
+            }
             boolean overtaken = Action.unwrap(thrown) instanceof ConflictException conflict
                     && conflict.reason() == ErrorReason.ERROR_REASON_ETAG_MISMATCH;
             if (!overtaken || end - System.nanoTime() <= 0) {

@@ -1,6 +1,7 @@
 package io.fci.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -208,6 +210,18 @@ class FaultsTest {
                     request -> request.setRequestId(unknown.requestId())).group().getName())
                     .isEqualTo("groups/orders");
         }
+    }
+
+    @Test
+    void aRepeatedReadModifyWriteIsNotAppliedTwice(FciClient fci) {
+        fci.groups().create(Service.orders().toGroup());
+        ThrowingCallable append = () -> fci.groups().update("orders",
+                group -> group.toBuilder().putLabels("count", group.getLabelsOrDefault("count", "") + "i").build(),
+                request -> request.setRequestId("once"));
+
+        assertThatCode(append).doesNotThrowAnyException();
+        assertThatCode(append).hasMessageContaining("has already been applied");
+        assertThat(fci.groups().get("orders").getLabelsMap()).containsEntry("count", "i");
     }
 
     @Test
