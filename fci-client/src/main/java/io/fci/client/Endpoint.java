@@ -9,6 +9,9 @@ record Endpoint(String host, int port) {
 
     static Endpoint parse(String text) {
         var trimmed = text.strip();
+        if (trimmed.contains("://")) {
+            throw bad(text, "it must not be a URL");
+        }
         String host;
         var rest = "";
         if (trimmed.startsWith("[")) {

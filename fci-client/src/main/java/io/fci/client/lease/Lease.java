@@ -33,6 +33,8 @@ import java.util.concurrent.locks.LockSupport;
 /// A process can be paused between the check and the write. Only storage that rejects older epochs closes that gap.
 public final class Lease implements AutoCloseable {
     private static final int FILE_BYTES = 24;
+    /// Real leases last seconds, and those of the test kit one day.
+    private static final Duration MAX_VALIDITY = Duration.ofDays(2);
     private static final int DEADLINE_OFFSET = 8;
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -79,8 +81,10 @@ public final class Lease implements AutoCloseable {
         if (lease.epoch <= 0) {
             throw new LeaseException(Reason.MALFORMED, "the lease file " + path + " holds no epoch");
         }
-        // Report an unusable clock now, not at the first write.
-        BootClock.nanos();
+        // This also reports an unusable clock now, not at the first write.
+        if (lease.remaining().compareTo(MAX_VALIDITY) > 0) {
+            throw new LeaseException(Reason.MALFORMED, path + " is not a lease file: its deadline is too far ahead");
+        }
         return lease;
     }
 

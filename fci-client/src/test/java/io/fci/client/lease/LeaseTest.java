@@ -111,6 +111,8 @@ class LeaseTest {
         assertFails(() -> Lease.open(directory), Reason.MALFORMED, "regular file");
         var text = Files.writeString(directory.resolve("text"), "short");
         assertFails(() -> Lease.open(text), Reason.MALFORMED, "24 bytes");
+        Files.writeString(text, "abcdefgh".repeat(3));
+        assertFails(() -> Lease.open(text), Reason.MALFORMED, "too far ahead");
         var loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
         assertFails(() -> Lease.open(loop), Reason.UNREADABLE, "loop");
         var file = write(0, 0);
