@@ -9,11 +9,13 @@ import io.fci.v1.ErrorReason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// What one attempt said when it failed: the only place that reads gRPC statuses. Not public; exceptions are made of it.
 ///
@@ -21,6 +23,9 @@ import java.util.Optional;
 record Failure(Status.Code code, ErrorReason reason, String message, Map<String, String> metadata,
         List<Violation> violations, boolean spoken, Optional<Throwable> cause) {
     static final String DOMAIN = "fci";
+
+    private static final Pattern BROKEN_STREAM = Pattern.compile(
+            "^(channel closed|http2 exception|RST_STREAM|Encountered end-of-stream|Received unexpected EOS)|GOAWAY");
 
     static Failure of(String message) {
         return of(message, ErrorReason.ERROR_REASON_UNSPECIFIED, Map.of());
@@ -77,8 +82,17 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
             case UNIMPLEMENTED -> "the contacted node runs a release that does not support this (" + text + ")";
             default -> transportSentence(text, thrown);
         };
-        return new Failure(code, ErrorReason.ERROR_REASON_UNSPECIFIED, sentence, Map.of(), List.of(), false,
-                Optional.of(thrown));
+        return new Failure(connectionBroke(thrown.getStatus()) ? Status.Code.UNAVAILABLE : code,
+                ErrorReason.ERROR_REASON_UNSPECIFIED, sentence, Map.of(), List.of(), false, Optional.of(thrown));
+    }
+
+    /// Depending on the moment, gRPC reports a dying node under these codes instead of `UNAVAILABLE`.
+    private static boolean connectionBroke(Status status) {
+        return switch (status.getCode()) {
+            case UNKNOWN, INTERNAL, CANCELLED -> status.getCause() instanceof ClosedChannelException
+                    || BROKEN_STREAM.matcher(String.valueOf(status.getDescription())).find();
+            default -> false;
+        };
     }
 
     Failure saying(String sentence) {
