@@ -259,7 +259,7 @@ class BadInputIT {
         try {
             var file = lab.file("changed-" + UUID.randomUUID() + ".yaml");
             // A run directory of its own: in the node's own one there is the node's guard, which would listen to this daemon.
-            var own = Files.createDirectories(lab.file("run-" + UUID.randomUUID()));
+            var own = Files.createDirectories(lab.file("run-" + UUID.randomUUID().toString().substring(0, 8)));
             var text = Files.readString(lab.nodeFile(node)).replaceAll("(?m)^run:.*$", "run: " + own);
             return Files.writeString(file, change.apply(text));
         } catch (IOException e) {
