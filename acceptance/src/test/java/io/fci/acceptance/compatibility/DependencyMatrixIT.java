@@ -159,9 +159,13 @@ class DependencyMatrixIT {
 
     /// The second-generation blocking stubs need a recent gRPC, and load only when a program asks for one.
     private static List<String> unresolved(List<Path> jars) throws IOException {
+        // Its adapter loads only with the shaded transport.
+        boolean shaded = jars.stream().anyMatch(jar -> jar.getFileName().toString().startsWith("grpc-netty-shaded"));
         try (var linker = new Linker(jars)) {
             return Stream.of("io/fci/client/", "io/fci/v1/").flatMap(prefix -> linker.classes(prefix).stream())
-                    .filter(name -> !name.endsWith("BlockingV2Stub")).flatMap(name -> linker.unresolved(name).stream())
+                    .filter(name -> !name.endsWith("BlockingV2Stub"))
+                    .filter(name -> shaded || !name.endsWith("/ShadedNetty"))
+                    .flatMap(name -> linker.unresolved(name).stream())
                     .toList();
         }
     }
