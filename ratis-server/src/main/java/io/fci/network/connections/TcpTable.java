@@ -49,7 +49,8 @@ final class TcpTable {
         if (last.isPresent() && last.get().question().equals(question)) {
             return last.get().found();
         }
-        var found = List.copyOf(read(addresses, most));
+        // The files are no snapshot: the kernel may repeat a line if connections change between two reads.
+        var found = read(addresses, most).stream().distinct().toList();
         // What changed while it was read may be missing from it.
         boolean steady = !question.counts().isEmpty() && question.counts().equals(counts());
         last = steady ? Optional.of(new Reading(question, found)) : Optional.empty();

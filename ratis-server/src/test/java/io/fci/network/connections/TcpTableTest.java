@@ -37,6 +37,7 @@ class TcpTableTest {
                   sl  local_address                         remote_address                        st tx_queue rx_queue
                    0: 0000000000000000FFFF000032004D0A:1F90 0000000000000000FFFF000064004D0A:9C43 01 00000000:00000000
                    1: 000077FD000000000000000050000000:1F90 000077FD000000000000000000010000:9C44 01 00000000:00000000
+                   2: 000077FD000000000000000050000000:1F90 000077FD000000000000000000010000:9C44 01 00000000:00000000
                 """);
         assertThat(new TcpTable(net).to(List.of(VIP, VIP6), 10)).containsExactly(
                 new ClientConnection(VIP, new Peer(5_432, InetAddress.ofLiteral("10.77.0.100"), 40_000)),
