@@ -90,7 +90,11 @@ install_jdk() {
 # What the build needs. Maven itself may run on an older Java than the one it compiles for.
 need_build() {
   jdk25 > /dev/null || install_jdk || return 1
-  need mvn:maven python3:python3
+  need mvn:maven python3:python3 || return 1
+  # On an older JDK, Maven starts a new compiler process for every module, and each has to warm up again.
+  JAVA_HOME=$(jdk25)
+  MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms768m ${MAVEN_OPTS:-}"
+  export JAVA_HOME MAVEN_OPTS
 }
 
 need_linters() {
