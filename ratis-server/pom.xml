@@ -7,9 +7,6 @@
   <properties>
     <module.name>io.fci.server</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- The execution "pure" sets its own skip parameter, which would otherwise ignore -Dmaven.test.skip. -->
-    <maven.test.skip>false</maven.test.skip>
-    <test.picked>${maven.test.skip}</test.picked>
   </properties>
   <dependencies>
     <dependency><groupId>io.fci</groupId><artifactId>fci-proto</artifactId></dependency>
@@ -62,25 +59,6 @@
           <!-- The JDK reads this once. The daemon sets it before its first use of TLS, but tests share a JVM in any order. -->
           <systemPropertyVariables><jdk.tls.server.newSessionTicketCount>0</jdk.tls.server.newSessionTicketCount></systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludes><exclude>io/fci/core/**</exclude><exclude>io/fci/*/codec/**</exclude><exclude>io/fci/explore/**</exclude></excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Nothing in these waits for anything, and no clock is looked at: one JVM for each of two processors. -->
-            <id>pure</id>
-            <phase>test</phase>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <skip>${test.picked}</skip>
-              <includes><include>io/fci/core/**/*Test.java</include><include>io/fci/*/codec/**/*Test.java</include><include>io/fci/explore/**/*Test.java</include></includes>
-              <forkCount>2</forkCount>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -103,12 +81,6 @@
     </plugins>
   </build>
   <profiles>
-    <!-- With -Dtest the first execution runs what was picked, wherever it is. -->
-    <profile>
-      <id>picked</id>
-      <activation><property><name>test</name></property></activation>
-      <properties><test.picked>true</test.picked></properties>
-    </profile>
     <!-- mvn -Pbench verify -pl ratis-server -am -DskipTests [-Dbench=REGEX]: compiles src/jmh and runs it; costs nothing otherwise. -->
     <profile>
       <id>bench</id>
