@@ -9,8 +9,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.fci.guard.lease.Holder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ArchitectureTest {
     private static final JavaClasses GUARD = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -87,6 +87,7 @@ class LeaseFileTest extends ThreeGuardsFixture {
     }
 
     @Test
+    @Tag("thorough")
     void theShellExampleOfTheDocumentationSaysYesAndNo() throws Exception {
         Deadline.until("yes", 5_000, this::mayAct);
         daemons.get("a").send(new ToGuard.GiveUp("a test"));

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,6 +142,7 @@ class TlsTest {
 
     /// Both ways: what the server shows, and whom it believes.
     @Test
+    @Tag("thorough")
     void renewedFilesAreUsedWithoutARestart() throws Exception {
         var old = new TestCertificates(directory, "authority");
         var files = old.issue("n1");

@@ -52,6 +52,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("thorough")
     void theSameSeedIsTheSameRun() {
         var first = Run.of(7);
         var second = Run.of(7);

@@ -10,10 +10,12 @@ import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.Explanation;
 import io.fci.v1.GroupServiceGrpc;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConfigCallsTest {
     @Test
+    @Tag("thorough")
     void aPlanBeyondItsSizeLimitListsEveryGroupWithoutDetails() throws StartFailed {
         try (var node = new TestNode()) {
             for (int i = 0; i < 3; i++) {

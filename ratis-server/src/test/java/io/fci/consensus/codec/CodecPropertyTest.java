@@ -15,6 +15,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 class CodecPropertyTest {
     @Property(tries = 500)
@@ -76,6 +77,7 @@ class CodecPropertyTest {
 
     /// Nearly right is what a real fault looks like.
     @Property(tries = 2_000)
+    @Tag("thorough")
     void damagedBytesAreReadOrRefused(@ForAll("states") State state, @ForAll("entries") Entry entry, @ForAll int place,
             @ForAll byte value) {
         for (var bytes : List.of(StateCodec.encode(new Snapshot(1, 2, state)), EntryCodec.encode(entry))) {

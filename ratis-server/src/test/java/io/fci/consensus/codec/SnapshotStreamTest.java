@@ -13,9 +13,11 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 class SnapshotStreamTest {
     @Property(tries = 50)
+    @Tag("thorough")
     void streamingKeepsTheBytesAndSharesUnchangedSpecifications(@ForAll("states") State state) throws IOException {
         var snapshot = new Snapshot(7, 4_711, state);
         var out = new ByteArrayOutputStream();

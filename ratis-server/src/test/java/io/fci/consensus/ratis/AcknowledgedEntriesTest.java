@@ -29,11 +29,13 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A leader whose connection broke sends again what was not acknowledged, and what came since, in one request. The first one may
 /// still be on its way to the disk then. Whatever is acknowledged must be in the log: the leader counts it for the majority.
+@Tag("thorough")
 class AcknowledgedEntriesTest {
     private static final int ROUNDS = 30;
     private static final long TERM = 1_000;

@@ -229,6 +229,7 @@ class HealthProbesTest {
     }
 
     @Test
+    @Tag("thorough")
     void aGrpcServerSaysItWithTls() throws Exception {
         var files = ended();
         saysItOfEachService(TlsServerCredentials.create(files.certificate().toFile(), files.key().toFile()), true);
