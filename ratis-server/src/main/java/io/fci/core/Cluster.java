@@ -7,6 +7,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Command.ActOnResource;
 import io.fci.core.command.Command.Barrier;
 import io.fci.core.command.Command.BringOnline;
+import io.fci.core.command.Command.ChangeAccess;
 import io.fci.core.command.Command.ClearFailures;
 import io.fci.core.command.Command.ClusterInit;
 import io.fci.core.command.Command.ConfigureFencing;
@@ -40,6 +41,7 @@ import io.fci.core.command.Entry;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
+import io.fci.core.rules.AccessRules;
 import io.fci.core.rules.ClusterRules;
 import io.fci.core.rules.DrainRules;
 import io.fci.core.rules.FailurePolicy;
@@ -153,6 +155,7 @@ public final class Cluster {
             case ActOnResource c -> ResourceRules.act(turn, c);
             case Maintain c -> HoldRules.maintain(turn, c);
             case LockResource c -> HoldRules.lock(turn, c);
+            case ChangeAccess c -> AccessRules.change(turn, c);
             case GuardUp c -> NodeRules.guardUp(turn, c);
             case ReportGuard c -> NodeReports.guard(turn, c);
             case ReportConcerns c -> NodeReports.concerns(turn, c);
@@ -207,6 +210,7 @@ public final class Cluster {
             case RenameGroup c -> Optional.of(c.to());
             case RemoveNode c -> Optional.empty();
             case RaiseLevel c -> Optional.empty();
+            case ChangeAccess c -> Optional.empty();
             case ClearFailures c -> Optional.of(c.group());
             case ActOnResource c -> Optional.of(c.group());
             case LockResource c -> Optional.of(c.group());
@@ -258,14 +262,14 @@ public final class Cluster {
         var answer = new Requests.Answer(request.digest(), accepted.revision(), accepted.group(), accepted.operation(),
                 accepted.receipt());
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events());
+                state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(), state.access());
     }
 
     private static State at(State state, long clusterTime) {
         return clusterTime == state.clusterTime()
                 ? state
                 : new State(state.clusterId(), state.revision(), clusterTime, state.featureLevel(), state.nodes(),
-                        state.groups(), state.operations(), state.requests(), state.events());
+                        state.groups(), state.operations(), state.requests(), state.events(), state.access());
     }
 
     /// Why the command may not even be in the log: some node may run a release that could not read it.

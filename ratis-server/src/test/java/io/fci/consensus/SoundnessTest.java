@@ -32,7 +32,7 @@ class SoundnessTest {
         // As if a node were stored under the name of another one.
         state.set(new State(sound.clusterId(), sound.revision(), sound.clusterTime(), sound.featureLevel(),
                 Sorted.with(sound.nodes(), new NodeName("b"), sound.nodes().get(a)), sound.groups(),
-                sound.operations(), sound.requests(), sound.events()));
+                sound.operations(), sound.requests(), sound.events(), sound.access()));
         soundness.look();
         soundness.look();
         assertThat(told).hasSize(1);

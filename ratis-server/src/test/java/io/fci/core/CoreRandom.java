@@ -7,6 +7,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.command.UpdateMask;
+import io.fci.core.state.Access;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
@@ -74,7 +75,24 @@ public final class CoreRandom {
     State state() {
         return new State(maybe(this::text), natural(), natural(), level(), named(this::node, Node::name),
                 named(this::group, Group::name), named(this::operation, Operation::id), requests(),
-                events());
+                events(), access());
+    }
+
+    private Access access() {
+        return new Access(flag(), named(() -> new Access.User(grant(), text(), natural(), maybeNatural()),
+                Access.User::fingerprint));
+    }
+
+    private Access.Grant grant() {
+        return new Access.Grant(text(), of(Access.Role.values()), text(), flag(), maybeNatural());
+    }
+
+    private Command changeAccess() {
+        return new Command.ChangeAccess(switch (random.nextInt(3)) {
+            case 0 -> new Command.ChangeAccess.Add(grant());
+            case 1 -> new Command.ChangeAccess.Revoke(text());
+            default -> new Command.ChangeAccess.Enforce(flag());
+        });
     }
 
     private int level() {
@@ -104,7 +122,8 @@ public final class CoreRandom {
     }
 
     Command command() {
-        return switch (random.nextInt(32)) {
+        return switch (random.nextInt(33)) {
+            case 32 -> changeAccess();
             case 13 -> new Command.ConfigureFencing(nodeName(), some(this::device), maybeNatural());
             case 14 -> new Command.FenceNode(nodeName(), maybeNatural(), text());
             case 15 -> new Command.FenceFailed(nodeName(), natural(), natural(), nodeName(), text());

@@ -9,6 +9,8 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.command.Refusal.Reason;
+import io.fci.core.state.Access;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -118,6 +120,15 @@ class EveryRefusalTest {
             case WOULD_LOSE_QUORUM -> {
                 done(new Command.NodeLost(A, state.nodes().get(A).life().last(), new Evidence.Dead("it ended")));
                 yield of(new Command.RemoveNode(A));
+            }
+            case USER_NOT_FOUND -> {
+                state = state.atLevel(Feature.USERS.level());
+                yield of(new Command.ChangeAccess(new Command.ChangeAccess.Revoke("alice")));
+            }
+            case USER_EXISTS -> {
+                state = state.atLevel(Feature.USERS.level());
+                done(AccessTest.add("alice", Access.Role.VIEWER, 1));
+                yield of(AccessTest.add("alice", Access.Role.VIEWER, 2));
             }
             case LOCKED -> {
                 done(sql());

@@ -78,6 +78,7 @@ class OwnershipPropertyTest {
             case Command.RenameGroup c -> false;
             case Command.RemoveNode c -> false;
             case Command.RaiseLevel c -> false;
+            case Command.ChangeAccess c -> false;
             case Command.Maintain c -> false;
             case Command.LockResource c -> false;
             case Command.ResumeNode c -> false;
@@ -190,6 +191,7 @@ class OwnershipPropertyTest {
                         case Command.RemoveNode c -> false;
                         case Command.RaiseLevel c -> false;
                         case Command.ClearFailures c -> false;
+                        case Command.ChangeAccess c -> false;
                         case Command.Maintain c -> false;
                         case Command.LockResource c -> false;
                         case Command.ResumeNode c -> false;

@@ -23,7 +23,7 @@ final class WallTimes {
         return new State(s.clusterId(), s.revision(), s.clusterTime(), s.featureLevel(),
                 Sorted.mapValues(s.nodes(), WallTimes::erased), Sorted.mapValues(s.groups(), WallTimes::erased),
                 Sorted.mapValues(s.operations(), WallTimes::erased), s.requests(),
-                Sorted.mapValues(s.events(), WallTimes::erased));
+                Sorted.mapValues(s.events(), WallTimes::erased), s.access());
     }
 
     private static Event erased(Event e) {

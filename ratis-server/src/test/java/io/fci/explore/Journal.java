@@ -130,7 +130,7 @@ public final class Journal {
             groups.put(Log.GROUP, group.withOwnership(new Owned(now.node(), now.incarnation(), old.epoch(),
                     now.intent())));
             return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(),
-                    state.nodes(), groups, state.operations(), state.requests(), state.events());
+                    state.nodes(), groups, state.operations(), state.requests(), state.events(), state.access());
         }).orElse(state);
     }
 }

@@ -27,6 +27,8 @@ final class CommandCodec {
             case Command.ActOnResource c -> out.setActOnResource(GroupCommandCodec.encode(c));
             case Command.ClearFailures c -> out.setClearFailures(GroupCommandCodec.encode(c));
 
+            case Command.ChangeAccess c -> out.setChangeAccess(AccessCodec.encode(c));
+
             case Command.Maintain c -> out.setMaintain(HoldCodec.encode(c));
             case Command.LockResource c -> out.setLockResource(HoldCodec.encode(c));
 
@@ -81,6 +83,8 @@ final class CommandCodec {
             case MOVE_GROUP -> GroupCommandCodec.decode(in.getMoveGroup(), at.in("move_group"));
             case ACT_ON_RESOURCE -> GroupCommandCodec.decode(in.getActOnResource(), at.in("act_on_resource"));
             case CLEAR_FAILURES -> GroupCommandCodec.decode(in.getClearFailures(), at.in("clear_failures"));
+
+            case CHANGE_ACCESS -> AccessCodec.decode(in.getChangeAccess(), at.in("change_access"));
 
             case MAINTAIN -> HoldCodec.decode(in.getMaintain(), at.in("maintain"));
             case LOCK_RESOURCE -> HoldCodec.decode(in.getLockResource(), at.in("lock_resource"));

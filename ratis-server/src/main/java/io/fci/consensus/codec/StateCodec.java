@@ -2,6 +2,7 @@ package io.fci.consensus.codec;
 
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
+import io.fci.core.state.Access;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
@@ -74,6 +75,9 @@ public final class StateCodec {
         state.nodes().values().forEach(n -> out.addNodes(encode(n)));
         state.operations().values().forEach(o -> out.addOperations(OperationCodec.encode(o)));
         state.events().forEach((number, event) -> out.addEvents(EventCodec.encode(number, event)));
+        if (!state.access().equals(Access.OPEN)) {
+            out.setAccess(AccessCodec.encode(state.access()));
+        }
         state.requests().buckets().forEach((number, answers) -> {
             var bucket = StateProto.Bucket.newBuilder().setNumber(number);
             answers.forEach((request, answer) -> bucket.addAnswers(encode(request, answer)));
@@ -106,7 +110,8 @@ public final class StateCodec {
                 new Requests(at.map("requests", in.getRequestsList(),
                         (b, place) -> place.natural("number", b.getNumber()), StateCodec::decode)),
                 at.map("events", in.getEventsList(), (e, place) -> place.natural("number", e.getNumber()),
-                        EventCodec::decode));
+                        EventCodec::decode),
+                at.optional("access", in.hasAccess(), in.getAccess(), AccessCodec::decode).orElse(Access.OPEN));
     }
 
     private static StateProto.Node encode(Node node) {

@@ -1,5 +1,6 @@
 package io.fci.core.command;
 
+import io.fci.core.state.Access;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
@@ -213,6 +214,24 @@ public sealed interface Command {
     ///
     /// @param terms empty: it is over
     record LockResource(GroupName group, ResourceName resource, Optional<Terms> terms) implements Command {}
+
+    /// Changes who may call the API.
+    record ChangeAccess(Change change) implements Command {
+        public sealed interface Change {}
+
+        /// Lists a key, or replaces the role and expiry of a listed one.
+        public record Add(Access.Grant grant) implements Change {}
+
+        public record Revoke(String name) implements Change {}
+
+        /// Turns roles on or off.
+        public record Enforce(boolean on) implements Change {}
+
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.USERS);
+        }
+    }
 
     /// @param millis after which it ends by itself; empty: never
     record Terms(String reason, OptionalLong millis) {}

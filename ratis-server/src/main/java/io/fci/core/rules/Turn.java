@@ -1,5 +1,6 @@
 package io.fci.core.rules;
 
+import io.fci.core.state.Access;
 import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
@@ -82,18 +83,23 @@ public final class Turn {
 
     void init(String clusterId) {
         set(new State(Optional.of(clusterId), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests(), state.events()));
+                state.groups(), state.operations(), state.requests(), state.events(), state.access()));
     }
 
     void raise(int level) {
         set(new State(state.clusterId(), revision, state.clusterTime(), level, state.nodes(), state.groups(),
-                state.operations(), state.requests(), state.events()));
+                state.operations(), state.requests(), state.events(), state.access()));
+    }
+
+    void put(Access access) {
+        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
+                state.groups(), state.operations(), state.requests(), state.events(), access));
     }
 
     void put(Node node) {
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(),
                 Sorted.with(state.nodes(), node.name(), node), state.groups(), state.operations(), state.requests(),
-                state.events()));
+                state.events(), state.access()));
     }
 
     void put(Group group) {
@@ -106,19 +112,19 @@ public final class Turn {
                 group.spec().apart());
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups().with(touched), state.operations(), state.requests(),
-                state.events()));
+                state.events(), state.access()));
     }
 
     void remove(GroupName group) {
         moved = true;
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups().without(group), state.operations(), state.requests(), state.events()));
+                state.groups().without(group), state.operations(), state.requests(), state.events(), state.access()));
     }
 
     void remove(NodeName node) {
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(),
                 Sorted.without(state.nodes(), node), state.groups(), state.operations(), state.requests(),
-                state.events()));
+                state.events(), state.access()));
     }
 
     void put(Operation operation) {
@@ -139,7 +145,7 @@ public final class Turn {
             operations = operations.within(Quota.MAX_OPERATION_BYTES, operation.id());
         }
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), operations, state.requests(), state.events()));
+                state.groups(), operations, state.requests(), state.events(), state.access()));
     }
 
     private static String story(Operation operation) {

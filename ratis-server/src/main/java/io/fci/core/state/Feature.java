@@ -77,6 +77,8 @@ public enum Feature {
     RECEIPTS(3),
     /// A proposal may name the uid of its group, so that it cannot affect a later group of the same name.
     UID_PRECONDITIONS(3),
+    /// The state lists users with their keys and roles, and whether unlisted certificates are refused.
+    USERS(3),
     /// An update may name the parts that it writes, and is then applied to a group that has changed since it was merged.
     MASKED_UPDATES(3);
 

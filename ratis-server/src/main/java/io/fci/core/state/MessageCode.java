@@ -22,6 +22,9 @@ public enum MessageCode {
             " ({0})"), NODE_IS("{0} {1}"), RESOURCE_OF("{0} of {1}"), GROUP(
                     "group {0}"), NODE("node {0}"), REMARK_BY(" (by {0})"), REMARK_AND_BY(" ({0}, by {1})"),
 
+    // Access control
+    USER_ADDED, USER_CHANGED, USER_REVOKED, ROLES_ON, ROLES_OFF,
+
     // Why a node cannot run a group; most follow its name
     NETWORK_ISOLATED, NETWORK_OF("the network of {0}"), NO_INTERFACE(
             "has no interface in {0} (its networks: {1})"), NOT_POSSIBLE_OWNER(

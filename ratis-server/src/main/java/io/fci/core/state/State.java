@@ -13,7 +13,7 @@ import java.util.SortedMap;
 /// @param events the last ones, by a number that counts up
 public record State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
         SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations,
-        Requests requests, SortedMap<Long, Event> events) {
+        Requests requests, SortedMap<Long, Event> events, Access access) {
     /// Ended operations beyond this are forgotten, the oldest of those of whom there are most.
     public static final int MAX_OPERATIONS = 500;
 
@@ -25,7 +25,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
     public static final int MAX_GROUPS = 10_000;
 
     public static final State EMPTY = new State(Optional.empty(), 0, 0, Feature.FIRST, Sorted.empty(), Sorted.empty(),
-            Sorted.empty(), Requests.NONE, Sorted.empty());
+            Sorted.empty(), Requests.NONE, Sorted.empty(), Access.OPEN);
 
     public State {
         nodes = Sorted.copyOf(nodes);
@@ -35,9 +35,9 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
     /// Of plain maps, as a snapshot has them.
     public State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
             SortedMap<NodeName, Node> nodes, SortedMap<GroupName, Group> groups, SortedMap<Long, Operation> operations,
-            Requests requests, SortedMap<Long, Event> events) {
+            Requests requests, SortedMap<Long, Event> events, Access access) {
         this(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(groups),
-                OperationTable.of(operations), requests, events);
+                OperationTable.of(operations), requests, events, access);
     }
 
     public Optional<Group> group(GroupName name) {
@@ -54,7 +54,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
 
     /// The same under other rules.
     public State atLevel(int level) {
-        return new State(clusterId, revision, clusterTime, level, nodes, groups, operations, requests, events);
+        return new State(clusterId, revision, clusterTime, level, nodes, groups, operations, requests, events, access);
     }
 
     /// How many acceptors make a majority.
@@ -78,6 +78,6 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
         while (kept.size() > MAX_EVENTS) {
             kept = Sorted.without(kept, kept.firstKey());
         }
-        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept);
+        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept, access);
     }
 }

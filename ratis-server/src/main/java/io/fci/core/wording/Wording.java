@@ -66,6 +66,11 @@ public final class Wording {
 
             // Cluster
             case CLUSTER_INITIALISED -> "cluster {0} is initialised with nodes {1}";
+            case USER_ADDED -> "user {0} is added with role {1}{2}";
+            case USER_CHANGED -> "user {0} is updated and has role {1}{2}";
+            case USER_REVOKED -> "user {0} is revoked{1}";
+            case ROLES_ON -> "roles are on: only nodes and listed users have access{0}";
+            case ROLES_OFF -> "roles are off: unlisted certificates of the CA have full access{0}";
             case LEVEL_RAISED -> "the rules of feature level {0} now apply: all nodes support them";
             case QUOTA_NEARLY_FULL -> "groups use {0}% of the state quota ({1} of {2} bytes, {3} of {4} values);"
                     + " growth beyond it is refused, so delete or shrink groups";

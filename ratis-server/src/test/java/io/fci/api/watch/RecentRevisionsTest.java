@@ -34,6 +34,6 @@ class RecentRevisionsTest {
         var none = State.EMPTY;
         return new State(none.clusterId(), revision, 0, none.featureLevel(), none.nodes(), none.groups(),
                 none.operations(),
-                none.requests(), none.events());
+                none.requests(), none.events(), none.access());
     }
 }

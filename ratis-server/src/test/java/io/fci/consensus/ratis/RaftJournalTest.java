@@ -322,7 +322,7 @@ class RaftJournalTest {
     /// Barriers of other readers move only time.
     private static State withoutTime(State s) {
         return new State(s.clusterId(), s.revision(), 0, s.featureLevel(), s.nodes(), s.groups(), s.operations(),
-                s.requests(), s.events());
+                s.requests(), s.events(), s.access());
     }
 
     private long snapshots(NodeName name) {
