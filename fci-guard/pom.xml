@@ -6,6 +6,8 @@
   <properties>
     <module.name>io.fci.guard</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- These tests run while the protobuf classes are compiled, for which all other modules wait. -->
+    <test.moduleForks>2</test.moduleForks>
   </properties>
   <!-- Nothing at run time but the JDK: what keeps a node's lease must not depend on anybody's release. -->
   <dependencies>

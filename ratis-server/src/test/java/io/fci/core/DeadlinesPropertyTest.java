@@ -15,8 +15,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// Time has something to do, does it once, and then has nothing to do for a while.
+@Tag("thorough")
 class DeadlinesPropertyTest {
     @Provide
     Arbitrary<History> histories() {

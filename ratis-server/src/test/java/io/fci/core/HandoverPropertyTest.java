@@ -30,8 +30,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// Random clusters, and leaders that see them more or less well.
+@Tag("thorough")
 class HandoverPropertyTest {
     private static final long PATIENCE = 675;
 

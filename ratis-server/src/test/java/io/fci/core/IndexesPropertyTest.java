@@ -17,8 +17,10 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// An index answers what a look at everything would, after each command and when it is made anew from a snapshot.
+@Tag("thorough")
 class IndexesPropertyTest {
     @Property(edgeCases = EdgeCasesMode.NONE)
     void groupsAreFoundAsBySearching(@ForAll("histories") History history) {

@@ -33,8 +33,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
+import net.jqwik.api.Tag;
 
 /// What is foretold is what then happens.
+@Tag("thorough")
 class SimulatePropertyTest {
     @Provide
     Arbitrary<State> states() {

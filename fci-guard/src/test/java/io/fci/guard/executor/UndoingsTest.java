@@ -201,6 +201,7 @@ class UndoingsTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStopThatFailsOrHangsHoldsUpNoOtherAndStaysOnRecord() throws Exception {
         online("a", "disk", "echo a >> $WORK", 60_000);
         online("b", "disk", "echo b >> $WORK", 60_000);

@@ -17,6 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
+@Tag("thorough")
 class CodecPropertyTest {
     @Property(tries = 500)
     void aStateIsReadAsItWasWritten(@ForAll("states") State state) {
@@ -77,7 +78,6 @@ class CodecPropertyTest {
 
     /// Nearly right is what a real fault looks like.
     @Property(tries = 2_000)
-    @Tag("thorough")
     void damagedBytesAreReadOrRefused(@ForAll("states") State state, @ForAll("entries") Entry entry, @ForAll int place,
             @ForAll byte value) {
         for (var bytes : List.of(StateCodec.encode(new Snapshot(1, 2, state)), EntryCodec.encode(entry))) {
