@@ -21,9 +21,11 @@ import io.fci.cli.command.OnlineCommand;
 import io.fci.cli.command.RenameCommand;
 import io.fci.cli.command.ResourceCommand;
 import io.fci.cli.command.ResumeCommand;
+import io.fci.cli.command.RolesCommand;
 import io.fci.cli.command.SimulateCommand;
 import io.fci.cli.command.StatusCommand;
 import io.fci.cli.command.UpdateCommand;
+import io.fci.cli.command.UserCommand;
 import io.fci.cli.command.ValidateGroupCommand;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Command;
 
 /// All top-level commands, grouped by task in the order of `fci --help`.
 enum CommandGroup {
-    INSPECT("Inspect"), DEFINE("Define groups"), CONTROL("Control groups"), NODES("Manage nodes"), OTHER("Other");
+    INSPECT("Inspect"), DEFINE("Define groups"), CONTROL("Control groups"), NODES("Manage nodes"), ACCESS("Manage access"), OTHER("Other");
 
     private final String title;
 
@@ -52,6 +54,7 @@ enum CommandGroup {
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
             case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class);
+            case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
             case OTHER -> List.of(HelpCommand.class, CompletionCommand.class, VersionCommand.class);
         };
     }

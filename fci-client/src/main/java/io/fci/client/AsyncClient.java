@@ -40,6 +40,11 @@ public final class AsyncClient {
         return new AsyncHolds(calls, client.holds());
     }
 
+    /// {@return the calls of [Users] with futures}
+    public AsyncUsers users() {
+        return new AsyncUsers(calls, client.users());
+    }
+
     /// {@return the calls of [Operations] with futures}
     public AsyncOperations operations() {
         return new AsyncOperations(calls, client.operations());

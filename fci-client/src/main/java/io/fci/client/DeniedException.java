@@ -3,7 +3,8 @@ package io.fci.client;
 import io.fci.v1.ErrorReason;
 import java.util.Map;
 
-/// The node does not accept who is asking.
+/// The node does not accept the caller. With the reason `ROLE_NEEDED`, [#metadata] has the `role` that the caller holds
+/// and the one that is `needed`. With `NO_CREDENTIALS`, its key was revoked or has expired.
 public final class DeniedException extends FciException {
     private static final long serialVersionUID = 1L;
 

@@ -68,6 +68,11 @@ public final class FciClient implements AutoCloseable {
         return new Holds(calls);
     }
 
+    /// {@return the calls for users and roles}
+    public Users users() {
+        return new Users(calls);
+    }
+
     /// {@return the calls for the event history}
     public Events events() {
         return new Events(calls);

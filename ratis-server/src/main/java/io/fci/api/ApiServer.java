@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import io.fci.api.access.AccessControl;
 import io.fci.api.service.OwnLease;
 import io.fci.api.validation.AddressProbe;
 import io.fci.api.validation.FencingCheck;
@@ -60,7 +61,10 @@ public final class ApiServer implements AutoCloseable {
                 .handshakeTimeout(5, TimeUnit.SECONDS)
                 // Clients ask every ten seconds whether the node still lives; the default of five minutes would close them.
                 .permitKeepAliveTime(5, TimeUnit.SECONDS);
-        credentials.map(Credentials::server).ifPresent(builder::sslContext);
+        credentials.ifPresent(tls -> builder
+                // Revoked keys too, so that their holders are told why their calls are refused.
+                .sslContext(tls.server(fingerprint -> journal.state().access().withKey(fingerprint).isPresent()))
+                .addTransportFilter(AccessControl.identifying(tls::identify)));
         services.addTo(builder);
         builder.addService(services.reflection());
         more.forEach(builder::addService);
@@ -71,6 +75,12 @@ public final class ApiServer implements AutoCloseable {
             services.close();
             throw StartFailed.cannotListen(config, e);
         }
+    }
+
+    /// The node has applied everything that was committed before its start, so clients no longer need a quorum for
+    /// local reads.
+    public void caughtUp() {
+        services.caughtUp();
     }
 
     /// The port it listens on; of interest when the node file says 0.

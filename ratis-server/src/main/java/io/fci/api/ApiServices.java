@@ -1,9 +1,10 @@
 package io.fci.api;
 
+import io.fci.api.access.AccessControl;
+import io.fci.api.access.RedactedInput;
 import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.Mutations;
-import io.fci.api.call.PeersOnly;
 import io.fci.api.call.RequestSize;
 import io.fci.api.call.SameCluster;
 import io.fci.api.call.UnaryCalls;
@@ -22,6 +23,7 @@ import io.fci.api.service.OwnLease;
 import io.fci.api.service.ReflectionCalls;
 import io.fci.api.service.ResourceCalls;
 import io.fci.api.service.ResourceTypes;
+import io.fci.api.service.UserCalls;
 import io.fci.api.service.VersionCalls;
 import io.fci.api.validation.AddressProbe;
 import io.fci.api.validation.FencingCheck;
@@ -63,6 +65,7 @@ public final class ApiServices implements AutoCloseable {
     private static final Duration MAX_VERSION_WAIT = Duration.ofMillis(500);
 
     private final NodeConfig config;
+    private final AccessControl access;
     private final Feed feed;
     private final Health health;
     private final OutputCalls output;
@@ -92,6 +95,7 @@ public final class ApiServices implements AutoCloseable {
         var consensus = new Consensus(journal, clusterId, config.node().value(), longest);
         var answers = new UnaryCalls();
         var version = BuildInfo.version().orElse("");
+        access = new AccessControl(consensus, config.security().tls().isPresent());
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
         versions = new NodeVersions(clusterId, config.node(), version, peers.addresses(), peers.channels(),
@@ -106,6 +110,7 @@ public final class ApiServices implements AutoCloseable {
                 new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),
                 new HistoryCalls(answers, consensus),
                 new ConfigCalls(answers, consensus), new HoldCalls(answers, consensus, mutations),
+                new UserCalls(answers, consensus, mutations, new NodeCertificates(config.nodes())),
                 new WatchCalls(feed), output)
                 .forEach(service -> services.add(withRoles(service.bindService())));
         health = new Health(consensus,
@@ -124,13 +129,18 @@ public final class ApiServices implements AutoCloseable {
         builder.executor(calls)
                 .maxInboundMessageSize(RequestSize.CUT_OFF)
                 .maxInboundMetadataSize(MAX_HEADER_BYTES)
+                .intercept(new RedactedInput())
                 .intercept(new RequestSize())
-                .intercept(new SameCluster(config.clusterId().toString()))
-                // The interceptor added last runs first, so the caller is known when the others need it.
-                .intercept(new PeersOnly(new NodeCertificates(config.nodes())))
-                .intercept(new Caller());
+                .intercept(access)
+                // The interceptor added last runs first: a caller that means another cluster is not one of our users.
+                .intercept(new SameCluster(config.clusterId().toString()));
         services.forEach(builder::addService);
         builder.addService(versionCalls);
+    }
+
+    /// See [AccessControl#caughtUp].
+    public void caughtUp() {
+        access.caughtUp();
     }
 
     /// Finishes the streaming calls, which would otherwise keep a graceful shutdown of the server waiting.
@@ -145,6 +155,7 @@ public final class ApiServices implements AutoCloseable {
     public void close() {
         calls.shutdownNow();
         versions.close();
+        access.close();
     }
 
     /// A call that nobody decided who may make must not be served by an oversight.

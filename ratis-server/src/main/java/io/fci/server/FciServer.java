@@ -121,7 +121,7 @@ public final class FciServer implements AutoCloseable {
             var neighbours = new Neighbours(shared.guard(),
                     new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
                     new Remembered(), shared.networks());
-            serveApi(shared, news, neighbours);
+            var api = serveApi(shared, news, neighbours);
             var dns = answerNames(shared);
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
                     shared.printed(), clock, ending::because));
@@ -152,6 +152,7 @@ public final class FciServer implements AutoCloseable {
                     new GuardVoice(config.node(), shared.journal()), departure);
             open(shared);
             takePart(shared, () -> {
+                api.caughtUp();
                 dns.ready();
                 publishing.ifPresent(Publishing::ready);
                 life.ready();
@@ -178,11 +179,11 @@ public final class FciServer implements AutoCloseable {
                 new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units);
     }
 
-    private void serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
+    private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
         var journal = shared.journal();
         var clusterId = config.clusterId().toString();
         var peers = Credentials.forPeers(shared.credentials());
-        keep(ApiServer.start(config, shared.credentials(), journal, neighbours,
+        return keep(ApiServer.start(config, shared.credentials(), journal, neighbours,
                 new LeaseOfGuard(shared.guard(), news), shared.agents()::objection,
                 keep(new Outputs(config.node(), clusterId, shared.printed(), peers)),
                 keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,

@@ -20,6 +20,7 @@ import io.fci.v1.OutputProto;
 import io.fci.v1.ResourceProto;
 import io.fci.v1.ResponseHeader;
 import io.fci.v1.Role;
+import io.fci.v1.UserProto;
 import io.fci.v1.WatchProto;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ class ContractTest {
         return Stream.of(GroupProto.getDescriptor(), NodeProto.getDescriptor(), OperationProto.getDescriptor(),
                 WatchProto.getDescriptor(), InstanceProto.getDescriptor(), ResourceProto.getDescriptor(),
                 HistoryProto.getDescriptor(), ConfigProto.getDescriptor(), HoldProto.getDescriptor(),
-                OutputProto.getDescriptor())
+                OutputProto.getDescriptor(), UserProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream());
     }
@@ -46,7 +47,7 @@ class ContractTest {
     @Test
     void thereIsSomethingToCheck() {
         assertThat(methods()).hasSizeGreaterThanOrEqualTo(24);
-        assertThat(methods().filter(ContractTest::changes)).hasSize(20);
+        assertThat(methods().filter(ContractTest::changes)).hasSize(23);
     }
 
     @ParameterizedTest

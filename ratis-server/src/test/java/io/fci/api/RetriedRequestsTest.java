@@ -82,6 +82,8 @@ class RetriedRequestsTest {
     static Stream<Arguments> mutations() {
         return ContractTest.methods()
                 .filter(method -> method.getOptions().getIdempotencyLevel() != IdempotencyLevel.NO_SIDE_EFFECTS)
+                // These need TLS and feature level 3; AccessControlTest retries them.
+                .filter(method -> !method.getService().getName().equals("UserService"))
                 .map(MethodDescriptor::getName).flatMap(rpc -> Stream.of(Arguments.of(rpc, 2), Arguments.of(rpc, 3)));
     }
 

@@ -11,6 +11,7 @@ import io.fci.v1.CreateGroupResponse;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.Group;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
@@ -42,6 +43,10 @@ final class TextCalls implements AutoCloseable {
     }
 
     Message call(String rpc, String text) {
+        return call(node.channel, rpc, text);
+    }
+
+    static Message call(Channel channel, String rpc, String text) {
         var method = ContractTest.methods().filter(each -> each.getName().equals(rpc)).findFirst().orElseThrow();
         var request = prototype(rpc + "Request").newBuilderForType();
         try {
@@ -54,7 +59,7 @@ final class TextCalls implements AutoCloseable {
                         ProtoUtils.marshaller(prototype(rpc + "Response")))
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(method.getService().getFullName() + "/" + rpc).build();
-        return ClientCalls.blockingUnaryCall(node.channel, descriptor,
+        return ClientCalls.blockingUnaryCall(channel, descriptor,
                 CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS), request.build());
     }
 

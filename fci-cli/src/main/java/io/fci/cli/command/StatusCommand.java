@@ -67,6 +67,18 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         selector.requireApplicable(true, names);
+        try {
+            return run();
+        } catch (UnavailableException e) {
+            // A node that has had no quorum since its start answers only node certificates.
+            if (e.reasonIsQuorum() && connection.switchToNode()) {
+                return run();
+            }
+            throw e;
+        }
+    }
+
+    private int run() {
         try (var client = connection.open(PATIENCE)) {
             return watch ? watch(client) : once(client).number();
         }

@@ -29,6 +29,10 @@ public final class ConnectionOptions {
     @Option(names = "--plaintext", description = "Connect without TLS, even if certificates are installed.")
     private boolean plaintext;
 
+    @Option(names = "--as-node", description = "Use this node's own certificate, which always has full access. Default for root on a node"
+            + " without /etc/fci/client.")
+    private boolean asNode;
+
     @Option(names = "--tls-dir", paramLabel = "DIR", hidden = true)
     private Path directory = Path.of(System.getenv().getOrDefault("FCI_TLS_DIR", ""));
 
@@ -40,28 +44,59 @@ public final class ConnectionOptions {
 
     /// @param budget of one call with its retries
     public FciClient open(Duration budget) {
-        var given = Arrays.stream(endpoints).map(String::strip).filter(e -> !e.isEmpty()).toList();
-        var own = given.isEmpty() ? OwnCluster.in(CONFIGURATION) : Optional.<OwnCluster>empty();
-        var asked = given.isEmpty() ? own.map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400")) : given;
+        var given = givenEndpoints();
+        var asked = given.isEmpty()
+                ? OwnCluster.in(CONFIGURATION).map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400"))
+                : given;
         var builder = NettyChannels.clientBuilder().endpoints(asked.toArray(String[]::new)).budget(budget);
-        if (ca != null || certificate != null || key != null) {
+        return tls().map(builder::tls).orElseGet(builder::plaintext).build();
+    }
+
+    /// The files that [#open] uses; empty for plain text.
+    public Optional<Tls> tls() {
+        if (asNode) {
+            if (plaintext || namesFiles()) {
+                throw new IllegalArgumentException("--as-node excludes --plaintext and the --tls options");
+            }
+            return Optional.of(OwnCluster.nodeCertificate(CONFIGURATION).orElseThrow(
+                    () -> new IllegalArgumentException("--as-node needs tls in " + CONFIGURATION.resolve("node.yaml")
+                            + " and access to the node's key; run it as root on a node")));
+        }
+        if (namesFiles()) {
             if (plaintext) {
                 throw new IllegalArgumentException("give either --plaintext or the --tls options");
             }
             if (ca == null || certificate == null || key == null) {
                 throw new IllegalArgumentException("give --tls-ca, --tls-cert and --tls-key together");
             }
-            return builder.tls(ca, certificate, key).build();
+            return Optional.of(new Tls(ca, certificate, key));
         }
         if (plaintext) {
-            return builder.plaintext().build();
+            return Optional.empty();
         }
         if (!directory.toString().isEmpty()) {
-            return builder.tls(Tls.fromDirectory(directory)).build();
+            return Optional.of(Tls.fromDirectory(directory));
         }
-        var installed = given.isEmpty()
-                ? own.flatMap(OwnCluster::tls)
-                : OwnCluster.installedCertificates(CONFIGURATION);
-        return installed.map(Tls::fromDirectory).map(builder::tls).orElseGet(builder::plaintext).build();
+        return OwnCluster.credentials(CONFIGURATION, !givenEndpoints().isEmpty());
+    }
+
+    /// Changes from the default client certificate to the node's own, if the caller chose none and can read its key.
+    ///
+    /// @return whether [#open] now uses another certificate
+    public boolean switchToNode() {
+        if (asNode || plaintext || namesFiles() || !directory.toString().isEmpty()) {
+            return false;
+        }
+        var node = OwnCluster.nodeCertificate(CONFIGURATION);
+        asNode = node.isPresent() && !node.equals(tls());
+        return asNode;
+    }
+
+    private boolean namesFiles() {
+        return ca != null || certificate != null || key != null;
+    }
+
+    private List<String> givenEndpoints() {
+        return Arrays.stream(endpoints).map(String::strip).filter(e -> !e.isEmpty()).toList();
     }
 }

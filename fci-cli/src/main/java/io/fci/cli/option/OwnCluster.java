@@ -1,6 +1,7 @@
 package io.fci.cli.option;
 
 import io.fci.cli.file.BoundedYaml;
+import io.fci.client.Tls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
@@ -39,6 +41,32 @@ record OwnCluster(List<String> endpoints, Optional<Path> tls) {
                     top.containsKey("tls") ? Optional.of(directory.resolve(CLIENT)) : Optional.empty()));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + " " + e.getMessage() + "; give --endpoint", e);
+        }
+    }
+
+    /// The certificate of a command that names none: the client directory, else the node's own. Empty for plain text.
+    static Optional<Tls> credentials(Path directory, boolean namesEndpoints) {
+        var client = namesEndpoints ? installedCertificates(directory) : in(directory).flatMap(OwnCluster::tls);
+        var node = Files.isDirectory(directory.resolve(CLIENT)) ? Optional.<Tls>empty() : nodeCertificate(directory);
+        return node.or(() -> client.map(Tls::fromDirectory));
+    }
+
+    /// Empty unless this machine is a node with TLS, and this user can read its key.
+    static Optional<Tls> nodeCertificate(Path directory) {
+        var file = directory.resolve("node.yaml");
+        if (!Files.isReadable(file)) {
+            return Optional.empty();
+        }
+        try {
+            var tls = entries(entries(BoundedYaml.parse(BoundedYaml.text(file)).orElse(null)).get("tls"));
+            var paths = Stream.of("ca", "certificate", "key").flatMap(name -> scalar(tls.get(name)).stream())
+                    .map(directory::resolve).toList();
+            return paths.size() == 3 && Files.isReadable(paths.get(2))
+                    ? Optional.of(new Tls(paths.get(0), paths.get(1), paths.get(2)))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            // A command that depends on a broken file reports it when it looks for its endpoints.
+            return Optional.empty();
         }
     }
 

@@ -34,6 +34,11 @@ public final class Json {
         return this;
     }
 
+    public Json with(String key, boolean value) {
+        fields.add(indented("\"" + key + "\": " + value));
+        return this;
+    }
+
     public Json with(String key, List<? extends Message> messages) {
         var items = messages.isEmpty()
                 ? "[]"

@@ -31,7 +31,7 @@ public final class WaysOut {
             // Not every change can wait.
             case ERROR_REASON_WOULD_DISRUPT ->
                 Stream.of("--allow-disruption", suggests(refusal, "defer", LEGACY_DEFER) ? "--defer" : "");
-            case ERROR_REASON_GROUP_ONLINE -> Stream.of("--force");
+            case ERROR_REASON_GROUP_ONLINE, ERROR_REASON_WOULD_LOCK_OUT -> Stream.of("--force");
             case ERROR_REASON_OPERATION_IN_PROGRESS ->
                 Stream.of("--preempt", suggests(refusal, "force", LEGACY_FORCE) ? "--force" : "");
             default -> refusal instanceof OperationFailedException && suggests(refusal, "force", LEGACY_NO_TARGET)

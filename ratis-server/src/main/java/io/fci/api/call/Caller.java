@@ -1,33 +1,52 @@
 package io.fci.api.call;
 
-import io.fci.transport.tls.NodeCertificates;
+import io.fci.core.state.Access.Role;
+import io.fci.v1.ErrorReason;
 import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import java.util.Optional;
 
-/// Who asks: the common name of the client's certificate. Recorded with what was changed.
-public final class Caller implements ServerInterceptor {
-    static final String ANONYMOUS = "anonymous";
+/// Who makes a call.
+///
+/// @param principal recorded with what the call changes
+/// @param fingerprint of the caller's key; empty without TLS
+public record Caller(String principal, Role role, Kind kind, String fingerprint) {
+    /// Without TLS.
+    public static final Caller ANONYMOUS = new Caller("anonymous", Role.ADMIN, Kind.ANONYMOUS, "");
 
-    private static final Context.Key<String> NAME = Context.keyWithDefault("fci-caller", ANONYMOUS);
+    private static final Context.Key<Caller> CURRENT = Context.key("fci-caller");
+
+    public enum Kind {
+        ANONYMOUS, NODE, USER,
+        /// A certificate of the CA that is no user, while roles are off.
+        UNLISTED
+    }
+
+    /// In a call.
+    public static Caller current() {
+        return Optional.ofNullable(CURRENT.get())
+                .orElseThrow(() -> new IllegalStateException("the call has not passed access control"));
+    }
 
     /// In a call.
     public static String name() {
-        return NAME.get();
+        return current().principal();
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
-            ServerCallHandler<Q, A> next) {
-        return Contexts.interceptCall(Context.current().withValue(NAME, nameOf(call)), call, headers, next);
+    public Context attachedTo(Context context) {
+        return context.withValue(CURRENT, this);
     }
 
-    private static String nameOf(ServerCall<?, ?> call) {
-        var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        return session == null ? ANONYMOUS : NodeCertificates.nameOf(session);
+    /// @param action the subject of "needs role ..."
+    public void require(Role needed, String action) {
+        if (!role.includes(needed)) {
+            throw lacks(needed.name(), action + " needs role " + needed);
+        }
+    }
+
+    public StatusRuntimeException lacks(String needed, String why) {
+        return Statuses.of(ErrorReason.ERROR_REASON_ROLE_NEEDED,
+                "permission denied: '" + principal + "' has role " + role + ", but " + why, "role", role.name(),
+                "needed", needed);
     }
 }

@@ -8,6 +8,8 @@ import com.google.rpc.ErrorInfo;
 import io.fci.api.codec.Malformed;
 import io.fci.core.command.Refusal;
 import io.fci.v1.ErrorReason;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
@@ -97,6 +99,11 @@ public final class Statuses {
                 .addFieldViolations(BadRequest.FieldViolation.newBuilder().setField(path).setDescription(message))
                 .build())));
         return status.build();
+    }
+
+    /// Ends a call outside its handler.
+    public static void close(ServerCall<?, ?> call, StatusRuntimeException why) {
+        call.close(why.getStatus(), why.getTrailers() == null ? new Metadata() : why.getTrailers());
     }
 
     /// The core's reasons are those of the API but for two that no caller of it should meet.

@@ -1,8 +1,10 @@
 package io.fci.api.watch;
 
 import com.google.protobuf.Duration;
+import io.fci.api.call.Caller;
 import io.fci.api.call.Statuses;
 import io.fci.api.codec.Malformed;
+import io.fci.core.state.Access;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
@@ -33,7 +35,11 @@ public final class WatchCalls extends WatchServiceGrpc.WatchServiceImplBase {
                         + "; give 0 for a snapshot, or the last revision that arrived plus 1",
                         "field", "start_revision");
             }
-            watcher = new Watcher(stream, WatchFilter.of(request), request.getStartRevision(), request.getAllowStale(),
+            var filter = WatchFilter.of(request);
+            if (!filter.onlyGroupsAndNodes()) {
+                Caller.current().require(Access.Role.VIEWER, "a watch of operations or events");
+            }
+            watcher = new Watcher(stream, filter, request.getStartRevision(), request.getAllowStale(),
                     bookmarks(request), System.nanoTime());
         } catch (StatusRuntimeException e) {
             caller.onError(e);

@@ -59,6 +59,11 @@ record WatchFilter(Set<ObjectKind> kinds, List<String> names, LabelSelector sele
         }
     }
 
+    boolean onlyGroupsAndNodes() {
+        return !kinds.isEmpty()
+                && EnumSet.of(ObjectKind.OBJECT_KIND_GROUP, ObjectKind.OBJECT_KIND_NODE).containsAll(kinds);
+    }
+
     boolean wants(ObjectKind kind, String name) {
         return (kinds.isEmpty() || kinds.contains(kind))
                 && (names.isEmpty() || names.stream().anyMatch(n -> name.equals(n) || name.startsWith(n + "/")));

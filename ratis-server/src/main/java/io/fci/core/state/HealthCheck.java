@@ -66,7 +66,13 @@ public record HealthCheck(Way way, long intervalMillis, long timeoutMillis, int 
 
         @Override
         public String words() {
-            return (tls ? "https " : "http ") + port + " " + path;
+            return (tls ? "https " : "http ") + port + " " + pathWithoutQuery();
+        }
+
+        /// For messages, which every viewer reads: the query may hold a token.
+        public String pathWithoutQuery() {
+            int query = path.indexOf('?');
+            return query < 0 ? path : path.substring(0, query);
         }
     }
 

@@ -70,9 +70,10 @@ final class HttpProbe {
     private static HealthAnswer ask(HttpClient client, HealthCheck.Http check, InetSocketAddress at,
             long timeoutMillis, UnaryOperator<String> discreet) throws InterruptedException {
         var ip = at.getAddress().getHostAddress();
-        var url = (check.tls() ? "https://" : "http://") + (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":"
-                + at.getPort() + check.path();
-        var request = HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofMillis(timeoutMillis))
+        var origin = (check.tls() ? "https://" : "http://") + (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":"
+                + at.getPort();
+        var url = origin + check.pathWithoutQuery();
+        var request = HttpRequest.newBuilder(URI.create(origin + check.path())).timeout(Duration.ofMillis(timeoutMillis))
                 .header("User-Agent", "fci").header("Connection", "close");
         check.host().ifPresent(host -> request.header("Host", host));
         var status = new AtomicInteger();

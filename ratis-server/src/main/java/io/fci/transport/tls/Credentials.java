@@ -20,8 +20,12 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -103,9 +107,26 @@ public final class Credentials implements AutoCloseable {
         return doorman;
     }
 
-    /// For a port that admits whoever has a certificate of the authorities.
-    public SslContext server() {
-        return built(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE));
+    /// For the API port, which admits certificates of the CA and listed keys.
+    ///
+    /// @param listed tests the fingerprint of a key
+    public SslContext server(Predicate<String> listed) {
+        return built(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE),
+                new ListedKeyTrust(doorman, listed));
+    }
+
+    /// Who is at the other end of a connection to [#server]. The chain is verified again here, because the handshake
+    /// accepts a listed key with any name in its certificate.
+    public Optional<PeerIdentity> identify(SSLSession session) {
+        try {
+            var chain = Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast)
+                    .toArray(X509Certificate[]::new);
+            boolean signed = used.trustsClient(chain);
+            return Optional.of(new PeerIdentity(NodeCertificates.nameOf(chain[0]), PeerIdentity.fingerprintOf(chain[0]),
+                    signed, signed && members.isOfNode(chain[0])));
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
     }
 
     /// For connections to other nodes.
@@ -114,12 +135,12 @@ public final class Credentials implements AutoCloseable {
     }
 
     private SslContext client() {
-        return built(SslContextBuilder.forClient().keyManager(keys));
+        return built(SslContextBuilder.forClient().keyManager(keys), doorman);
     }
 
-    private SslContext built(SslContextBuilder builder) {
+    private static SslContext built(SslContextBuilder builder, X509ExtendedTrustManager trust) {
         try {
-            return GrpcSslContexts.configure(builder).trustManager(doorman).protocols("TLSv1.3").build();
+            return GrpcSslContexts.configure(builder).trustManager(trust).protocols("TLSv1.3").build();
         } catch (SSLException e) {
             throw new IllegalStateException("this JVM has no TLS 1.3", e);
         }

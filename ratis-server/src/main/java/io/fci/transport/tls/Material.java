@@ -58,6 +58,16 @@ record Material(List<X509Certificate> chain, PrivateKey key, List<X509Certificat
         }
     }
 
+    /// Whether the authorities vouch for a client's chain now.
+    boolean trustsClient(X509Certificate[] shown) {
+        try {
+            trust().checkClientTrusted(shown, "UNKNOWN");
+            return true;
+        } catch (GeneralSecurityException | IOException e) {
+            return false;
+        }
+    }
+
     /// What is the matter: what is around it only says that something is.
     static String innermost(Exception error) {
         Throwable cause = error;

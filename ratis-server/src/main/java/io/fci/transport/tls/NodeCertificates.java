@@ -29,7 +29,12 @@ public record NodeCertificates(Map<NodeName, InetAddress> nodes) {
 
     /// Whether a node is at the other end of a connection.
     public boolean speaks(SSLSession session) {
-        return certificate(session).filter(certificate -> wrong(certificate).isEmpty()).isPresent();
+        return certificate(session).filter(this::isOfNode).isPresent();
+    }
+
+    /// Whether the certificate has a node's name and address. Its signature is not checked.
+    public boolean isOfNode(X509Certificate certificate) {
+        return wrong(certificate).isEmpty();
     }
 
     /// What the other end of a connection is called, for people.

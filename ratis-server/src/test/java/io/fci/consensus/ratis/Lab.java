@@ -193,7 +193,7 @@ public final class Lab implements AutoCloseable {
     private Runnable serve(NodeConfig config, Optional<Credentials> credentials, RaftJournal journal) {
         try {
             var builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.address(), ports.api()));
-            credentials.map(Credentials::server).ifPresent(builder::sslContext);
+            credentials.map(tls -> tls.server(_ -> false)).ifPresent(builder::sslContext);
             return builder.addService(journal.forwardService()).build().start()::shutdownNow;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,0 +1,96 @@
+package io.fci.acceptance;
+
+import static io.fci.acceptance.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// An existing cluster gets users and turns roles on, through the `fci` command.
+@Tag("long")
+class AccessIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    /// Shows the node's file as /etc/fci/node.yaml to one command, which has no other settings.
+    private static final String ON_NODE = "mount -t overlay -o \"lowerdir=$1:/etc\" overlay /etc && shift"
+            + " && exec env -u FCI_TLS_DIR -u FCI_ENDPOINTS \"$@\"";
+
+    @AutoClose
+    private final Lab lab = Lab.up(Plan.of(List.of("n1", "n2"), "10.77.0", "fci.test", true).withProfile("relaxed"));
+
+    @Test
+    void usersAreLimitedToTheirRolesAndRootOnANodeIsNeverLockedOut() throws IOException {
+        var etc = Files.createDirectories(lab.file("etc/fci"));
+        Files.copy(lab.nodeFile("n1"), etc.resolve("node.yaml"));
+        lab.fci("create", "web", "--process", "/bin/sleep 1000", "--env", "URL=hunter2", "--preferred", "n1").orFail();
+
+        addIsSafeToRepeat();
+        as("olga", "move", "web", "n2").orFail();
+        assertThat(as("olga", "status", "-o", "json").orFail().out()).contains("(redacted)").doesNotContain("hunter2");
+        denied(as("olga", "delete", "web"), "'olga' has role OPERATOR, but DeleteGroup needs role ADMIN");
+
+        assertThat(lab.fci("roles", "on").err()).contains("would lock you out", "--force");
+        lab.fci("roles", "on", "--force").orFail();
+        denied(lab.fci("status"), "--certificate FILE");
+        asRoot("user", "add", "app", "--role", "resolver", "--out", lab.file("app").toString()).orFail();
+        assertThat(lab.onClient(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+                ResolverProgram.class.getName(), lab.plan.address("n1") + ":7400," + lab.plan.address("n2") + ":7400",
+                lab.file("app").toString(), "web", "n2").orFail().out()).contains("nodes/n2 true");
+
+        asRoot("user", "revoke", "olga").orFail();
+        denied(as("olga", "status"), "was revoked");
+        assertThat(asRoot("user", "list").orFail().out()).contains("Roles are on")
+                .containsPattern("olga +OPERATOR +revoked .* client ").containsPattern("app +RESOLVER +active .* n1 ");
+
+        if (Boolean.getBoolean("fci.full")) {
+            onlyRootSeesANodeThatStartsWithoutQuorum(etc);
+        }
+    }
+
+    private void addIsSafeToRepeat() throws IOException {
+        var out = lab.file("olga");
+        lab.fci("user", "add", "olga", "--role", "viewer", "--out", out.toString()).orFail();
+        var key = Files.readString(out.resolve("client.key"));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(out.resolve("client.key"))))
+                .isEqualTo("rw-------");
+        // As after an interruption.
+        Files.delete(out.resolve("client.pem"));
+        lab.fci("user", "add", "olga", "--role", "operator", "--expires", "90d", "--out", out.toString()).orFail();
+        assertThat(out.resolve("client.key")).hasContent(key);
+    }
+
+    private void onlyRootSeesANodeThatStartsWithoutQuorum(Path etc) throws IOException {
+        Files.createSymbolicLink(etc.resolve("client"), Lab.directory().resolve("tls"));
+        asRoot("roles", "off", "--as-node").orFail();
+        lab.kill("n2");
+        lab.kill("n1");
+        lab.tryToStart("n1");
+        eventually("root reads the node's own state", LIMIT, () -> asRoot("status"), seen -> seen.code() == 6
+                && !seen.out().isEmpty());
+        assertThat(lab.fci("status", "--local").err()).contains("--as-node");
+    }
+
+    private static void denied(Answer answer, String why) {
+        assertThat(answer.code()).as(answer.err()).isEqualTo(7);
+        assertThat(answer.err()).contains(why);
+    }
+
+    private Answer as(String user, String... arguments) {
+        return lab.fci(Stream.concat(Stream.of(arguments), Stream.of("--tls-dir", lab.file(user).toString()))
+                .toArray(String[]::new));
+    }
+
+    private Answer asRoot(String... arguments) {
+        return Answer.of(lab.onNode("n1", Stream.concat(Stream.of("unshare", "--mount", "sh", "-c", ON_NODE, "sh",
+                lab.file("etc").toString(), Lab.program("fci").toString()), Stream.of(arguments))
+                .toArray(String[]::new)));
+    }
+}

@@ -1,0 +1,80 @@
+package io.fci.client;
+
+import io.fci.v1.AddUserRequest;
+import io.fci.v1.AddUserResponse;
+import io.fci.v1.ListUsersRequest;
+import io.fci.v1.ListUsersResponse;
+import io.fci.v1.RevokeUserRequest;
+import io.fci.v1.Role;
+import io.fci.v1.SetRolesRequest;
+import io.fci.v1.User;
+import io.fci.v1.UserServiceGrpc;
+import java.util.function.Consumer;
+
+/// Calls for users and roles. They need the role ADMIN, and fail with a [PreconditionException] on a cluster without TLS.
+public final class Users {
+    private final Calls calls;
+
+    Users(Calls calls) {
+        this.calls = calls;
+    }
+
+    /// Lists the key of a certificate, or replaces the role and expiry of a listed key.
+    ///
+    /// @param name the user's name
+    /// @param role what the user may do
+    /// @param certificate in PEM form; it may be self-signed
+    /// @param settings may set the expiry, a request id or a dry run
+    /// @return the user's name, role, fingerprint and expiry
+    public User add(String name, Role role, String certificate, Consumer<AddUserRequest.Builder> settings) {
+        return calls.block(addAction(name, role, certificate, settings));
+    }
+
+    /// {@return all listed keys, including revoked ones, and whether roles are on}
+    public ListUsersResponse list() {
+        return calls.block(listAction());
+    }
+
+    /// Revokes a user's key permanently.
+    ///
+    /// @param name the user's name
+    /// @param settings may set a request id or a dry run
+    public void revoke(String name, Consumer<RevokeUserRequest.Builder> settings) {
+        calls.block(revokeAction(name, settings));
+    }
+
+    /// Turns roles on or off.
+    ///
+    /// @param on whether unlisted certificates are refused
+    /// @param settings may set force, a request id or a dry run
+    public void setRoles(boolean on, Consumer<SetRolesRequest.Builder> settings) {
+        calls.block(setRolesAction(on, settings));
+    }
+
+    Action<User> addAction(String name, Role role, String certificate, Consumer<AddUserRequest.Builder> settings) {
+        var request = AddUserRequest.newBuilder().setName(name).setRole(role).setCertificate(certificate);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(UserServiceGrpc.getAddUserMethod(), request.setRequestId(id).build(), id)
+                .map(AddUserResponse::getUser);
+    }
+
+    Action<ListUsersResponse> listAction() {
+        return calls.read(UserServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance());
+    }
+
+    Action<Void> revokeAction(String name, Consumer<RevokeUserRequest.Builder> settings) {
+        var request = RevokeUserRequest.newBuilder().setName(name);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(UserServiceGrpc.getRevokeUserMethod(), request.setRequestId(id).build(), id)
+                .discardResult();
+    }
+
+    Action<Void> setRolesAction(boolean on, Consumer<SetRolesRequest.Builder> settings) {
+        var request = SetRolesRequest.newBuilder().setOn(on);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(UserServiceGrpc.getSetRolesMethod(), request.setRequestId(id).build(), id).discardResult();
+    }
+}

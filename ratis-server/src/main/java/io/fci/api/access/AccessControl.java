@@ -1,0 +1,154 @@
+package io.fci.api.access;
+
+import io.fci.api.call.Caller;
+import io.fci.api.call.Consensus;
+import io.fci.api.call.Statuses;
+import io.fci.api.call.UnaryCalls;
+import io.fci.transport.tls.PeerIdentity;
+import io.fci.v1.ErrorReason;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.StatusRuntimeException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLSession;
+
+/// Authorises every call on the API port. A certificate is examined once per connection; each call costs a few lookups
+/// in the applied state.
+public final class AccessControl implements ServerInterceptor, AutoCloseable {
+    private static final Attributes.Key<PeerIdentity> PEER = Attributes.Key.create("fci-peer");
+    /// For idle streams. A stream that has something to send is checked before each message.
+    private static final long RECHECK_MILLIS = 500;
+
+    private final Consensus consensus;
+    private final boolean tls;
+    /// By the name of a method that is served.
+    private final Map<String, Requirement> requirements = new ConcurrentHashMap<>();
+    private final Set<GuardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+    private final ScheduledExecutorService rechecker = Executors
+            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("fci-access").daemon().factory());
+    /// Until then the state may come from an old snapshot, in which a revoked key is still valid or roles are off.
+    private volatile boolean caughtUp;
+
+    /// @param tls false: callers have no identity, and may call every method that declares who may
+    public AccessControl(Consensus consensus, boolean tls) {
+        this.consensus = consensus;
+        this.tls = tls;
+        if (tls) {
+            rechecker.scheduleWithFixedDelay(this::recheckStreams, RECHECK_MILLIS, RECHECK_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /// A server with TLS needs this filter; without it, every call is refused.
+    public static ServerTransportFilter identifying(Function<SSLSession, Optional<PeerIdentity>> identify) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes attributes) {
+                return Optional.ofNullable(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)).flatMap(identify)
+                        .map(peer -> attributes.toBuilder().set(PEER, peer).build()).orElse(attributes);
+            }
+        };
+    }
+
+    /// This node has applied everything that was committed before it started.
+    public void caughtUp() {
+        caughtUp = true;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        var method = call.getMethodDescriptor();
+        var requirement = requirements.computeIfAbsent(method.getFullMethodName(), _ -> Requirement.of(method));
+        var peer = call.getAttributes().get(PEER);
+        Caller caller;
+        try {
+            if (peer != null) {
+                requireCurrentState(peer, method, requirement);
+                caller = admit(peer, method, requirement);
+            } else if (tls) {
+                throw AccessPolicy.unauthenticated("the connection has no client certificate");
+            } else if (requirement instanceof Requirement.Undeclared) {
+                throw AccessPolicy.undeclared(method);
+            } else {
+                caller = Caller.ANONYMOUS;
+            }
+        } catch (StatusRuntimeException refusal) {
+            Statuses.close(call, refusal);
+            return new ServerCall.Listener<>() {
+            };
+        }
+        var context = caller.attachedTo(Context.current());
+        if (peer == null || peer.node()) {
+            return Contexts.interceptCall(context, call, headers, next);
+        }
+        var guarded = new GuardedCall<>(call, caller, () -> admit(peer, method, requirement));
+        var listener = guarded.guard(Contexts.interceptCall(context, guarded, headers, next));
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            streams.add(guarded);
+            // gRPC cancels the context however the call ends.
+            context.addListener(_ -> streams.remove(guarded), Runnable::run);
+        }
+        return listener;
+    }
+
+    private Caller admit(PeerIdentity peer, MethodDescriptor<?, ?> method, Requirement requirement) {
+        return AccessPolicy.admit(peer, method, requirement, consensus.journal().state().access(),
+                System.currentTimeMillis());
+    }
+
+    /// A node that was partitioned may have missed a revocation, and must not forward a change on that basis.
+    private void requireCurrentState(PeerIdentity peer, MethodDescriptor<?, ?> method, Requirement requirement) {
+        if (peer.node() || !(requirement instanceof Requirement.AtLeast)) {
+            return;
+        }
+        if (caughtUp) {
+            if (!method.isSafe() && consensus.cutOff()) {
+                consensus.barrier();
+            }
+            return;
+        }
+        try {
+            consensus.barrier();
+            caughtUp = true;
+        } catch (StatusRuntimeException e) {
+            throw Statuses.of(
+                    Statuses.hasReason(e, ErrorReason.ERROR_REASON_NO_QUORUM)
+                            ? ErrorReason.ERROR_REASON_NO_QUORUM
+                            : ErrorReason.ERROR_REASON_NO_LEADER,
+                    e.getStatus().getDescription() + ". This node has had no quorum since it started, so it answers"
+                            + " only node certificates: run 'fci status --as-node' as root on a node");
+        }
+    }
+
+    private void recheckStreams() {
+        for (var stream : streams) {
+            try {
+                stream.recheck();
+            } catch (RuntimeException e) {
+                // An exception would cancel the schedule, and with it the check of all other streams.
+                UnaryCalls.bug(e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        rechecker.shutdownNow();
+    }
+}

@@ -1,0 +1,76 @@
+package io.fci.api.access;
+
+import io.fci.api.call.Caller;
+import io.fci.api.call.Statuses;
+import io.fci.core.state.Access;
+import io.fci.core.state.Access.Role;
+import io.fci.core.state.Names;
+import io.fci.transport.tls.PeerIdentity;
+import io.fci.v1.ErrorReason;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import java.time.Instant;
+
+/// Decides whether the holder of a certificate may call a method.
+final class AccessPolicy {
+    private AccessPolicy() {}
+
+    /// @throws StatusRuntimeException the refusal
+    static Caller admit(PeerIdentity peer, MethodDescriptor<?, ?> method, Requirement requirement, Access access,
+            long nowMillis) {
+        var needed = switch (requirement) {
+            case Requirement.AtLeast(var role) -> role;
+            case Requirement.AnyRole() -> Role.RESOLVER;
+            case Requirement.Undeclared() -> throw undeclared(method);
+            case Requirement.NodesOnly() -> {
+                if (!peer.node()) {
+                    throw Statuses.of(ErrorReason.ERROR_REASON_ROLE_NEEDED, "'" + Names.abbreviate(peer.commonName())
+                            + "' is not a node of this cluster; this service is for cluster nodes only", "needed",
+                            "NODE");
+                }
+                yield Role.ADMIN;
+            }
+        };
+        var caller = identify(peer, needed, access, nowMillis);
+        caller.require(needed, String.valueOf(method.getBareMethodName()));
+        return caller;
+    }
+
+    static StatusRuntimeException undeclared(MethodDescriptor<?, ?> method) {
+        return Statuses.of(ErrorReason.ERROR_REASON_ROLE_NEEDED,
+                "permission denied: " + method.getFullMethodName() + " declares no role, so no caller may use it");
+    }
+
+    private static Caller identify(PeerIdentity peer, Role needed, Access access, long nowMillis) {
+        if (peer.node()) {
+            return new Caller(peer.commonName(), Role.ADMIN, Caller.Kind.NODE, peer.fingerprint());
+        }
+        var listed = access.withKey(peer.fingerprint());
+        if (listed.isPresent()) {
+            var user = listed.get();
+            if (user.revoked()) {
+                throw unauthenticated("the key of user '" + user.name() + "' was revoked");
+            }
+            long expires = user.expiresMillis().orElse(Long.MAX_VALUE);
+            if (nowMillis >= expires) {
+                throw unauthenticated("user '" + user.name() + "' expired at " + Instant.ofEpochMilli(expires)
+                        + "; an administrator can extend that with 'fci user add'");
+            }
+            return new Caller(user.name(), user.role(), Caller.Kind.USER, peer.fingerprint());
+        }
+        if (!peer.signed()) {
+            throw unauthenticated("the client's key is not listed, and the CA did not sign its certificate");
+        }
+        if (access.enforced()) {
+            throw Statuses.of(ErrorReason.ERROR_REASON_ROLE_NEEDED, "permission denied: roles are on, and the"
+                    + " certificate of '" + Names.abbreviate(peer.commonName()) + "' has none; this call needs role "
+                    + needed + ". An administrator, or root on a node with --as-node, can list it: fci user add NAME"
+                    + " --role ROLE --certificate FILE", "role", "NONE", "needed", needed.name());
+        }
+        return new Caller(peer.commonName(), Role.ADMIN, Caller.Kind.UNLISTED, peer.fingerprint());
+    }
+
+    static StatusRuntimeException unauthenticated(String why) {
+        return Statuses.of(ErrorReason.ERROR_REASON_NO_CREDENTIALS, "access denied: " + why);
+    }
+}

@@ -1,0 +1,24 @@
+package io.fci.transport.tls;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+
+/// What the handshake proved about the other end of an API connection.
+///
+/// @param commonName chosen by the peer itself unless `signed`
+/// @param fingerprint of the key that the peer holds
+/// @param signed the certificate was valid and signed by the CA when the connection was opened
+/// @param node it is signed, and is the certificate of a node
+public record PeerIdentity(String commonName, String fingerprint, boolean signed, boolean node) {
+    /// SHA-256 of the public key, in hexadecimal.
+    public static String fingerprintOf(X509Certificate certificate) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getPublicKey().getEncoded()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every Java platform has SHA-256", e);
+        }
+    }
+}
