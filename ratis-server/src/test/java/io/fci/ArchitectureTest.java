@@ -71,7 +71,7 @@ class ArchitectureTest {
                     "core.. time consensus consensus.codec transport transport.guard resource.. guard.protocol proto..",
                     "a node follows its orders, whoever requested them"),
             new Arrow("api..",
-                    "core.. config time consensus transport transport.tls resource.logs resource.ocf resource.exec"
+                    "core.. config time consensus consensus.codec transport transport.tls resource.logs resource.ocf resource.exec"
                             + " guard.protocol v1.. proto.. journal.v1..",
                     "every change goes through the log"));
 
@@ -92,7 +92,7 @@ class ArchitectureTest {
             new Arrow("core.rules", "core.state core.command core.status core.placement core.explain core.fencing",
                     "a rule changes the state and does not know who applies it"),
             new Arrow("consensus", "core..", "the interface must not depend on its implementation"),
-            new Arrow("consensus.codec", "core.. proto.. journal.v1..", "a codec only translates"),
+            new Arrow("consensus.codec", "core.. proto.. journal.v1.. v1..", "a codec only translates"),
             new Arrow("consensus.ratis.workaround",
                     "consensus.ratis.support transport.tls time core.state core.placement",
                     "a workaround can be removed without touching the state machine"),

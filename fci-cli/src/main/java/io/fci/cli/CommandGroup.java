@@ -1,5 +1,6 @@
 package io.fci.cli;
 
+import io.fci.cli.command.BackupCommand;
 import io.fci.cli.command.ClearCommand;
 import io.fci.cli.command.CompletionCommand;
 import io.fci.cli.command.CreateCommand;
@@ -18,6 +19,7 @@ import io.fci.cli.command.NetworkCommand;
 import io.fci.cli.command.NodeCommand;
 import io.fci.cli.command.OfflineCommand;
 import io.fci.cli.command.OnlineCommand;
+import io.fci.cli.command.RecoverCommand;
 import io.fci.cli.command.RenameCommand;
 import io.fci.cli.command.ResourceCommand;
 import io.fci.cli.command.ResumeCommand;
@@ -53,8 +55,9 @@ enum CommandGroup {
                     RenameCommand.class, DeleteCommand.class);
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
-            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
+            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, BackupCommand.class,
+                    RecoverCommand.class);
             case OTHER -> List.of(HelpCommand.class, CompletionCommand.class, VersionCommand.class);
         };
     }

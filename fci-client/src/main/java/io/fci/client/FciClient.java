@@ -1,5 +1,6 @@
 package io.fci.client;
 
+import io.fci.v1.BackupInfo;
 import io.fci.v1.ConfigServiceGrpc;
 import io.fci.v1.Incident;
 import io.fci.v1.ObjectKind;
@@ -12,6 +13,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,6 +145,18 @@ public final class FciClient implements AutoCloseable {
     /// @return a stream that the caller must close
     public OutputLines output(ReadOutputRequest request) {
         return new OutputLines(session, request);
+    }
+
+    /// Saves the whole configuration, including its secrets, for `fci recover`. The file gets mode 600, and appears only
+    /// once it is complete and [verified][BackupFile#verify]. The transfer may take longer than the client's budget.
+    ///
+    /// @param file where to save the backup
+    /// @param replace whether an existing file may be replaced
+    /// @return the header of the backup
+    /// @throws java.nio.file.FileAlreadyExistsException if the file exists and `replace` is false
+    /// @throws IOException if the file cannot be written or fails verification
+    public BackupInfo backup(Path file, boolean replace) throws IOException {
+        return BackupDownload.save(session, file, replace);
     }
 
     /// {@return the id of the cluster that this client is pinned to; empty until it is configured or a node answers}

@@ -9,6 +9,7 @@ import io.fci.api.call.RequestSize;
 import io.fci.api.call.SameCluster;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.codec.GroupReader;
+import io.fci.api.service.BackupCalls;
 import io.fci.api.service.ConfigCalls;
 import io.fci.api.service.GroupCalls;
 import io.fci.api.service.Health;
@@ -98,7 +99,7 @@ public final class ApiServices implements AutoCloseable {
         access = new AccessControl(consensus, config.security().tls().isPresent());
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
-        versions = new NodeVersions(clusterId, config.node(), version, peers.addresses(), peers.channels(),
+        versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.addresses(), peers.channels(),
                 MAX_VERSION_WAIT);
         var mutations = new Mutations(consensus, Caller::name);
         List.of(new GroupCalls(answers, consensus, mutations, new GroupReader(config.demoLoopback()),
@@ -111,12 +112,12 @@ public final class ApiServices implements AutoCloseable {
                 new HistoryCalls(answers, consensus),
                 new ConfigCalls(answers, consensus), new HoldCalls(answers, consensus, mutations),
                 new UserCalls(answers, consensus, mutations, new NodeCertificates(config.nodes())),
-                new WatchCalls(feed), output)
+                new WatchCalls(feed), output, new BackupCalls(consensus, config, version))
                 .forEach(service -> services.add(withRoles(service.bindService())));
         health = new Health(consensus,
                 services.stream().map(service -> service.getServiceDescriptor().getName()).toList());
         services.add(health.service().bindService());
-        versionCalls = new VersionCalls(clusterId, version);
+        versionCalls = new VersionCalls(config.peerId().toString(), version);
     }
 
     /// Server reflection for the public services. Not part of [#addTo], because it needs a recent gRPC release.

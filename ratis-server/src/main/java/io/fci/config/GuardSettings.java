@@ -24,7 +24,7 @@ public final class GuardSettings {
             throw new IllegalArgumentException("not a command: " + daemonCommand);
         }
         var settings = new LinkedHashMap<String, String>();
-        settings.put("cluster.id", config.clusterId().toString());
+        settings.put("cluster.id", config.peerId().toString());
         settings.put("cluster.name", config.clusterName());
         settings.put("node", config.node().value());
         settings.put("lease.address", lease(config, config.node()));

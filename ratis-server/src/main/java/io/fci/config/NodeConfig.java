@@ -8,9 +8,11 @@ import io.fci.guard.protocol.Profile;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /// What the node file says, checked.
@@ -29,9 +31,15 @@ public record NodeConfig(Identity identity, Directories directories, Network net
     /// Which node of which cluster this is.
     ///
     /// @param nodes all nodes of the cluster when it is initialised, each a voter, with the address its peers reach it at
-    public record Identity(UUID clusterId, String clusterName, NodeName node, SortedMap<NodeName, InetAddress> nodes) {
+    /// @param era from the data directory, not from the file; empty if the node has not been part of a recovery
+    public record Identity(UUID clusterId, String clusterName, NodeName node, SortedMap<NodeName, InetAddress> nodes,
+            Optional<Era> era) {
         public Identity {
             nodes = Sorted.copyOf(nodes);
+        }
+
+        public Identity(UUID clusterId, String clusterName, NodeName node, SortedMap<NodeName, InetAddress> nodes) {
+            this(clusterId, clusterName, node, nodes, Optional.empty());
         }
     }
 
@@ -129,6 +137,21 @@ public record NodeConfig(Identity identity, Directories directories, Network net
         return identity.clusterId();
     }
 
+    public Optional<Era> era() {
+        return identity.era();
+    }
+
+    public NodeConfig inEra(Optional<Era> era) {
+        return new NodeConfig(new Identity(clusterId(), clusterName(), node(), nodes(), era), directories, network, dns,
+                profile, selfFencing, security, programs);
+    }
+
+    /// Identifies the cluster between nodes: in Raft, in leases and in peer calls. Unlike [#clusterId], it changes with
+    /// every recovery, so that nodes of two eras cannot mix.
+    public UUID peerId() {
+        return era().map(Era::id).orElse(clusterId());
+    }
+
     public String clusterName() {
         return identity.clusterName();
     }
@@ -164,6 +187,13 @@ public record NodeConfig(Identity identity, Directories directories, Network net
 
     public InetAddress address() {
         return nodes().get(node());
+    }
+
+    /// The host:port of each node's API, by name.
+    public Map<String, String> apiAddresses() {
+        var addresses = new TreeMap<String, String>();
+        nodes().keySet().forEach(name -> addresses.put(name.value(), addressesOf(name).api()));
+        return addresses;
     }
 
     /// host:port of each service of a node of the file.

@@ -153,10 +153,12 @@ public final class Invariants {
 
     /// A wait ends in the entry that brings the proof, so while there is one, the life it is about is the node's last.
     private static void waiting(List<String> broken, State state, Group group, Waiting waiting) {
-        var life = state.node(waiting.node()).map(Node::life).orElse(new Life.Never());
-        require(broken, life instanceof Life.Down && life.last() == waiting.incarnation(), "group " + group.name()
-                + " waits for proof about incarnation " + waiting.incarnation() + " of " + waiting.node()
-                + ", but that node is " + life);
+        for (var node : waiting.nodes()) {
+            var life = state.node(node).map(Node::life).orElse(new Life.Never());
+            require(broken, life instanceof Life.Down && life.last() == waiting.incarnation(), "group " + group.name()
+                    + " waits for proof about incarnation " + waiting.incarnation() + " of " + node
+                    + ", but that node is " + life);
+        }
         require(broken, waiting.takeover() != Takeover.LEASE,
                 "group " + group.name() + " waits though the end of the lease is enough for it");
         require(broken, comesBack(waiting.next()) == (group.desired() == Group.Desired.ONLINE), "group "

@@ -28,7 +28,7 @@ final class Mentioned {
     private static Stream<NodeName> in(Ownership ownership) {
         return switch (ownership) {
             case Ownership.Unowned unowned -> Stream.empty();
-            case Ownership.Waiting waiting -> Stream.concat(Stream.of(waiting.node()), in(waiting.next()));
+            case Ownership.Waiting waiting -> Stream.concat(waiting.nodes().stream(), in(waiting.next()));
             case Ownership.Owned owned -> Stream.concat(Stream.of(owned.node()), switch (owned.intent()) {
                 case Intent.Run() -> Stream.empty();
                 case Intent.Stop(var next) -> in(next);

@@ -22,6 +22,7 @@ import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
 import io.fci.dns.update.Publishing;
+import io.fci.guard.lease.Acceptor;
 import io.fci.network.Interfaces;
 import io.fci.network.Near;
 import io.fci.network.Settling;
@@ -116,7 +117,7 @@ public final class FciServer implements AutoCloseable {
             var leading = new Leading();
             var news = new GuardNews(clock);
             var shared = connect(leading, news);
-            var others = new Others(config.node(), config.clusterId().toString(),
+            var others = new Others(config.node(), config.peerId().toString(),
                     Credentials.forPeers(shared.credentials()));
             var neighbours = new Neighbours(shared.guard(),
                     new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
@@ -172,7 +173,7 @@ public final class FciServer implements AutoCloseable {
                 clock::monotonicNanos, ending::because));
         ending.of(guard, journal);
         var units = keep(UnitStates.ofThisMachine());
-        var networks = keep(new ClientNetworks(config.node(), config.address(), config.clusterId().toString(),
+        var networks = keep(new ClientNetworks(config.node(), config.address(), config.peerId().toString(),
                 journal::state, guard, Credentials.forPeers(credentials)));
         return new Shared(credentials, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
@@ -181,13 +182,13 @@ public final class FciServer implements AutoCloseable {
 
     private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
         var journal = shared.journal();
-        var clusterId = config.clusterId().toString();
+        var clusterId = config.peerId().toString();
         var peers = Credentials.forPeers(shared.credentials());
         return keep(ApiServer.start(config, shared.credentials(), journal, neighbours,
                 new LeaseOfGuard(shared.guard(), news), shared.agents()::objection,
                 keep(new Outputs(config.node(), clusterId, shared.printed(), peers)),
                 keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,
-                List.of(journal.forwardService(),
+                List.of(journal.forwardService(), journal.eraService(),
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
                         shared.networks().service(),
@@ -225,7 +226,7 @@ public final class FciServer implements AutoCloseable {
 
     /// What nodes tell and ask each other outside of the log.
     private void talkToOtherNodes(Shared shared, Others others) {
-        var clusterId = config.clusterId().toString();
+        var clusterId = config.peerId().toString();
         var tls = Credentials.forPeers(shared.credentials());
         keep(new Telling(config.node(), clusterId, shared.journal(), tls, clock, ending::because));
         keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others, Hardware::ofThisMachine,
@@ -286,6 +287,7 @@ public final class FciServer implements AutoCloseable {
             LOG.info("Caught up with the leader; restarting the daemon as a voter");
             Runtime.getRuntime().halt(AGAIN);
         }
+        journal.awaitEra(Duration.ofNanos(Acceptor.UNHEARD_WAIT_NANOS));
     }
 
     private <T extends AutoCloseable> T keep(T part) {

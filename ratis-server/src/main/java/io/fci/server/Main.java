@@ -1,10 +1,12 @@
 package io.fci.server;
 
 import io.fci.config.BuildInfo;
+import io.fci.config.Era;
 import io.fci.config.GuardSettings;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeFile;
 import io.fci.config.NodeFileException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -32,6 +34,7 @@ public final class Main {
               --new-id           Print a new cluster ID.
               --stop-time        Print how many seconds a graceful shutdown may take.
               --guard-settings   Print the settings that fci-node passes to the guard.
+              --recover ...      Do the work of "fci recover", which calls this.
               -V, --version      Print the version and commit.
               -h, --help         Print this help.
 
@@ -64,6 +67,9 @@ public final class Main {
             System.out.println(UUID.randomUUID());
             return;
         }
+        if (!arguments.isEmpty() && arguments.getFirst().equals("--recover")) {
+            System.exit(RecoveryMain.run(arguments.subList(1, arguments.size())));
+        }
         if (arguments.equals(List.of("--check"))) {
             check(Path.of(DEFAULT_FILE));
             return;
@@ -76,10 +82,10 @@ public final class Main {
         rest.subList(at, at + 2).clear();
         var file = Path.of(arguments.get(at + 1)).toAbsolutePath();
         switch (rest.isEmpty() ? "" : rest.getFirst()) {
-            case "" -> run(read(file), false);
-            case "--warm-up" -> warmUp(read(file));
+            case "" -> run(inEra(read(file)), false);
+            case "--warm-up" -> warmUp(inEra(read(file)));
             case "--check" -> check(file);
-            case "--guard-settings" -> System.out.print(GuardSettings.of(read(file), daemonCommand(file)));
+            case "--guard-settings" -> System.out.print(GuardSettings.of(inEra(read(file)), daemonCommand(file)));
             case "--stop-time" -> System.out.println(read(file).endSeconds());
             default -> leave(USAGE, "unknown argument '" + rest.getFirst() + "'; " + SYNOPSIS);
         }
@@ -90,6 +96,20 @@ public final class Main {
             return NodeFile.read(file);
         } catch (NodeFileException e) {
             leave(CONFIG, e.getMessage());
+            throw new IllegalStateException("unreachable", e);
+        }
+    }
+
+    /// Refuses a superseded node before its guard starts, so that the service manager does not restart it.
+    private static NodeConfig inEra(NodeConfig file) {
+        try {
+            var config = file.inEra(Era.stored(file.data()));
+            if (Era.isSuperseded(config)) {
+                leave(CONFIG, Era.supersededText(config));
+            }
+            return config;
+        } catch (IOException e) {
+            leave(UNAVAILABLE, "cannot read data directory " + file.data() + ": " + e);
             throw new IllegalStateException("unreachable", e);
         }
     }
@@ -133,7 +153,7 @@ public final class Main {
             while (System.in.read() >= 0) {
                 // Whoever started this holds the other end until it has seen enough.
             }
-        } catch (java.io.IOException e) {
+        } catch (IOException e) {
             leave(UNAVAILABLE, "cannot read the input: " + e.getMessage());
         }
         System.exit(0);

@@ -332,7 +332,9 @@ public final class CoreRandom {
 
     private Ownership ownership() {
         if (random.nextInt(3) == 0) {
-            return new Ownership.Waiting(nodeName(), natural(), of(Takeover.values()), next(), natural(), natural());
+            var node = nodeName();
+            return new Ownership.Waiting(node, natural(), of(Takeover.values()), next(), natural(), natural(),
+                    flag() ? List.of() : List.of(node));
         }
         return flag()
                 ? new Ownership.Unowned(maybe(this::message))

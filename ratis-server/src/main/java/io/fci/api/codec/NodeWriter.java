@@ -53,7 +53,9 @@ public final class NodeWriter {
                 .setSpec(NodeSpec.newBuilder()
                         .setPeerAddress(node.addresses().raft())
                         .setClientAddress(node.addresses().api())
-                        .setRaftRole(NodeSpec.RaftRole.RAFT_ROLE_VOTER)
+                        .setRaftRole(node.voter()
+                                ? NodeSpec.RaftRole.RAFT_ROLE_VOTER
+                                : NodeSpec.RaftRole.RAFT_ROLE_NON_VOTER)
                         .setDrained(node.pauseState().paused().isPresent())
                         .setDrainReason(node.pauseState().paused().map(PauseState.Paused::reason).orElse(""))
                         .addAllFencingDevices(node.fencing().devices().stream().map(FencingWriter::write).toList()))

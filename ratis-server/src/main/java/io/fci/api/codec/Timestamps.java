@@ -6,7 +6,7 @@ import com.google.protobuf.Timestamp;
 public final class Timestamps {
     private Timestamps() {}
 
-    static Timestamp of(long wallMillis) {
+    public static Timestamp of(long wallMillis) {
         return Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(wallMillis, 1_000L))
                 .setNanos((int) Math.floorMod(wallMillis, 1_000L) * 1_000_000)

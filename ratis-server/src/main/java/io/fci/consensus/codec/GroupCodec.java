@@ -101,7 +101,8 @@ final class GroupCodec {
                     .setTakeover(SpecCodec.encode(waiting.takeover()))
                     .setNext(encode(new Ownership.Intent.Stop(waiting.next())))
                     .setSince(waiting.since())
-                    .setSinceWall(waiting.sinceWall()));
+                    .setSinceWall(waiting.sinceWall())
+                    .addAllSuspects(waiting.suspects().stream().map(NodeName::value).toList()));
             case Ownership.Owned(var node, var incarnation, var epoch, var intent) ->
                 out.setOwned(StateProto.Ownership.Owned.newBuilder()
                         .setNode(node.value())
@@ -137,7 +138,8 @@ final class GroupCodec {
         return new Ownership.Waiting(NODE.apply(in.getNode(), at.in("node")),
                 at.natural("incarnation", in.getIncarnation()),
                 SpecCodec.decode(in.getTakeover(), in.getTakeoverValue(), at), next,
-                at.natural("since", in.getSince()), at.natural("since_wall", in.getSinceWall()));
+                at.natural("since", in.getSince()), at.natural("since_wall", in.getSinceWall()),
+                at.list("suspects", in.getSuspectsList(), NODE));
     }
 
     private static Ownership decode(StateProto.Ownership.Owned in, At at) {

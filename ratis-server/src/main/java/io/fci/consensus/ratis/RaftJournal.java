@@ -3,6 +3,7 @@ package io.fci.consensus.ratis;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Elections;
 import io.fci.consensus.Journal;
+import io.fci.consensus.ratis.election.EraWatch;
 import io.fci.consensus.ratis.election.FirstStart;
 import io.fci.consensus.ratis.election.LeaderWatch;
 import io.fci.consensus.ratis.election.LostLogs;
@@ -22,14 +23,18 @@ import io.fci.consensus.ratis.statemachine.Applying;
 import io.fci.consensus.ratis.statemachine.Replica;
 import io.fci.consensus.ratis.storage.Birthmark;
 import io.fci.consensus.ratis.storage.DataDirectory;
+import io.fci.consensus.ratis.storage.DataMarker;
 import io.fci.consensus.ratis.storage.DiskProbe;
 import io.fci.consensus.ratis.storage.DiskWatch;
+import io.fci.consensus.ratis.storage.Invitations;
 import io.fci.consensus.ratis.storage.RoomToStart;
 import io.fci.consensus.ratis.storage.SnapshotWriter;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.consensus.ratis.support.Fatal;
 import io.fci.consensus.ratis.support.Vital;
 import io.fci.consensus.ratis.transport.Decision;
+import io.fci.consensus.ratis.transport.EraService;
+import io.fci.consensus.ratis.transport.EraStatus;
 import io.fci.consensus.ratis.transport.ForwardService;
 import io.fci.consensus.ratis.transport.Forwarder;
 import io.fci.consensus.ratis.transport.OneWay;
@@ -42,18 +47,21 @@ import io.fci.consensus.ratis.workaround.Reconnecting;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Handover;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.status.MemberList;
 import io.fci.time.Clock;
 import io.fci.transport.tls.Credentials;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -61,6 +69,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +109,8 @@ public final class RaftJournal implements Journal, Elections {
     private final OneWay oneWay;
     private final LostLogs lostLogs;
     private final DiskProbe diskProbe;
+    private final EraWatch eraWatch;
+    private final long createdNanos;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-watch").daemon().factory());
@@ -145,6 +156,8 @@ public final class RaftJournal implements Journal, Elections {
         this.oneWay = new OneWay(this::leads, peers::cutOff);
         this.lostLogs = new LostLogs(config.node(), () -> leader().isPresent(), () -> log() == PeerClient.Log.SOME,
                 peers::logs);
+        this.createdNanos = clock.monotonicNanos();
+        this.eraWatch = new EraWatch(config, Credentials.forPeers(credentials), this::isInContact, this.fatal, threads);
         this.barriers = new Barriers(route::decideRepeatable, this::state, threads);
     }
 
@@ -166,6 +179,7 @@ public final class RaftJournal implements Journal, Elections {
     /// Opens the log. When it throws, the process must end: what Ratis has begun cannot be undone. The first start of a node
     /// waits for all the others; until then nothing is proposed and nothing applied.
     public void start() throws CannotStart {
+        threads.execute(new Vital(eraWatch, fatal));
         try (var others = peers.connect()) {
             open(why -> {
                 firstStart = new FirstStart(why, new TreeSet<>(peers.names()), other -> others.to(other).ask(), clock);
@@ -222,6 +236,10 @@ public final class RaftJournal implements Journal, Elections {
         }
     }
 
+    private boolean isInContact(NodeName node) {
+        return leader().isPresent() && state().node(node).filter(Node::isUp).isPresent();
+    }
+
     private void followLeader() {
         var leader = leader();
         if (leader.isEmpty()) {
@@ -257,11 +275,46 @@ public final class RaftJournal implements Journal, Elections {
 
     /// What peers send their proposals to. Admit nodes of the cluster only.
     public ForwardService forwardService() {
-        return new ForwardService(config.clusterId().toString(), proposal -> leads()
+        return new ForwardService(config.peerId().toString(), proposal -> leads()
                 ? groupCommit.offer(proposal)
                 : CompletableFuture.completedFuture(
                         new Decision.NotAppended("node " + config.node() + " does not lead", true)),
                 this::log, elections::startOver, node -> peers.reaches(node, forwarder));
+    }
+
+    /// Admit nodes of the cluster only.
+    public EraService eraService() {
+        return new EraService(config, this::eraStatus, this::invite);
+    }
+
+    private EraStatus eraStatus() {
+        var last = member().map(RatisServer::lastEntry).orElse(TermIndex.INITIAL_VALUE);
+        return new EraStatus(config.node().value(), config.era(), leader().map(NodeName::value), last.getTerm(),
+                last.getIndex(), state().revision(), config.apiAddresses());
+    }
+
+    /// A copied data directory may hold invitations that were claimed since, so only a voter honours them.
+    private Optional<Path> invite(NodeName node, UUID claim) throws IOException {
+        var present = member().orElseThrow(() -> new IOException("node " + config.node() + " is still starting"));
+        boolean absent = config.era().flatMap(
+                era -> state().node(node).filter(known -> known.life().last() <= era.revision())).isPresent();
+        return present.voter() && absent ? new Invitations(new DataMarker(config).log()).claim(node, claim) : Optional.empty();
+    }
+
+    /// Waits until a lease from before a recovery cannot be valid any more, and until the other nodes have been asked
+    /// once for a later era. Call before this node requests an incarnation.
+    ///
+    /// @param longestLease counted from the start of this process, which is later than the recovery
+    public void awaitEra(Duration longestLease) throws InterruptedException {
+        eraWatch.awaitFirstRound();
+        // A node that has joined in this era has waited already.
+        boolean first = config.era().filter(era -> state().nodes().values().stream()
+                .allMatch(node -> node.life().last() <= era.revision())).isPresent();
+        var left = longestLease.minusNanos(clock.monotonicNanos() - createdNanos);
+        if (first && left.isPositive()) {
+            LOG.info("Waiting for leases from before the recovery to expire: wait_ms={}", left.toMillis());
+            Thread.sleep(left);
+        }
     }
 
     private PeerClient.Log log() {

@@ -11,6 +11,7 @@ import io.fci.consensus.ratis.settings.Timing;
 import io.fci.consensus.ratis.statemachine.Replica;
 import io.fci.consensus.ratis.storage.DataLock;
 import io.fci.consensus.ratis.storage.DataMarker;
+import io.fci.consensus.ratis.storage.EraDirectory;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.consensus.ratis.workaround.Campaigns;
 import io.fci.consensus.ratis.workaround.CommitRecord;
@@ -44,6 +45,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ExitUtils;
@@ -132,6 +134,7 @@ final class RatisServer {
         // When the port is taken Ratis would end the process by itself, without a word that helps.
         ExitUtils.disableSystemExit();
         GRPC.setLevel(Level.WARNING);
+        new EraDirectory(config).admit();
         var marker = new DataMarker(config);
         var admission = marker.admit();
         var recovery = recover(config, marker);
@@ -139,7 +142,7 @@ final class RatisServer {
         boolean voter = admission.voter() || firstVote.allowed(admission.copy()
                 ? "the log of this node is a copy"
                 : admission.create() ? "this node has no log" : "this node has no record of its vote");
-        var group = RaftGroupId.valueOf(config.clusterId());
+        var group = RaftGroupId.valueOf(config.peerId());
         var peers = config.nodes().keySet().stream().map(name -> peer(config, name)).toList();
         var self = RaftPeerId.valueOf(config.node().value());
         var parameters = RatisSettings.parameters(config, credentials, voter);
@@ -230,6 +233,17 @@ final class RatisServer {
         } catch (IOException e) {
             // The watch sees the same and ends the process.
             return true;
+        }
+    }
+
+    /// The position of the last entry, or of the snapshot if no entry follows it.
+    TermIndex lastEntry() {
+        try {
+            return Optional.ofNullable(server.getDivision(group).getRaftLog().getLastEntryTermIndex())
+                    .orElseGet(replica::getLastAppliedTermIndex);
+        } catch (IOException e) {
+            // LifeWatch sees the same and ends the process.
+            return replica.getLastAppliedTermIndex();
         }
     }
 

@@ -6,7 +6,9 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
 import io.fci.core.wording.Wording;
+import java.util.stream.Collectors;
 
 /// What a group waits for, in words: computed at each look, so that it tells how far things are now.
 public final class Waits {
@@ -24,6 +26,9 @@ public final class Waits {
 
     /// One sentence: what is waited for, and how far that is.
     public static String sentence(State state, Waiting waiting) {
+        if (!waiting.suspects().isEmpty()) {
+            return afterRecovery(state, waiting);
+        }
         var node = waiting.node();
         return switch (waiting.takeover()) {
             case MANUAL -> node + " may still run it; an operator must check and confirm that " + node + " is down";
@@ -33,6 +38,17 @@ public final class Waits {
                             .orElse("the node is no longer a member");
             case LEASE -> throw new IllegalStateException("the end of a lease is enough for LEASE");
         };
+    }
+
+    private static String afterRecovery(State state, Waiting waiting) {
+        var names = waiting.suspects().stream().map(NodeName::value).collect(Collectors.joining(", "));
+        var jobs = waiting.suspects().stream().flatMap(name -> state.node(name).stream())
+                .flatMap(node -> node.fencing().job().stream()
+                        .map(job -> "; " + node.name() + ": " + progress(node, job)))
+                .collect(Collectors.joining());
+        return "the cluster was recovered, and " + names + " may still run it; each must rejoin"
+                + (waiting.takeover() == Takeover.MANUAL ? "" : ", be fenced (fci node fence),")
+                + " or be confirmed to be down" + jobs;
     }
 
     /// How far the turning off of a node is.

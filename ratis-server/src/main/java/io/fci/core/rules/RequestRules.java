@@ -92,7 +92,7 @@ public final class RequestRules {
     /// The operation of the first group that waited for the node.
     private static OptionalLong takeover(State before, State after, NodeName node) {
         return before.groups().values().stream()
-                .filter(group -> group.waiting().filter(waiting -> waiting.node().equals(node)).isPresent())
+                .filter(group -> group.waiting().filter(waiting -> waiting.nodes().contains(node)).isPresent())
                 .findFirst().flatMap(group -> after.group(group.name())).map(Group::operation)
                 .orElse(OptionalLong.empty());
     }

@@ -113,9 +113,17 @@ public final class TakeoverRules {
     private static void resume(Turn turn, Group group, Waiting waiting, Loss loss) {
         Operations.step(turn, group, Action.FENCE, loss.node().value(), Optional.empty(),
                 Math.max(0, turn.now() - waiting.since()), Optional.empty());
+        var remaining = waiting.without(loss.node());
+        if (remaining.isPresent()) {
+            turn.put(group.withOwnership(remaining.get()));
+            return;
+        }
         var free = group.withOwnership(new Unowned(Optional.empty()));
         if (waiting.next().equals(new Next.Assign(Optional.empty(), Optional.empty()))) {
-            Assignment.place(turn, free, successor(turn, free, loss));
+            // After a recovery the last proof need not be about the last owner, so the group starts where it was.
+            Assignment.place(turn, free, waiting.suspects().isEmpty() || !free.spec().startsByItself()
+                    ? successor(turn, free, loss)
+                    : Assignment.home(turn, free));
         } else {
             settle(turn, group, free, waiting.next());
         }

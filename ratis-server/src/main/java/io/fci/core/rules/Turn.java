@@ -35,8 +35,13 @@ public final class Turn {
     private boolean moved;
 
     public Turn(State before, long now, long wall, String principal) {
+        this(before, before.revision() + 1, now, wall, principal);
+    }
+
+    /// Only a recovery skips revisions.
+    Turn(State before, long revision, long now, long wall, String principal) {
         this.state = before;
-        this.revision = before.revision() + 1;
+        this.revision = revision;
         this.now = now;
         this.wall = wall;
         this.principal = principal;

@@ -189,7 +189,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         var keys = new ArrayList<Key>();
         group.owner().ifPresent(owner -> keys.add(new Key(By.OWNER, owner.node().value())));
         group.destination().ifPresent(node -> keys.add(new Key(By.DESTINATION, node.value())));
-        group.waiting().ifPresent(waiting -> keys.add(new Key(By.LOST_OWNER, waiting.node().value())));
+        group.waiting().ifPresent(
+                waiting -> waiting.nodes().forEach(node -> keys.add(new Key(By.LOST_OWNER, node.value()))));
         if (waitsForRoom(group)) {
             keys.add(new Key(By.WITHOUT_ROOM, ""));
         }

@@ -25,6 +25,9 @@ public enum MessageCode {
     // Access control
     USER_ADDED, USER_CHANGED, USER_REVOKED, ROLES_ON, ROLES_OFF,
 
+    // Recovery
+    CLUSTER_RECOVERED, FROM_LOG, FROM_BACKUP, ENDED_BY_RECOVERY, ABSENT_SINCE_RECOVERY, STARTS_AFTER_RECOVERY, WAITS_AFTER_RECOVERY,
+
     // Why a node cannot run a group; most follow its name
     NETWORK_ISOLATED, NETWORK_OF("the network of {0}"), NO_INTERFACE(
             "has no interface in {0} (its networks: {1})"), NOT_POSSIBLE_OWNER(

@@ -1,5 +1,6 @@
 package io.fci.core.state;
 
+import java.util.List;
 import java.util.Optional;
 
 /// Who may run a group. There is exactly one value of this in the state per group, which is the first half of "never two
@@ -16,15 +17,37 @@ public sealed interface Ownership {
     /// @param takeover as it was when the owner was lost; a later change of the policy does not end the wait
     /// @param next what follows once the proof is there
     /// @param since cluster time in milliseconds
-    record Waiting(NodeName node, long incarnation, Takeover takeover, Next next, long since, long sinceWall)
-            implements
-                Ownership {
+    /// @param suspects after a recovery, when the last owner is unknown: all nodes that still need a proof, beginning with
+    ///        `node`. They share one incarnation. Otherwise empty
+    record Waiting(NodeName node, long incarnation, Takeover takeover, Next next, long since, long sinceWall,
+            List<NodeName> suspects) implements Ownership {
+        public Waiting {
+            suspects = List.copyOf(suspects);
+        }
+
+        public Waiting(NodeName node, long incarnation, Takeover takeover, Next next, long since, long sinceWall) {
+            this(node, incarnation, takeover, next, since, sinceWall, List.of());
+        }
+
+        /// All nodes that need a proof.
+        public List<NodeName> nodes() {
+            return suspects.isEmpty() ? List.of(node) : suspects;
+        }
+
+        /// The wait that remains after the proof about one node; empty if that was the last one.
+        public Optional<Waiting> without(NodeName proved) {
+            var rest = nodes().stream().filter(each -> !each.equals(proved)).toList();
+            return rest.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Waiting(rest.getFirst(), incarnation, takeover, next, since, sinceWall, rest));
+        }
+
         public boolean isOf(NodeName otherNode, long otherIncarnation) {
-            return node.equals(otherNode) && incarnation == otherIncarnation;
+            return nodes().contains(otherNode) && incarnation == otherIncarnation;
         }
 
         public Waiting withNext(Next other) {
-            return new Waiting(node, incarnation, takeover, other, since, sinceWall);
+            return new Waiting(node, incarnation, takeover, other, since, sinceWall, suspects);
         }
     }
 

@@ -219,6 +219,14 @@ public final class Wording {
             case NOT_A_MEMBER -> "{0} is no longer a member";
             case TARGET_REMOVED -> "group {0} cannot move to {1}, which was removed";
             case NODE_REMOVED -> "node {0} is no longer a member";
+            case CLUSTER_RECOVERED -> "the cluster was recovered on {0} from {1} at revision {2}; later changes are lost."
+                    + " Members: {3}. Declared to be off: {4}";
+            case FROM_LOG -> "its log";
+            case FROM_BACKUP -> "a backup";
+            case ENDED_BY_RECOVERY -> "the cluster was recovered before the operation finished";
+            case ABSENT_SINCE_RECOVERY -> "it has not joined since the cluster was recovered";
+            case STARTS_AFTER_RECOVERY -> "group {0} starts again after the cluster was recovered";
+            case WAITS_AFTER_RECOVERY -> "group {0} waits for proof that it does not run on {1}";
             case WAS_REMOVED -> "{0} was removed";
             case WAS_LOST -> "{0} was lost: {1}";
             case UNTIL_FENCED -> "until fencing or an operator confirms that it is off";

@@ -66,8 +66,8 @@ public final class FirstStart {
                 names(answers.get(Log.SOME)), why);
         if (LostLogs.isMajorityLost(!answers.get(Log.NOT_SAID).isEmpty(), answers.get(Log.SOME).size(),
                 others.size() + 1)) {
-            LOG.error("No leader can be elected because most nodes have lost their data; copy the data of a surviving"
-                    + " node as the troubleshooting page describes: nodes_with_log={}", names(answers.get(Log.SOME)));
+            LOG.error("No leader can be elected because most nodes have lost their data; stop all nodes and run"
+                    + " 'fci recover' on one that has a log: nodes_with_log={}", names(answers.get(Log.SOME)));
         }
         return false;
     }

@@ -49,8 +49,7 @@ public final class LostLogs implements Runnable {
         return isMajorityLost(others.containsValue(Log.NOT_SAID), knowing.size(), others.size() + 1)
                 ? Optional.of("most nodes have lost their data and cannot vote (" + names(empty)
                         + "), so no leader can be elected; " + names(knowing)
-                        + " still has data; to copy"
-                        + " it to another node, see troubleshooting, \"Most nodes have lost their data\"")
+                        + " still has data; to continue from it, stop all nodes and run 'fci recover' there")
                 : Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis.storage;
 
+import io.fci.config.Era;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.ratis.settings.CannotStart;
 import io.fci.consensus.ratis.settings.RatisSettings;
@@ -27,22 +28,26 @@ public final class DataMarker {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataMarker.class);
     private static final String FORMAT = "fci-node 1";
+    /// Has a line with the era. Earlier releases refuse it.
+    private static final String RECOVERED_FORMAT = "fci-node 2";
 
     private final Path file;
     private final Birthmark birthmark;
     private final Path log;
     private final String cluster;
     private final NodeName node;
+    private final Optional<Era> era;
 
     /// @param joined false: the first start has begun; the log may not be there yet, or lack what others have acknowledged
-    private record Content(String cluster, String node, boolean joined) {}
+    private record Content(String cluster, String node, boolean joined, Optional<Era> era) {}
 
     public DataMarker(NodeConfig config) {
-        this.file = config.data().resolve("marker");
+        this.file = Era.marker(config.data());
         this.birthmark = new Birthmark(config.data());
-        this.log = RatisSettings.raftDirectory(config.data()).resolve(config.clusterId().toString());
+        this.log = RatisSettings.raftDirectory(config.data()).resolve(config.peerId().toString());
         this.cluster = config.clusterId().toString();
         this.node = config.node();
+        this.era = config.era();
     }
 
     /// Checks that this node may start here, before anything is opened.
@@ -59,15 +64,10 @@ public final class DataMarker {
             return new StartMode(true, false, false);
         }
         var content = found.get();
-        if (!content.cluster().equals(cluster)) {
-            throw new CannotStart(file.getParent() + " belongs to cluster " + content.cluster()
-                    + ", but the configuration names cluster " + cluster
-                    + ": correct cluster.id or data in the configuration file");
-        }
-        if (!content.node().equals(node.value())) {
-            throw new CannotStart(file.getParent() + " belongs to node " + content.node()
-                    + ", but the configuration names node " + node
-                    + ": correct node or data in the configuration file");
+        requireOwn(content);
+        if (!content.era().equals(era)) {
+            throw new CannotStart(file + " has changed since this node was started, or is not a regular file;"
+                    + " restart the node");
         }
         if (forgotItsVote()) {
             return new StartMode(false, false, false);
@@ -81,6 +81,28 @@ public final class DataMarker {
         }
         boolean copy = content.joined() && isCopy();
         return new StartMode(!made, content.joined() && !copy, copy);
+    }
+
+    /// Whether there is a marker. Refuses one that is damaged, or of another cluster or node.
+    public boolean exists() throws CannotStart {
+        var found = read();
+        if (found.isPresent()) {
+            requireOwn(found.get());
+        }
+        return found.isPresent();
+    }
+
+    private void requireOwn(Content content) throws CannotStart {
+        if (!content.cluster().equals(cluster)) {
+            throw new CannotStart(file.getParent() + " belongs to cluster " + content.cluster()
+                    + ", but the configuration names cluster " + cluster
+                    + ": correct cluster.id or data in the configuration file");
+        }
+        if (!content.node().equals(node.value())) {
+            throw new CannotStart(file.getParent() + " belongs to node " + content.node()
+                    + ", but the configuration names node " + node
+                    + ": correct node or data in the configuration file");
+        }
     }
 
     private boolean forgotItsVote() throws CannotStart {
@@ -110,6 +132,11 @@ public final class DataMarker {
                 + " stop the node, remove the file and start the node: directory={} file={}", file.getParent(),
                 birthmark.file());
         return true;
+    }
+
+    /// The directory of the log and its snapshots.
+    public Path log() {
+        return log;
     }
 
     /// Where the files of the log are.
@@ -150,10 +177,11 @@ public final class DataMarker {
         }
     }
 
-    private void write(boolean joined) throws CannotStart {
+    void write(boolean joined) throws CannotStart {
+        var text = String.join("\n", era.isEmpty() ? FORMAT : RECOVERED_FORMAT, "cluster " + cluster, "node " + node,
+                "joined " + joined, era.map(present -> present.line() + "\n").orElse(""));
         try {
-            Durable.write(file, String.join("\n", FORMAT, "cluster " + cluster, "node " + node, "joined " + joined, "")
-                    .getBytes(StandardCharsets.UTF_8));
+            Durable.write(file, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new CannotStart("cannot write " + file + ": " + Causes.sentence(e), e);
         }
@@ -165,13 +193,14 @@ public final class DataMarker {
         }
         try {
             var lines = Files.readAllLines(file);
-            if (lines.size() == 4 && lines.get(0).equals(FORMAT)) {
+            boolean recovered = lines.size() == 5 && lines.get(0).equals(RECOVERED_FORMAT);
+            if (recovered || (lines.size() == 4 && lines.get(0).equals(FORMAT))) {
                 return Optional.of(new Content(value(lines.get(1), "cluster "), value(lines.get(2), "node "),
                         switch (value(lines.get(3), "joined ")) {
                             case "true" -> true;
                             case "false" -> false;
                             default -> throw damaged();
-                        }));
+                        }, recovered ? Optional.of(Era.ofLine(lines.get(4)).orElseThrow(this::damaged)) : Optional.empty()));
             }
             throw damaged();
         } catch (IOException e) {

@@ -21,7 +21,7 @@ public final class SnapshotFile {
     private SnapshotFile() {}
 
     /// Writes nothing that could not be read again: the log before it is thrown away afterwards.
-    static void write(Path file, Snapshot snapshot) throws IOException {
+    public static void write(Path file, Snapshot snapshot) throws IOException {
         try {
             Durable.write(file, out -> {
                 var digest = StateDigest.newSha256();

@@ -66,12 +66,12 @@ public final class Peers implements AutoCloseable {
     }
 
     private PeerClient client(NodeName node) {
-        return new PeerClient(address(node), tls.get(), config.clusterId().toString());
+        return new PeerClient(address(node), tls.get(), config.peerId().toString());
     }
 
     /// A new way for proposals to whoever leads, which the caller closes.
     public Forwarder forwarder() {
-        return new Forwarder(config.clusterId().toString(), this::address, tls, clock);
+        return new Forwarder(config.peerId().toString(), this::address, tls, clock);
     }
 
     /// The log has the address of a leader that was removed from the configuration file, so the mismatch can be reported.

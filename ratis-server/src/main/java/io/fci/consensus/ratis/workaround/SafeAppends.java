@@ -63,6 +63,8 @@ final class SafeAppends {
     /// A heartbeat commits entries, which the previous leader's append could still replace.
     private synchronized CompletableFuture<AppendEntriesReplyProto> firstHeartbeat(AppendEntriesRequestProto request)
             throws IOException {
+        // Throws for a leader of another era, whose term means nothing here.
+        division(request.getServerRequest());
         var reply = server.appendEntriesAsync(request);
         heartbeatTerm = Math.max(heartbeatTerm, request.getLeaderTerm());
         return reply;

@@ -2,6 +2,7 @@ package io.fci.consensus.ratis.workaround;
 
 import io.fci.consensus.ratis.support.Durable;
 import io.fci.consensus.ratis.workaround.SegmentFile.Frame;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
@@ -66,6 +69,19 @@ final class SegmentRepair {
             }
             kept.put(i, run);
             next = run.getFirst().index();
+        }
+    }
+
+    /// Reads the entries that the repair would keep and that the snapshot does not cover, in order.
+    void read(Consumer<LogEntryProto> reader) throws IOException {
+        for (var run : kept.entrySet()) {
+            var bytes = Files.readAllBytes(segments.get(run.getKey()).path());
+            for (var frame : run.getValue()) {
+                if (frame.index() > snapshot.getIndex()) {
+                    reader.accept(LogEntryProto.parseDelimitedFrom(
+                            new ByteArrayInputStream(bytes, frame.from(), frame.to() - frame.from())));
+                }
+            }
         }
     }
 

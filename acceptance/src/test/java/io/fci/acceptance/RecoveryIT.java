@@ -1,0 +1,217 @@
+package io.fci.acceptance;
+
+import static io.fci.acceptance.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `fci backup` and `fci recover` on real daemons.
+@Tag("long")
+class RecoveryIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aSurvivorRecoversTheClusterAndTheOthersRejoin() {
+        try (var lab = Lab.up(Plan.PATIENT)) {
+            setFencing(lab, "n3");
+            var orders = Instance.create(lab, "orders", 50);
+            long epoch = orders.online().epoch();
+            each(lab.plan.nodes(), lab::kill);
+
+            var recovered = recover(lab, "n1", "--others-are-off", "n2,n3", "--yes").orFail();
+            assertThat(recovered.out()).contains("log of n1", "Groups:        orders", "fci recover --join n1");
+            startAndJoin(lab, "n1", lab.plan.nodes());
+
+            var after = orders.onlineAfter(epoch, TIMEOUT);
+            assertThat(after.epoch()).isGreaterThan(1_000_000_000_000_000L);
+            assertThat(orders.answers().epoch()).isEqualTo(after.epoch());
+            lab.await("all nodes are up", TIMEOUT, seen -> seen.nodes().stream().allMatch(Seen.Node::up));
+            assertThat(orders.diary().lives()).hasSize(2);
+            assertThat(orders.diary().overlaps()).isEmpty();
+            assertThat(lab.fci("node", "fencing", "n3").orFail().out()).contains("fence_lab");
+            assertThat(lab.fci("history").orFail().out()).contains("recovered on n1 from its log");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    void oneBackupIsRestoredTwiceOntoNewMachinesWithTls() throws IOException {
+        var backup = directory.resolve("cluster.fcibackup");
+        final String clusterId;
+        try (var lab = Lab.up(Plan.PATIENT)) {
+            setFencing(lab, "n3");
+            lab.fci("create", "orders", "--process", "/bin/sleep 1000").orFail();
+            lab.fci("create", "ledger", "--process", "/bin/sleep 1000", "--takeover", "manual").orFail();
+            clusterId = backUp(lab, backup);
+            refused(recover(lab, "n1", "--dry-run"), 5, "stop it first");
+            lab.kill("n1");
+            lab.await("a leader remains", TIMEOUT, seen -> !seen.node("n1").up());
+            refused(recover(lab, "n1", "--others-are-off", "n2,n3", "--yes"), 5, "has a leader");
+        }
+        try (var lab = Lab.up(Plan.of(List.of("m1", "m2", "m3"), "10.78.0", "fci.test", true).withProfile("relaxed"))) {
+            each(lab.plan.nodes(), lab::kill);
+            refused(recover(lab, "m1", "--from", backup.toString(), "--dry-run"), 2, "is a backup of cluster");
+            for (var node : lab.plan.nodes()) {
+                edit(lab, node, "id: [0-9a-f-]{36}", "id: " + clusterId);
+                wipe(node);
+            }
+            refused(recover(lab, "m1", "--from", backup.toString()), 2, "without a terminal");
+            refused(recover(lab, "m1", "--from", backup.toString(), "--others-are-off", "n1,n2", "--yes"), 2,
+                    "n1, n2, n3 must all be off");
+            long first = restore(lab, backup, "m1", "m2");
+
+            assertThat(lab.fci("status").out()).contains("n1, n2, n3 may still run it");
+            for (var former : List.of("n2", "n3", "n1")) {
+                assertThat(lab.group("ledger").owner()).isEmpty();
+                lab.fci("node", "confirm-down", former, "--confirm", former).orFail();
+            }
+            lab.online("ledger");
+            assertThat(lab.fci("node", "fencing", "n3").orFail().out()).contains("fence_lab");
+            lab.fci("node", "remove", "n3").orFail();
+            each(List.of("m1", "m2"), lab::kill);
+
+            assertThat(restore(lab, backup, "m3", "m2")).isGreaterThan(first);
+            returnsInVain(lab, "m1");
+            join(lab, "m1", "m3");
+            lab.await("m1 is up", TIMEOUT, seen -> seen.node("m1").up());
+
+            lab.kill("m1");
+            wipe("m1");
+            assertThat(join(lab, "m1", "m3").out()).as("a lost disk").contains("votes once it has caught up");
+            long lost = lab.seen().node("m1").incarnation();
+            lab.await("m1 is up again", TIMEOUT, seen -> seen.node("m1").up() && seen.node("m1").incarnation() > lost);
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    void aLoneSurvivorServesAndAnOldQuorumStops() throws IOException {
+        try (var lab = Lab.up(Plan.of(List.of("n1", "n2", "n3"), "10.77.0", "fci.test", true).withProfile("relaxed"))) {
+            var orders = Instance.create(lab, "orders", 50);
+            long epoch = orders.online().epoch();
+            each(lab.plan.nodes(), lab::kill);
+            edit(lab, "n1", "(?m)^  n[23]:.*\n", "");
+
+            recover(lab, "n1", "--others-are-off", "n2,n3", "--yes").orFail();
+            lab.tryToStart("n1");
+            var after = orders.onlineAfter(epoch, TIMEOUT);
+            assertThat(after.owner()).isEqualTo("n1");
+
+            each(List.of("n2", "n3"), node -> returnsInVain(lab, node));
+            assertThat(orders.answers().epoch()).isEqualTo(after.epoch());
+            assertThat(orders.diary().overlaps()).isEmpty();
+        }
+    }
+
+    /// @return the cluster's ID
+    private String backUp(Lab lab, Path backup) throws IOException {
+        var info = lab.fci("backup", backup.toString(), "-o", "json").orFail().json();
+        assertThat(info.get("groupCount").getAsInt()).isEqualTo(2);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup))).isEqualTo("rw-------");
+        assertThat(lab.fci("backup", "--verify", backup.toString(), "-o", "json").orFail().json()).isEqualTo(info);
+        refused(lab.fci("backup", backup.toString()), 4, "--force");
+        lab.fci("backup", backup.toString(), "--force").orFail();
+        var truncated = Files.write(directory.resolve("truncated"), Arrays.copyOf(Files.readAllBytes(backup), 500));
+        refused(lab.fci("backup", "--verify", truncated.toString()), 2, "truncated or damaged");
+        return info.get("clusterId").getAsString();
+    }
+
+    /// Two of three members form the quorum.
+    ///
+    /// @return the epoch of the group `orders`
+    private static long restore(Lab lab, Path backup, String node, String other) {
+        assertThat(recover(lab, node, "--from", backup.toString(), "--others-are-off", "n1,n2,n3", "--yes").orFail()
+                .out()).contains("until 'fci node remove': n1, n2, n3", "requires: ledger");
+        startAndJoin(lab, node, List.of(node, other));
+        return lab.await("orders is online", TIMEOUT, seen -> seen.online("orders")).group("orders").orElseThrow().epoch();
+    }
+
+    /// At once, because the lab's start waits for a quorum.
+    private static void startAndJoin(Lab lab, String recovered, List<String> nodes) {
+        each(nodes, node -> {
+            if (node.equals(recovered)) {
+                lab.tryToStart(node);
+            } else {
+                join(lab, node, recovered);
+            }
+        });
+    }
+
+    private static void returnsInVain(Lab lab, String node) {
+        lab.tryToStart(node);
+        eventually(node + " explains why it does not serve", TIMEOUT, () -> log(lab, node),
+                text -> text.contains("the cluster was recovered without node " + node));
+        if (lab.runs(node)) {
+            lab.kill(node);
+        }
+    }
+
+    private static Answer join(Lab lab, String node, String source) {
+        var answer = recover(lab, node, "--join", source).orFail();
+        lab.tryToStart(node);
+        return answer;
+    }
+
+    /// On a machine that is on the network without running FCI.
+    private static Answer recover(Lab lab, String node, String... arguments) {
+        run(List.of("ip", "-n", "fci-sw", "link", "set", "p" + (lab.plan.nodes().indexOf(node) + 1), "up")).orFail();
+        var command = new ArrayList<>(lab.inNamespace(node, Lab.program("fci").toString(), "recover", "--config",
+                lab.nodeFile(node).toString()));
+        command.addAll(List.of(arguments));
+        return Answer.of(run(command));
+    }
+
+    private static void setFencing(Lab lab, String node) {
+        lab.fci("node", "fencing", node, "--set", "switch", "--agent", "fence_lab", "--param", "plug=" + node, "--param",
+                "switch=" + Lab.directory().resolve("power")).orFail();
+    }
+
+    private static void refused(Answer answer, int code, String reason) {
+        assertThat(answer.err()).contains(reason);
+        assertThat(answer.code()).isEqualTo(code);
+    }
+
+    private static void edit(Lab lab, String node, String pattern, String replacement) throws IOException {
+        Files.writeString(lab.nodeFile(node), Files.readString(lab.nodeFile(node)).replaceAll(pattern, replacement));
+    }
+
+    private static void wipe(String node) {
+        run(List.of("find", Lab.directory().resolve("data").resolve(node).toString(), "-mindepth", "1", "-delete"))
+                .orFail();
+    }
+
+    private static String log(Lab lab, String node) {
+        try {
+            return Files.readString(lab.log(node));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Shell.Ran run(List<String> command) {
+        return Shell.run(Map.of(), TIMEOUT, command);
+    }
+
+    private static void each(List<String> nodes, Consumer<String> action) {
+        nodes.stream().map(node -> CompletableFuture.runAsync(() -> action.accept(node), Thread::startVirtualThread))
+                .toList().forEach(CompletableFuture::join);
+    }
+}

@@ -1,0 +1,117 @@
+package io.fci.core.rules;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Recovery;
+import io.fci.core.state.Conditions;
+import io.fci.core.state.Drain;
+import io.fci.core.state.Event.Severity;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.Life;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Next;
+import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Turns the last known state of a cluster into the first state of a new log. The configuration stays; incarnations,
+/// ownerships and running operations end.
+public final class RecoveryRules {
+    private RecoveryRules() {}
+
+    public static State recover(State before, Recovery recovery) {
+        if (before.clusterId().isEmpty() || recovery.revision() <= before.revision()) {
+            throw new IllegalArgumentException("a recovery needs an initialised state below its own revision");
+        }
+        var turn = new Turn(before, recovery.revision(), before.clusterTime(), recovery.wallMillis(), "");
+        // Earlier releases cannot join an era, so no member can hold the level back.
+        if (before.featureLevel() < Feature.NEWEST) {
+            LevelRules.raise(turn, new Command.RaiseLevel(Feature.NEWEST));
+        }
+        turn.event(Severity.CRITICAL, "CLUSTER_RECOVERED", "cluster", Optional.of(recovery.node()),
+                MessageCode.CLUSTER_RECOVERED.of(recovery.node(),
+                        (recovery.fromBackup() ? MessageCode.FROM_BACKUP : MessageCode.FROM_LOG).of(),
+                        before.revision(),
+                        MessageCode.ITEMS.join(recovery.members().stream().map(member -> member.name()).toList()),
+                        recovery.declaredOff().isEmpty() ? "none" : MessageCode.ITEMS.join(recovery.declaredOff())),
+                OptionalLong.empty(), "source", recovery.fromBackup() ? "backup" : "log", "source_revision",
+                Long.toString(before.revision()));
+        for (long id : before.operations().keySet()) {
+            Operations.end(turn, OptionalLong.of(id),
+                    new Operation.Progress.Failed(MessageCode.ENDED_BY_RECOVERY.of()));
+        }
+        turn.state().nodes().values().forEach(node -> turn.put(ended(turn, node)));
+        recovery.members().forEach(member -> admit(turn, member));
+        var hosts = List.copyOf(before.nodes().keySet());
+        before.groups().values().forEach(group -> release(turn, group, hosts));
+        // Only now do the explanations see that no other group has an owner.
+        WaitingGroups.place(turn);
+        return turn.state().with(turn.events());
+    }
+
+    /// A former member that is not admitted again stays as a non-voter, so that it can be fenced or confirmed to be down,
+    /// and so that placement and fencing settings keep their meaning until the operator removes it.
+    ///
+    /// The revision of the recovery stands for all incarnations that the node may have had in the lost history.
+    private static Node ended(Turn turn, Node node) {
+        var lease = new Node.Lease(new Life.Down(turn.revision(), MessageCode.ABSENT_SINCE_RECOVERY.of()),
+                turn.moment(), Optional.of(new Node.Acceptor("", turn.revision())), Optional.empty(), List.of());
+        var pause = node.pauseState().draining()
+                .map(drain -> node.withPauseState(node.pauseState().paused().orElseThrow()
+                        .withDrain(drain.ended(Drain.Status.DONE, Optional.empty()))))
+                .orElse(node);
+        return new Node(new Node.Membership(node.name(), node.addresses(), false), lease, node.machine(),
+                new Node.Health(List.of(), Optional.empty(), Conditions.NONE), node.fencing().withJob(Optional.empty()),
+                pause.administration());
+    }
+
+    private static void admit(Turn turn, Command.ClusterInit.Member member) {
+        var membership = new Node.Membership(member.name(), member.addresses(), member.voter());
+        turn.put(turn.state().node(member.name())
+                .map(node -> new Node(membership, node.lease(), node.machine(), node.health(), node.fencing(),
+                        node.administration()))
+                .orElseGet(() -> Node.configured(membership, turn.moment())));
+    }
+
+    /// The lost history may have started the group, moved it or changed its possible owners, so even an offline group
+    /// waits for all hosts. No fencing job begins: it would power off the members that are about to rejoin.
+    private static void release(Turn turn, Group before, List<NodeName> hosts) {
+        var group = Assignment.fresh(turn, before).withProbes(before.owner()
+                .map(owner -> ProbeRules.ownerLost(turn, before, new TakeoverRules.Loss(owner.node(),
+                        owner.incarnation(), Takeover.Proof.LEASE_OVER, MessageCode.ABSENT_SINCE_RECOVERY.of(), 0, false)))
+                .orElse(before).probes().withStartHeld(false));
+        boolean online = group.desired() == Group.Desired.ONLINE;
+        var next = online
+                ? new Next.Assign(Optional.empty(), Optional.empty())
+                : isBeingDeleted(before) ? new Next.Delete() : new Next.GoOffline();
+        var takeover = group.waiting().map(Ownership.Waiting::takeover)
+                .filter(earlier -> earlier.compareTo(group.spec().takeover()) > 0).orElse(group.spec().takeover());
+        if (takeover != Takeover.LEASE) {
+            var waiting = group.withOwnership(new Ownership.Waiting(hosts.getFirst(), turn.revision(), takeover, next,
+                    turn.now(), turn.wall(), hosts));
+            // As in any start from offline, the operation makes the start wait for probes.
+            turn.put(online
+                    ? Operations.begin(turn, waiting, Operation.Kind.ONLINE, Operation.Cause.INITIAL_PLACEMENT,
+                            MessageCode.STARTS_AFTER_RECOVERY.of(group.name()), OptionalLong.empty())
+                    : waiting);
+            turn.event(Severity.WARNING, "GROUP_WAITING", turn.group(group.name()), Optional.empty(),
+                    MessageCode.WAITS_AFTER_RECOVERY.of(group.name(), MessageCode.ITEMS.join(hosts)));
+        } else if (next instanceof Next.Delete) {
+            Assignment.delete(turn, group);
+        } else {
+            turn.put(group.withOwnership(new Ownership.Unowned(Optional.empty())));
+        }
+    }
+
+    private static boolean isBeingDeleted(Group group) {
+        return group.waiting().filter(waiting -> waiting.next() instanceof Next.Delete).isPresent()
+                || group.owner().filter(owner -> owner.intent().equals(new Intent.Stop(new Next.Delete()))).isPresent();
+    }
+}
