@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.fci.api.call.Statuses;
 import io.fci.core.command.Refusal;
+import io.fci.v1.BackupProto;
 import io.fci.v1.ConfigProto;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.GroupProto;
@@ -35,7 +36,7 @@ class ContractTest {
         return Stream.of(GroupProto.getDescriptor(), NodeProto.getDescriptor(), OperationProto.getDescriptor(),
                 WatchProto.getDescriptor(), InstanceProto.getDescriptor(), ResourceProto.getDescriptor(),
                 HistoryProto.getDescriptor(), ConfigProto.getDescriptor(), HoldProto.getDescriptor(),
-                OutputProto.getDescriptor(), UserProto.getDescriptor())
+                OutputProto.getDescriptor(), UserProto.getDescriptor(), BackupProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream());
     }

@@ -3,6 +3,7 @@ package io.fci.cli.output;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Node;
+import io.fci.v1.NodeSpec;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.ResponseHeader;
@@ -108,8 +109,10 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
 
     /// Each node that is up is needed by everything.
     private boolean noneToSpare() {
-        return quorum && nodes.size() > 1 && nodes.stream()
-                .filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count() == nodes.size() / 2 + 1;
+        var voters = nodes.stream().filter(n -> n.getSpec().getRaftRole() != NodeSpec.RaftRole.RAFT_ROLE_NON_VOTER)
+                .toList();
+        return quorum && voters.size() > 1 && voters.stream()
+                .filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count() == voters.size() / 2 + 1;
     }
 
     private Optional<String> attention(Group group) {

@@ -18,11 +18,15 @@ final class AccessPolicy {
     /// @throws StatusRuntimeException the refusal
     static Caller admit(PeerIdentity peer, MethodDescriptor<?, ?> method, Requirement requirement, Access access,
             long nowMillis) {
+        if (requirement instanceof Requirement.SignedByCa && peer.signed() && !peer.node()
+                && access.withKey(peer.fingerprint()).isEmpty()) {
+            return new Caller(peer.commonName(), Role.RESOLVER, Caller.Kind.UNLISTED, peer.fingerprint());
+        }
         var needed = switch (requirement) {
             case Requirement.AtLeast(var role) -> role;
             case Requirement.AnyRole() -> Role.RESOLVER;
             case Requirement.Undeclared() -> throw undeclared(method);
-            case Requirement.NodesOnly() -> {
+            case Requirement.NodesOnly _, Requirement.SignedByCa _ -> {
                 if (!peer.node()) {
                     throw Statuses.of(ErrorReason.ERROR_REASON_ROLE_NEEDED, "'" + Names.abbreviate(peer.commonName())
                             + "' is not a node of this cluster; this service is for cluster nodes only", "needed",

@@ -11,6 +11,10 @@ sealed interface Requirement {
     /// Services between nodes, which act in the cluster's own name.
     record NodesOnly() implements Requirement {}
 
+    /// The era's status, from which a former member learns that the cluster was recovered without it. Such a node may no
+    /// longer be in this node's configuration file.
+    record SignedByCa() implements Requirement {}
+
     /// The method declares no role.
     record Undeclared() implements Requirement {}
 
@@ -21,6 +25,9 @@ sealed interface Requirement {
 
     static Requirement of(MethodDescriptor<?, ?> method) {
         var name = method.getFullMethodName();
+        if (name.equals("fci.journal.v1.EraService/GetStatus")) {
+            return new SignedByCa();
+        }
         if (name.startsWith("fci.journal.")) {
             return new NodesOnly();
         }
