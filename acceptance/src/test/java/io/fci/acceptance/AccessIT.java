@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,12 @@ class AccessIT {
             + " && exec env -u FCI_TLS_DIR -u FCI_ENDPOINTS \"$@\"";
 
     @AutoClose
-    private final Lab lab = Lab.up(Plan.of(List.of("n1", "n2"), "10.77.0", "fci.test", true).withProfile("relaxed"));
+    private Lab lab;
+
+    @BeforeEach
+    void up() {
+        lab = Lab.up(Plan.of(List.of("n1", "n2", "n3"), "10.77.0", "fci.test", true).withProfile("relaxed"));
+    }
 
     @Test
     void usersAreLimitedToTheirRolesAndRootOnANodeIsNeverLockedOut() throws IOException {
@@ -70,6 +76,7 @@ class AccessIT {
     private void onlyRootSeesANodeThatStartsWithoutQuorum(Path etc) throws IOException {
         Files.createSymbolicLink(etc.resolve("client"), Lab.directory().resolve("tls"));
         asRoot("roles", "off", "--as-node").orFail();
+        lab.kill("n3");
         lab.kill("n2");
         lab.kill("n1");
         lab.tryToStart("n1");

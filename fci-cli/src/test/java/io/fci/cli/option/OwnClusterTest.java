@@ -3,6 +3,7 @@ package io.fci.cli.option;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fci.client.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,20 @@ class OwnClusterTest {
         assertThat(OwnCluster.installedCertificates(directory)).contains(client);
         cluster("nodes: {n1: 10.0.0.1}\n");
         assertThat(OwnCluster.installedCertificates(directory)).isEmpty();
+    }
+
+    @Test
+    void withoutAClientDirectoryTheNodesCertificateIsUsedIfItsKeyIsReadable() throws IOException {
+        var key = directory.resolve("node.key");
+        var client = directory.resolve("client");
+        cluster("nodes: {n1: 10.0.0.1}\ntls: {ca: /ca.pem, certificate: /node.pem, key: " + key + "}\n");
+        assertThat(OwnCluster.credentials(directory, false)).contains(Tls.fromDirectory(client));
+        Files.createFile(key);
+        var node = new Tls(Path.of("/ca.pem"), Path.of("/node.pem"), key);
+        assertThat(OwnCluster.credentials(directory, false)).contains(node);
+        assertThat(OwnCluster.credentials(directory, true)).contains(node);
+        Files.createDirectory(client);
+        assertThat(OwnCluster.credentials(directory, false)).contains(Tls.fromDirectory(client));
     }
 
     @Test
