@@ -82,7 +82,8 @@ class AccessControlTest {
               resources {id: 'db' ocf {agent: 'heartbeat:pgsql' parameters {key: 'url' value: '%1$s'}}}
               resources {id: 'app' checks {exec {command: ['/bin/check', '%1$s']}} checks {http {port: 80 path: '/?t=%1$s'}}
                 process {command: ['/bin/app', '%1$s'] stop_command: ['/bin/stop', '%1$s']
-                  environment {key: 'URL' value: '%1$s'}}}}}""".formatted(SECRET);
+                  environment {key: 'URL' value: '%1$s'}}}}}"""
+            .formatted(SECRET);
     private static final String NODE = "node {name: 'n1' spec {fencing_devices {id: 'bmc' agent: 'fence_ipmilan'"
             + " parameters {key: 'ip' value: '" + SECRET + "'}}}}";
     private static final String UNDECLARED = "other.Service/Call";
@@ -173,7 +174,8 @@ class AccessControlTest {
         call("ADMIN", "CreateGroup", GROUP);
         call("ADMIN", "UpdateNode", NODE);
         var reads = Map.of("GetGroup", "name: 'orders'", "ExplainGroup", "name: 'orders'", "GetNode", "name: 'n1'",
-                "GetOperation", "name: 'operations/1'", "WaitOperation", "name: 'operations/1' timeout {nanos: 1000000}",
+                "GetOperation", "name: 'operations/1'", "WaitOperation",
+                "name: 'operations/1' timeout {nanos: 1000000}",
                 "Simulate", "incidents {resource_failure {resource: 'groups/orders/resources/app'}}");
         for (var role : Role.values()) {
             var seen = new ArrayList<Message>(snapshot(watch(role.name())));
@@ -263,7 +265,8 @@ class AccessControlTest {
 
     @Test
     void badRequestsToAddAUserAreRefused() throws Exception {
-        for (var request : List.of(add("anna", "n1"), add("n1", "old"), add("anna", "old") + " expire_time {seconds: 5}",
+        for (var request : List.of(add("anna", "n1"), add("n1", "old"),
+                add("anna", "old") + " expire_time {seconds: 5}",
                 add("anna", "old") + " expire_time {seconds: 999999999999999}", add("anna", "old").replace("MII", "?"),
                 add("anna", "old").replace("role: ROLE_ADMIN", ""))) {
             assertThat(TestNode.reason(failure(() -> call("n1", "AddUser", request)))).as(request)

@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci roles`.
-@Command(name = "roles", mixinStandardHelpOptions = true, description = {"Refuse or accept certificates that are not listed as users.",
+@Command(name = "roles", mixinStandardHelpOptions = true, description = {
+        "Refuse or accept certificates that are not listed as users.",
         "While roles are off, every unlisted certificate that the CA signed has full access. Listed users are always"
                 + " limited to their role."}, footer = "  fci roles on")
 public final class RolesCommand implements Callable<Integer> {

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci user add`.
-@Command(name = "add", mixinStandardHelpOptions = true, description = {"Create credentials for a user, or list a certificate.",
+@Command(name = "add", mixinStandardHelpOptions = true, description = {
+        "Create credentials for a user, or list a certificate.",
         "The private key is generated here and never sent. Repeating the command keeps the key, and replaces the role"
                 + " and the expiry."}, footer = {"  fci user add alice --role operator --expires 90d",
                         "  fci user add ci --role admin --certificate ci.pem"})
@@ -80,7 +81,8 @@ final class UserAddCommand implements Callable<Integer> {
         }
         try (var client = connection.open()) {
             if (certificate != null) {
-                report(add(client, PemCertificates.read(certificate).getFirst(), request.requestId(), request.dryRun()));
+                report(add(client, PemCertificates.read(certificate).getFirst(), request.requestId(),
+                        request.dryRun()));
             } else {
                 issue(client, out == null ? Path.of(name) : out);
             }

@@ -14,6 +14,7 @@ public final class UserCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: add, list or revoke; see fci user --help");
+        throw new ParameterException(spec.commandLine(),
+                "missing subcommand: add, list or revoke; see fci user --help");
     }
 }

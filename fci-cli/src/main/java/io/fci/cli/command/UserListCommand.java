@@ -40,7 +40,8 @@ final class UserListCommand implements Callable<Integer> {
         }
         switch (output.format()) {
             case JSON -> terminal.line(
-                    new Json(Json::text).with("rolesOn", list.getRolesOn()).with("users", list.getUsersList()).toString());
+                    new Json(Json::text).with("rolesOn", list.getRolesOn()).with("users", list.getUsersList())
+                            .toString());
             case NAME -> list.getUsersList().stream().filter(user -> !user.getRevoked())
                     .forEach(user -> terminal.line(ShortNames.of(user.getName())));
             case TABLE -> table(list);

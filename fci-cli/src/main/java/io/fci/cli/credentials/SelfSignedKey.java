@@ -37,7 +37,8 @@ public final class SelfSignedKey implements UnaryOperator<String> {
             var certificate = new JcaX509v3CertificateBuilder(subject,
                     new BigInteger(127, new SecureRandom()).setBit(127), Date.from(Instant.EPOCH), Date.from(NEVER),
                     subject, pair.getPublic())
-                    .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth))
+                    .addExtension(Extension.extendedKeyUsage, false,
+                            new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth))
                     .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
             var text = new StringWriter();
             try (var pem = new PemWriter(text)) {

@@ -26,7 +26,7 @@ final class AccessPolicy {
             case Requirement.AtLeast(var role) -> role;
             case Requirement.AnyRole() -> Role.RESOLVER;
             case Requirement.Undeclared() -> throw undeclared(method);
-            case Requirement.NodesOnly _, Requirement.SignedByCa _ -> {
+            case Requirement.NodesOnly _,Requirement.SignedByCa _ -> {
                 if (!peer.node()) {
                     throw Statuses.of(ErrorReason.ERROR_REASON_ROLE_NEEDED, "'" + Names.abbreviate(peer.commonName())
                             + "' is not a node of this cluster; this service is for cluster nodes only", "needed",

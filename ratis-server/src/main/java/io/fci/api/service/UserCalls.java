@@ -126,7 +126,9 @@ public final class UserCalls extends UserServiceGrpc.UserServiceImplBase {
                 .orElseThrow(() -> invalid("role", "give a role: RESOLVER, VIEWER, OPERATOR or ADMIN"));
         boolean selfSigned = certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
         // The holder of a listed key can certify it for any period, so a CA's expiry counts only if it is stored.
-        var expires = selfSigned ? OptionalLong.empty() : OptionalLong.of(certificate.getNotAfter().toInstant().toEpochMilli());
+        var expires = selfSigned
+                ? OptionalLong.empty()
+                : OptionalLong.of(certificate.getNotAfter().toInstant().toEpochMilli());
         if (request.hasExpireTime()) {
             if (!Timestamps.isValid(request.getExpireTime())) {
                 throw invalid("expire_time", "the expiry is not a valid time between the years 1 and 9999");

@@ -78,6 +78,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
         while (kept.size() > MAX_EVENTS) {
             kept = Sorted.without(kept, kept.firstKey());
         }
-        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept, access);
+        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept,
+                access);
     }
 }

@@ -219,8 +219,9 @@ public final class Wording {
             case NOT_A_MEMBER -> "{0} is no longer a member";
             case TARGET_REMOVED -> "group {0} cannot move to {1}, which was removed";
             case NODE_REMOVED -> "node {0} is no longer a member";
-            case CLUSTER_RECOVERED -> "the cluster was recovered on {0} from {1} at revision {2}; later changes are lost."
-                    + " Members: {3}. Declared to be off: {4}";
+            case CLUSTER_RECOVERED ->
+                "the cluster was recovered on {0} from {1} at revision {2}; later changes are lost."
+                        + " Members: {3}. Declared to be off: {4}";
             case FROM_LOG -> "its log";
             case FROM_BACKUP -> "a backup";
             case ENDED_BY_RECOVERY -> "the cluster was recovered before the operation finished";

@@ -73,7 +73,8 @@ final class HttpProbe {
         var origin = (check.tls() ? "https://" : "http://") + (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":"
                 + at.getPort();
         var url = origin + check.pathWithoutQuery();
-        var request = HttpRequest.newBuilder(URI.create(origin + check.path())).timeout(Duration.ofMillis(timeoutMillis))
+        var request = HttpRequest.newBuilder(URI.create(origin + check.path()))
+                .timeout(Duration.ofMillis(timeoutMillis))
                 .header("User-Agent", "fci").header("Connection", "close");
         check.host().ifPresent(host -> request.header("Host", host));
         var status = new AtomicInteger();
