@@ -95,7 +95,7 @@ class AccessControlTest {
     private ApiServer server;
 
     @BeforeAll
-    static void issue(@TempDir Path directory) throws Exception {
+    static void issue(@TempDir Path directory) throws IOException, InterruptedException {
         var authority = new TestCertificates(directory, "authority");
         var elsewhere = new TestCertificates(directory, "elsewhere");
         KEYS.put("n1", authority.issue("n1"));
