@@ -301,6 +301,7 @@ class FciTest {
         assertThat(fci("status")).isZero();
         assertThat(out.toString()).isEqualTo("""
                 DEGRADED  1 of 2 nodes up, leader n1, revision 47
+                Tolerates no node failure.
 
                   ATTENTION
                   ! n2 is down: not heard for 512 ms by n1, n3

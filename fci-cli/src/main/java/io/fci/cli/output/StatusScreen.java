@@ -20,6 +20,7 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
     public List<String> lines(boolean detailed) {
         var lines = new ArrayList<String>();
         lines.add(headline());
+        lines.add(tolerance());
         var attention = attention();
         if (!attention.isEmpty()) {
             lines.add("");
@@ -51,20 +52,50 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
     }
 
     public String json() {
-        return new Json().with("cluster", header).with("nodes", nodes).with("groups", groups).toString();
+        var cluster = tolerated() == 0 ? header.toBuilder().setFailuresTolerated(0).build() : header;
+        return new Json().with("cluster", cluster).with("nodes", nodes).with("groups", groups).toString();
     }
 
     private String headline() {
-        long up = nodes.stream().filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count();
         var leader = header.getLeader().isEmpty() ? "no leader" : "leader " + ShortNames.of(header.getLeader());
         return quorum
-                ? "%s  %d of %d nodes up, %s, revision %d".formatted(attention().isEmpty() ? "OK" : "DEGRADED", up,
+                ? "%s  %d of %d nodes up, %s, revision %d".formatted(attention().isEmpty() ? "OK" : "DEGRADED",
+                        up(nodes),
                         nodes.size(), leader, header.getRevision())
                 // Who is up nobody knows.
                 : "NO QUORUM  %s, revision %d. Showing the last state known to %s%s".formatted(leader,
                         header.getRevision(),
                         ShortNames.of(header.getNode()),
                         header.hasStaleness() ? " " + header.getStaleness().getSeconds() + "s ago" : "");
+    }
+
+    private static long up(List<Node> among) {
+        return among.stream().filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count();
+    }
+
+    private List<Node> voters() {
+        return nodes.stream().filter(n -> n.getSpec().getRaftRole() != NodeSpec.RaftRole.RAFT_ROLE_NON_VOTER).toList();
+    }
+
+    private long spareVoters() {
+        return up(voters()) - voters().size() / 2 - 1;
+    }
+
+    /// For a node of release 0.1.0 this is an upper bound, because a node that is up may not be following the log.
+    private long tolerated() {
+        if (!quorum) {
+            return 0;
+        }
+        return header.hasFailuresTolerated() ? header.getFailuresTolerated() : Math.max(0, spareVoters());
+    }
+
+    private String tolerance() {
+        long tolerated = tolerated();
+        if (tolerated == 0) {
+            return "Tolerates no node failure" + (quorum ? "." : ": quorum is already lost.");
+        }
+        return "Tolerates " + (header.hasFailuresTolerated() ? "" : "at most ") + tolerated + " more node failure"
+                + (tolerated == 1 ? "." : "s.");
     }
 
     private List<String> attention() {
@@ -109,10 +140,7 @@ public record StatusScreen(ResponseHeader header, List<Node> nodes, List<Group> 
 
     /// Each node that is up is needed by everything.
     private boolean noneToSpare() {
-        var voters = nodes.stream().filter(n -> n.getSpec().getRaftRole() != NodeSpec.RaftRole.RAFT_ROLE_NON_VOTER)
-                .toList();
-        return quorum && voters.size() > 1 && voters.stream()
-                .filter(n -> n.getStatus().getState() == NodeStatus.State.STATE_UP).count() == voters.size() / 2 + 1;
+        return quorum && voters().size() > 1 && spareVoters() >= 0 && tolerated() == 0;
     }
 
     private Optional<String> attention(Group group) {

@@ -26,6 +26,31 @@ class StatusScreenTest {
         return GroupStatus.Obstacle.newBuilder().setNode(node).setMessage("has no program /usr/sbin/nginx").build();
     }
 
+    private static StatusScreen screen(int tolerated, boolean quorum) {
+        return new StatusScreen(
+                ResponseHeader.newBuilder().setLeader("nodes/n1").setFailuresTolerated(tolerated).build(),
+                NODES, List.of(), quorum);
+    }
+
+    @Test
+    void theToleranceIsAlwaysShown() {
+        assertThat(screen(1, true).lines(false)).contains("Tolerates 1 more node failure.");
+        assertThat(screen(1, true).json()).contains("\"failuresTolerated\": 1");
+        assertThat(screen(1, false).lines(false)).contains("Tolerates no node failure: quorum is already lost.");
+        assertThat(screen(1, false).json()).contains("\"failuresTolerated\": 0");
+    }
+
+    @Test
+    void aNodeThatIsUpButDoesNotVoteLeavesNoneToSpare() {
+        assertThat(screen(0, true).lines(false)).contains("Tolerates no node failure.")
+                .anyMatch(line -> line.startsWith("DEGRADED  3 of 3 nodes up"));
+    }
+
+    @Test
+    void anOlderNodeGivesOnlyAnUpperBound() {
+        assertThat(lines(FakeCluster.group(), false)).contains("Tolerates at most 1 more node failure.");
+    }
+
     @Test
     void aGroupWithoutAStandbySaysWhy() {
         var group = FakeCluster.group().toBuilder();

@@ -4,6 +4,7 @@ import com.google.protobuf.util.Durations;
 import io.fci.consensus.Change;
 import io.fci.consensus.Journal;
 import io.fci.consensus.NotDecided;
+import io.fci.core.placement.Majority;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Quota;
 import io.fci.core.state.State;
@@ -60,6 +61,7 @@ public final class Consensus {
         var header = streamHeader(revision).setQuota(QuotaUsage.newBuilder()
                 .setUsedBytes(used.bytes()).setMaxBytes(Quota.LIMIT.bytes())
                 .setUsedValues(used.values()).setMaxValues(Quota.LIMIT.values()));
+        header.setFailuresTolerated(cutOff() ? 0 : Majority.failuresTolerated(journal.state()));
         Quota.warning(used).map(Wording::of)
                 .ifPresent(text -> header.addNoticesBuilder().setReason(Quota.NEARLY_FULL).setMessage(text));
         return header.build();

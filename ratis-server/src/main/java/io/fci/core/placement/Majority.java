@@ -18,6 +18,11 @@ public final class Majority {
                 .count() >= state.majority();
     }
 
+    /// How many more voters may fail before the quorum is lost.
+    public static int failuresTolerated(State state) {
+        return Math.max(0, (int) state.nodes().values().stream().filter(Majority::votes).count() - state.majority());
+    }
+
     /// Up, and heard: what does not speak neither acknowledges nor votes.
     public static boolean votes(Node node) {
         return node.voter() && node.isUp() && node.quiet().isEmpty();
