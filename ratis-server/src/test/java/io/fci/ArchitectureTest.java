@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.SecretNames;
+import io.fci.guard.protocol.Steering;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,12 @@ class ArchitectureTest {
             new Arrow("api..",
                     "core.. config time consensus consensus.codec transport transport.tls resource.logs resource.ocf resource.exec"
                             + " guard.protocol v1.. proto.. journal.v1..",
-                    "every change goes through the log"));
+                    "every change goes through the log"),
+            new Arrow("validate..",
+                    "core.. config time consensus consensus.ratis.settings consensus.ratis.storage transport"
+                            + " transport.tls cluster.fencing dns.server api.codec api.validation guard.protocol v1.."
+                            + " proto..",
+                    "validation observes the other subsystems, and none of them depends on it"));
 
     private static final List<Arrow> PACKAGES = List.of(
             new Arrow("core.state", "", "the state does not depend on what is done with it"),
@@ -88,6 +94,8 @@ class ArchitectureTest {
                     "failure detection follows from the state and from heartbeats"),
             new Arrow("core.preflight", "core.state core.command core.placement",
                     "checks are scheduled from the state"),
+            new Arrow("core.validate", "core.state core.placement core.wording",
+                    "validation judges by the same functions as decisions"),
             new Arrow("core.reconcile", "core.state core.command", "a node follows the state and reports results"),
             new Arrow("core.rules", "core.state core.command core.status core.placement core.explain core.fencing",
                     "a rule changes the state and does not know who applies it"),
@@ -132,7 +140,7 @@ class ArchitectureTest {
 
     @TestFactory
     Stream<DynamicTest> librariesHaveOneHome() {
-        var peerServices = " network.connections network.arp resource.logs resource.ocf node.preflight";
+        var peerServices = " network.connections network.arp resource.logs resource.ocf node.preflight validate";
         return Stream.of(
                 only("org.apache.ratis..", "consensus.ratis..", "all other code uses the interface to the log"),
                 only("io.grpc..",
@@ -174,6 +182,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.fci.guard..").and(not(equivalentTo(Profile.class)))
                         .and(not(equivalentTo(SecretNames.class))) // A pure predicate with no effect.
+                        .and(not(equivalentTo(Steering.class))) // Pure arithmetic.
                         .and(not(equivalentTo(LeaseHealth.class)))
                         .and(not(equivalentTo(LeaseHealth.Peer.class))))
                 .because("an effect on the machine that does not go through the hands is not checked against the lease;"

@@ -28,6 +28,7 @@ import io.fci.cli.command.SimulateCommand;
 import io.fci.cli.command.StatusCommand;
 import io.fci.cli.command.UpdateCommand;
 import io.fci.cli.command.UserCommand;
+import io.fci.cli.command.ValidateCommand;
 import io.fci.cli.command.ValidateGroupCommand;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,7 +36,8 @@ import picocli.CommandLine.Command;
 
 /// All top-level commands, grouped by task in the order of `fci --help`.
 enum CommandGroup {
-    INSPECT("Inspect"), DEFINE("Define groups"), CONTROL("Control groups"), NODES("Manage nodes"), ACCESS("Manage access"), OTHER("Other");
+    INSPECT("Inspect"), DEFINE("Define groups"), CONTROL("Control groups"), NODES("Manage nodes"), ACCESS(
+            "Manage access"), OTHER("Other");
 
     private final String title;
 
@@ -56,7 +58,8 @@ enum CommandGroup {
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
-            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, BackupCommand.class,
+            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, ValidateCommand.class,
+                    BackupCommand.class,
                     RecoverCommand.class);
             case OTHER -> List.of(HelpCommand.class, CompletionCommand.class, VersionCommand.class);
         };

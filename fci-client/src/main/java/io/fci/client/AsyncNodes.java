@@ -11,6 +11,7 @@ import io.fci.v1.ReadOptions;
 import io.fci.v1.RemoveNodeRequest;
 import io.fci.v1.ResumeNodeRequest;
 import io.fci.v1.UpdateNodeRequest;
+import io.fci.v1.ValidateClusterResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,14 @@ public final class AsyncNodes {
     /// @return a future of the nodes and the header with their revision
     public CompletableFuture<ListNodesResponse> list(ReadOptions read) {
         return calls.async(nodes.listAction(read));
+    }
+
+    /// Asynchronous form of [Nodes#validate(List)].
+    ///
+    /// @param checks IDs or categories; empty: all checks
+    /// @return a future of the results
+    public CompletableFuture<ValidateClusterResponse> validate(List<String> checks) {
+        return calls.async(nodes.validateAction(checks));
     }
 
     /// Asynchronous form of [Nodes#update(Node, Consumer)].

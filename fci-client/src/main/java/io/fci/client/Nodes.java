@@ -15,6 +15,10 @@ import io.fci.v1.RemoveNodeRequest;
 import io.fci.v1.ResumeNodeRequest;
 import io.fci.v1.UpdateNodeRequest;
 import io.fci.v1.UpdateNodeResponse;
+import io.fci.v1.ValidateClusterRequest;
+import io.fci.v1.ValidateClusterResponse;
+import io.fci.v1.ValidationServiceGrpc;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,6 +27,9 @@ import java.util.function.Consumer;
 public final class Nodes {
     /// More than a cluster can have.
     private static final int PAGE = 1_000;
+
+    /// The longest that a node takes for a validation.
+    private static final Duration VALIDATION = Duration.ofSeconds(30);
 
     private final Calls calls;
     private final Operations operations;
@@ -117,6 +124,21 @@ public final class Nodes {
     /// @return the takeover, if a group was waiting
     public Optional<OperationHandle> confirmDown(String name, Consumer<ConfirmNodeDownRequest.Builder> settings) {
         return calls.block(confirmDownAction(name, settings));
+    }
+
+    /// Checks the nodes, the network between them, fencing and the groups' standbys, as `fci validate` does. It changes
+    /// nothing and needs no quorum. It takes a few seconds, and at most 30 beyond the client's budget.
+    ///
+    /// @param checks IDs such as "disk.fsync", or categories such as "network"; empty: all checks
+    /// @return the results, failures first; a check that fails does not throw
+    /// @throws InvalidException if a name matches no check
+    public ValidateClusterResponse validate(List<String> checks) {
+        return calls.block(validateAction(checks));
+    }
+
+    Action<ValidateClusterResponse> validateAction(List<String> checks) {
+        return calls.longPoll(ValidationServiceGrpc.getValidateClusterMethod(),
+                ValidateClusterRequest.newBuilder().addAllChecks(checks).build(), VALIDATION);
     }
 
     Action<Node> getAction(String name) {

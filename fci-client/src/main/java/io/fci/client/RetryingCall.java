@@ -5,6 +5,7 @@ import io.fci.v1.ErrorReason;
 import io.fci.v1.UpdateGroupRequest;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -105,10 +106,13 @@ final class RetryingCall<Q extends Message, A extends Message> {
         if (!failure.spoken() || failure.worthRetrying()) {
             throwIfStopped();
         }
-        if (!failure.worthRetrying()) {
+        int count = session.channels().count();
+        // During a rolling upgrade, another node may support a read that this one does not. Each is asked once.
+        boolean olderNode = failure.code() == Status.Code.UNIMPLEMENTED && plan.requestId().isEmpty()
+                && attempts < count;
+        if (!failure.worthRetrying() && !olderNode) {
             throw finalError(failure);
         }
-        int count = session.channels().count();
         failures.put(endpoint, failure.saying(session.channels().endpoint(endpoint) + ": " + failure.message()));
         plan.cursor().advanceFrom(endpoint);
         // The other endpoints are tried at once: one node's failure says nothing about them.

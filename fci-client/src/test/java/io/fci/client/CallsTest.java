@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +67,17 @@ class CallsTest {
     private static FciClient client(Duration budget, Duration attempt, String... endpoints) {
         return FciClient.builder().endpoints(endpoints).plaintext().budget(budget).attempt(attempt)
                 .connectTimeout(budget).build();
+    }
+
+    @Test
+    void aReadThatAnOlderNodeLacksIsTriedOnceOnEachOther() {
+        one.onGet(caller -> caller.onError(Status.UNIMPLEMENTED.asRuntimeException()));
+        two.onGet(answer(got(ScriptedNode.CLUSTER)));
+        try (var client = client(one.endpoint(), two.endpoint())) {
+            assertThat(client.groups().get("orders")).isEqualTo(ORDERS);
+            assertThat(catchThrowableOfType(ServerException.class, () -> client.nodes().validate(List.of())))
+                    .hasMessageContaining("does not support");
+        }
     }
 
     /// What follows from answers. An attempt that is begun with a millisecond of the budget left, or while this machine

@@ -3,6 +3,7 @@ package io.fci.api;
 import io.fci.api.access.AccessControl;
 import io.fci.api.service.OwnLease;
 import io.fci.api.validation.AddressProbe;
+import io.fci.api.validation.ClusterProbe;
 import io.fci.api.validation.FencingCheck;
 import io.fci.api.validation.LackProbe;
 import io.fci.config.NodeConfig;
@@ -34,6 +35,14 @@ public final class ApiServer implements AutoCloseable {
         this.services = services;
     }
 
+    /// Starts a server whose validations measure nothing.
+    public static ApiServer start(NodeConfig config, Optional<Credentials> credentials, Journal journal,
+            AddressProbe probe, OwnLease lease, FencingCheck fencing, Outputs outputs, AgentsOfNodes agents,
+            LackProbe lacks, List<BindableService> more) throws StartFailed {
+        return start(config, credentials, journal, probe, lease, fencing, outputs, agents, lacks, ClusterProbe.NONE,
+                more);
+    }
+
     /// @param credentials empty: plain text
     /// @param probe who has an address now, outside the cluster
     /// @param lease of this node
@@ -41,17 +50,19 @@ public final class ApiServer implements AutoCloseable {
     /// @param outputs what processes print
     /// @param agents which OCF agents nodes have
     /// @param lacks what nodes lack of a group that is about to be proposed
+    /// @param measurements has the nodes run their checks for a validation
     /// @param more services of other parts of the node that listen on the same port
     /// @throws StartFailed with one sentence for whoever started the node
     public static ApiServer start(NodeConfig config, Optional<Credentials> credentials, Journal journal,
             AddressProbe probe, OwnLease lease,
             FencingCheck fencing, Outputs outputs, AgentsOfNodes agents, LackProbe lacks,
-            List<BindableService> more)
+            ClusterProbe measurements, List<BindableService> more)
             throws StartFailed {
         requireSecrecy(config, credentials);
         var addresses = config.nodes().keySet().stream()
                 .collect(Collectors.toMap(node -> node, node -> config.addressesOf(node).api()));
-        var peers = new ApiServices.Peers(addresses, new PeerChannels(Credentials.forPeers(credentials)));
+        var peers = new ApiServices.Peers(addresses, new PeerChannels(Credentials.forPeers(credentials)),
+                measurements);
         var services = new ApiServices(config, peers, journal, probe, lease, fencing, outputs, agents, lacks);
         var builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(config.address(), config.ports().api()))

@@ -25,8 +25,10 @@ import io.fci.api.service.ReflectionCalls;
 import io.fci.api.service.ResourceCalls;
 import io.fci.api.service.ResourceTypes;
 import io.fci.api.service.UserCalls;
+import io.fci.api.service.ValidationCalls;
 import io.fci.api.service.VersionCalls;
 import io.fci.api.validation.AddressProbe;
+import io.fci.api.validation.ClusterProbe;
 import io.fci.api.validation.FencingCheck;
 import io.fci.api.validation.LackProbe;
 import io.fci.api.validation.OcfCheck;
@@ -80,7 +82,12 @@ public final class ApiServices implements AutoCloseable {
     ///
     /// @param addresses host:port of each node's API
     /// @param channels closed with the services
-    public record Peers(Map<NodeName, String> addresses, PeerChannels channels) {}
+    /// @param probe has the nodes run their checks for a validation
+    public record Peers(Map<NodeName, String> addresses, PeerChannels channels, ClusterProbe probe) {
+        public Peers(Map<NodeName, String> addresses, PeerChannels channels) {
+            this(addresses, channels, ClusterProbe.NONE);
+        }
+    }
 
     /// @param probe finds addresses that are in use outside the cluster
     /// @param lease the lease of this node
@@ -99,7 +106,8 @@ public final class ApiServices implements AutoCloseable {
         access = new AccessControl(consensus, config.security().tls().isPresent());
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
-        versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.addresses(), peers.channels(),
+        versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.addresses(),
+                peers.channels(),
                 MAX_VERSION_WAIT);
         var mutations = new Mutations(consensus, Caller::name);
         List.of(new GroupCalls(answers, consensus, mutations, new GroupReader(config.demoLoopback()),
@@ -110,6 +118,7 @@ public final class ApiServices implements AutoCloseable {
                 new InstanceCalls(answers, consensus, config.node(), lease), new OperationCalls(answers, consensus),
                 new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),
                 new HistoryCalls(answers, consensus),
+                new ValidationCalls(answers, consensus, config.node(), versions, peers.probe()),
                 new ConfigCalls(answers, consensus), new HoldCalls(answers, consensus, mutations),
                 new UserCalls(answers, consensus, mutations, new NodeCertificates(config.nodes())),
                 new WatchCalls(feed), output, new BackupCalls(consensus, config, version))

@@ -3,6 +3,7 @@ package io.fci.server;
 import io.fci.api.ApiServer;
 import io.fci.api.StartFailed;
 import io.fci.cluster.fencing.AgentDirectory;
+import io.fci.cluster.fencing.DeviceQuery;
 import io.fci.cluster.fencing.FenceAgents;
 import io.fci.cluster.fencing.Fencer;
 import io.fci.cluster.leader.Followers;
@@ -59,6 +60,8 @@ import io.fci.transport.guard.GuardLink;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.tls.Credentials;
 import io.fci.transport.tls.Unusable;
+import io.fci.validate.ClusterMeasurement;
+import io.fci.validate.LocalValidation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -184,11 +187,14 @@ public final class FciServer implements AutoCloseable {
         var journal = shared.journal();
         var clusterId = config.peerId().toString();
         var peers = Credentials.forPeers(shared.credentials());
+        var measurement = new ClusterMeasurement(config, shared.credentials(), new LocalValidation(config,
+                shared.credentials(), journal, news.statistics(), new DeviceQuery(journal, shared.agents()), clock),
+                clock);
         return keep(ApiServer.start(config, shared.credentials(), journal, neighbours,
                 new LeaseOfGuard(shared.guard(), news), shared.agents()::objection,
                 keep(new Outputs(config.node(), clusterId, shared.printed(), peers)),
                 keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,
-                List.of(journal.forwardService(), journal.eraService(),
+                measurement, List.of(journal.forwardService(), journal.eraService(), measurement,
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
                         shared.networks().service(),

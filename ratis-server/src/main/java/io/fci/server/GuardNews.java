@@ -14,6 +14,7 @@ import io.fci.node.NodeLife;
 import io.fci.time.Clock;
 import io.fci.transport.guard.GuardEvents;
 import io.fci.transport.guard.Remaining;
+import io.fci.validate.GuardStatistics;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,7 @@ final class GuardNews implements GuardEvents {
             Timekeeper timekeeper, GuardVoice voice, Departure departure) {}
 
     private final Clock clock;
+    private final GuardStatistics statistics;
     private volatile @Nullable Concerned concerned;
     private volatile Optional<LeaseHealth> health = Optional.empty();
     /// Belongs to the thread that tells how long the guard is quiet.
@@ -47,6 +49,7 @@ final class GuardNews implements GuardEvents {
 
     GuardNews(Clock clock) {
         this.clock = clock;
+        this.statistics = new GuardStatistics(clock);
         this.peersSeenNanos = clock.monotonicNanos();
     }
 
@@ -68,6 +71,7 @@ final class GuardNews implements GuardEvents {
         LOG.info("Connected to the guard: profile={}{}{}", profile.word(),
                 holds == 0 ? "" : " held_incarnation=" + holds,
                 concerns.isEmpty() ? "" : " warnings=" + String.join("; ", concerns));
+        statistics.connected(profile);
         concerned().life().welcome(guard, holds, profile.word(), tunnels, concerns, voters);
     }
 
@@ -82,6 +86,7 @@ final class GuardNews implements GuardEvents {
         LOG.warn("Lease lost: incarnation={} reason={}", incarnation, why);
         concerned().monitor().leaseLost();
         concerned().life().leaseLost(incarnation);
+        statistics.leaseLost();
     }
 
     @Override
@@ -100,6 +105,7 @@ final class GuardNews implements GuardEvents {
     @Override
     public void reach(boolean majority, List<String> unanswered) {
         concerned().life().reach(majority, unanswered);
+        statistics.reach(unanswered);
     }
 
     @Override
@@ -170,7 +176,12 @@ final class GuardNews implements GuardEvents {
     @Override
     public void health(LeaseHealth newer) {
         health = Optional.of(newer);
+        statistics.health(newer);
         concerned().life().health(newer);
+    }
+
+    GuardStatistics statistics() {
+        return statistics;
     }
 
     /// How this node's lease was kept about a second ago; empty: no guard is there to say.

@@ -154,7 +154,7 @@ class AccessControlTest {
                 "GetOperation", "ListOperations", "WaitOperation", "ListEvents", "Simulate");
         assertThat(needing(Role.OPERATOR)).containsExactlyInAnyOrder("BringGroupOnline", "TakeGroupOffline",
                 "MoveGroup", "ClearGroupFailures", "RestartResource", "FailResource", "TakeResourceOffline",
-                "BringResourceOnline", "DrainNode", "ResumeNode", "SetMaintenance", "SetLock");
+                "BringResourceOnline", "DrainNode", "ResumeNode", "SetMaintenance", "SetLock", "ValidateCluster");
     }
 
     @Test

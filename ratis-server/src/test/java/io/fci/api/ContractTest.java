@@ -22,6 +22,7 @@ import io.fci.v1.ResourceProto;
 import io.fci.v1.ResponseHeader;
 import io.fci.v1.Role;
 import io.fci.v1.UserProto;
+import io.fci.v1.ValidationProto;
 import io.fci.v1.WatchProto;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +37,8 @@ class ContractTest {
         return Stream.of(GroupProto.getDescriptor(), NodeProto.getDescriptor(), OperationProto.getDescriptor(),
                 WatchProto.getDescriptor(), InstanceProto.getDescriptor(), ResourceProto.getDescriptor(),
                 HistoryProto.getDescriptor(), ConfigProto.getDescriptor(), HoldProto.getDescriptor(),
-                OutputProto.getDescriptor(), UserProto.getDescriptor(), BackupProto.getDescriptor())
+                OutputProto.getDescriptor(), UserProto.getDescriptor(), BackupProto.getDescriptor(),
+                ValidationProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream());
     }

@@ -3,28 +3,20 @@ package io.fci.core.rules;
 import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 
 import io.fci.core.state.Feature;
-import io.fci.core.state.FileSystem;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.MountOrder;
-import io.fci.core.state.OcfAgent;
-import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.SharedStorage;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 
 /// Refuses specifications that risk two writers on one disk, or that hide a mount. A risk that the stored group
 /// already has is tolerated, so that groups of earlier releases can still be updated.
 final class StorageRules {
-    /// Agents that mount, assemble or export storage, which the kernel keeps writing to after a lease has expired.
-    /// The provider is ignored because sites copy agents. Replicas decide by this list: a change needs a new [Feature].
-    private static final List<String> STORAGE_AGENTS = List.of("AoEtarget", "EvmsSCC", "Filesystem", "ICP", "LVM",
-            "LVM-activate", "ManageRAID", "Raid1", "ServeRAID", "ZFS", "crypt", "iSCSILogicalUnit", "mdraid",
-            "nvmet-namespace", "oraasm", "rbd", "vdo-vol");
     /// Pairs of mounts grow quadratically.
     private static final int MAX_REFUSALS = 20;
 
@@ -52,7 +44,8 @@ final class StorageRules {
         var directories = new TreeSet<String>();
         for (var resource : spec.resources()) {
             if (spec.takeover() == Takeover.LEASE) {
-                needingFencing(resource.kind()).ifPresent(kind -> risks.add(new Unfenced(resource.name(), kind)));
+                SharedStorage.needingFencing(resource.kind())
+                        .ifPresent(kind -> risks.add(new Unfenced(resource.name(), kind)));
             }
             var directory = MountOrder.directory(resource);
             if (directory.isPresent() && !directories.add(directory.get())) {
@@ -61,16 +54,6 @@ final class StorageRules {
         }
         MountOrder.unordered(spec.resources()).forEach(pair -> risks.add(new Unordered(pair.inner(), pair.outer())));
         return risks;
-    }
-
-    private static Optional<String> needingFencing(ResourceKind kind) {
-        if (kind instanceof OcfAgent ocf && !ocf.safeWithoutFencing()
-                && STORAGE_AGENTS.contains(ocf.agent().substring(ocf.agent().indexOf(':') + 1))) {
-            return Optional.of(ocf.agent());
-        }
-        return kind instanceof FileSystem system && system.needsFencing()
-                ? Optional.of(system.type())
-                : Optional.empty();
     }
 
     private static Refused refusal(GroupName group, Risk risk) {

@@ -1,0 +1,57 @@
+package io.fci.cluster.fencing;
+
+import io.fci.consensus.Journal;
+import io.fci.core.state.Fencing.Device;
+import io.fci.core.state.NodeName;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The test that [Fencer] runs periodically, on demand and without a report to the log. It runs an agent's `metadata`
+/// and `status` or `monitor` actions, never a power action. Thread-safe.
+public final class DeviceQuery {
+    /// With every profile, a machine that is off has been declared lost by then.
+    private static final Duration STILL_UP = Duration.ofSeconds(12);
+
+    private final Journal journal;
+    private final Switch devices;
+
+    public DeviceQuery(Journal journal, FenceAgents agents) {
+        this.journal = journal;
+        this.devices = new Switch(agents, Duration.ZERO, STILL_UP);
+    }
+
+    /// Blocks for up to the device's timeout; an interrupt kills the agent.
+    ///
+    /// @return why the device would not work, without secrets; empty: it would
+    public Optional<String> error(NodeName target, Device device) throws InterruptedException {
+        var logged = FencedMachine.of(journal, target, _ -> {});
+        return devices.test(device, new FencedMachine() {
+            @Override
+            public NodeName name() {
+                return target;
+            }
+
+            @Override
+            public String address() {
+                return logged.address();
+            }
+
+            /// Without a leader, a machine that is off stays up in the log, and its plug would seem to be the wrong one.
+            @Override
+            public OptionalLong life() {
+                return journal.leadership().leader().isPresent() ? logged.life() : OptionalLong.empty();
+            }
+
+            @Override
+            public boolean wasSeenOn(Device asked) {
+                return logged.wasSeenOn(asked);
+            }
+
+            @Override
+            public void seenOn(Device asked) {
+                logged.seenOn(asked);
+            }
+        });
+    }
+}
