@@ -248,11 +248,14 @@ class UndoingsTest {
     void aStopProvesNothingWhileTheStartStillRuns() throws Exception {
         start(ORDERS, "disk", "touch $WORK; exec sleep 1000", "rm -f $WORK", 60_000);
         Deadline.until("it has begun", 20_000, () -> Files.exists(work));
-        assertThat(guard().undoAll()).contains("'disk' still has processes");
+        var successor = guard();
+        assertThat(successor.undoAll()).contains("'disk' still has processes");
         assertThat(work).doesNotExist();
         assertThat(home.resolve("undo/1")).exists();
-        undo("disk");
-        end("disk");
+        assertThat(ask(new HandsRequest.Kill(ORDERS, "disk"))).isEqualTo(DONE);
+        // A stop command of the first guard would race with its successor, which removes the same cgroup.
+        assertThat(successor.undoAll()).isEmpty();
+        assertThat(home.resolve("undo/1")).doesNotExist();
     }
 
     @Test
