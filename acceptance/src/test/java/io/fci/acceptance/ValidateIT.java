@@ -126,7 +126,7 @@ class ValidateIT {
 
     @Test
     @Order(3)
-    void aNodeBehindABrokenPathIsMeasuredThroughAnother() throws Exception {
+    void aNodeBehindABrokenPathIsMeasuredThroughAnother() throws IOException, InterruptedException {
         faults(path("n1", "n2") + " tcp dport 7400" + SYN,
                 path("n1", "n2") + " udp dport 7402 numgen random mod 100 < 70 drop");
         var slowDisk = new ProcessBuilder("strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fsync", "-e",
@@ -155,7 +155,7 @@ class ValidateIT {
         } finally {
             faults();
         }
-        // Not every kernel has netem. Forty packets in the queue of a slow link delay all others by a third of a second.
+        // Not every kernel has netem. Forty packets in the queue of a slow link delay all others by 330 ms.
         lab.onNode("n3", "tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "1mbit", "burst", "2k", "limit",
                 "200k").orFail();
         var queue = new ProcessBuilder(lab.inNamespace("n3", "ping", "-q", "-A", "-l", "40", "-s", "1000", "-w", "60",

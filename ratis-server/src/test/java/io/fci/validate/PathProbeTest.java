@@ -7,6 +7,7 @@ import io.fci.core.validate.PathReading.Call;
 import io.fci.core.validate.PathReading.Reply;
 import io.fci.time.SystemClock;
 import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PathProbeTest {
     /// A gRPC server without the measurement service is what a node of release 0.1.0 looks like.
     @Test
-    void thePathToAnOlderReleaseIsMeasuredWithoutACluster() throws Exception {
+    void thePathToAnOlderReleaseIsMeasuredWithoutACluster() throws IOException, InterruptedException {
         var host = InetAddress.getLoopbackAddress();
         var server = NettyServerBuilder.forAddress(new InetSocketAddress(host, 0)).build().start();
         try (var closedPort = new Socket()) {
