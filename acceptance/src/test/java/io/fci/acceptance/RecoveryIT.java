@@ -81,7 +81,8 @@ class RecoveryIT {
             assertThat(lab.fci("status").out()).contains("n1, n2, n3 may still run it");
             for (var former : List.of("n2", "n3", "n1")) {
                 assertThat(lab.group("ledger").owner()).isEmpty();
-                lab.fci("node", "confirm-down", former, "--confirm", former).orFail();
+                assertThat(lab.fci("node", "confirm-down", former, "--confirm", former).orFail().out())
+                        .contains(former.equals("n1") ? "ledger failed over" : "still waiting for other nodes: ledger");
             }
             lab.online("ledger");
             assertThat(lab.fci("node", "fencing", "n3").orFail().out()).contains("fence_lab");

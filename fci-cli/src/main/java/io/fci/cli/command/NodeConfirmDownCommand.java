@@ -48,12 +48,16 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
         try (var client = options.open()) {
             var seen = client.nodes().get(node);
             var name = ShortNames.of(seen.getName());
-            var waits = waiting(client, seen.getName());
+            var waiting = waiting(client, seen.getName());
+            var waits = names(waiting, true);
+            var stillWaiting = names(waiting, false);
             if (confirm.isEmpty()) {
                 terminal.note(name + " is " + Words.of(seen.getStatus().getState()) + ": "
                         + seen.getStatus().getDownReason());
                 terminal.note(waits.isEmpty()
-                        ? "No group waits for it."
+                        ? stillWaiting.isEmpty()
+                                ? "No group waits for it."
+                                : "These wait for it and for other nodes: " + String.join(", ", stillWaiting) + "."
                         : "As soon as it is confirmed, these start on other nodes: " + String.join(", ", waits)
                                 + ". If " + name + " still runs them, their data can be destroyed.");
                 TypedName.require(terminal, name, "If you have seen that it is off, type its name again: ",
@@ -70,16 +74,26 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
             terminal.line(options.dryRun()
                     ? name + " can be confirmed to be down. Nothing was changed."
                     : terminal.mark(true) + name + " is confirmed to be down"
-                            + (waits.isEmpty()
-                                    ? "; nothing waited for it."
-                                    : "; " + String.join(", ", waits) + " failed over."));
+                            + (waiting.isEmpty() ? "; nothing waited for it" : "")
+                            + (waits.isEmpty() ? "" : "; " + String.join(", ", waits) + " failed over")
+                            + (stillWaiting.isEmpty()
+                                    ? "."
+                                    : "; still waiting for other nodes: " + String.join(", ", stillWaiting) + "."));
         }
         return ExitCode.OK.number();
     }
 
-    private static List<String> waiting(FciClient client, String node) {
+    private static List<Group> waiting(FciClient client, String node) {
         return client.groups().summaries(ReadOptions.getDefaultInstance()).getGroupsList().stream()
-                .filter(g -> g.getStatus().getWait().getNode().equals(node))
+                .filter(g -> g.getStatus().getWait().getNode().equals(node)
+                        || g.getStatus().getWait().getOtherNodesList().contains(node))
+                .toList();
+    }
+
+    /// @param alone whether to name the groups that wait for one node, or those that wait for several
+    private static List<String> names(List<Group> waiting, boolean alone) {
+        return waiting.stream()
+                .filter(g -> g.getStatus().getWait().getOtherNodesList().isEmpty() == alone)
                 .map(Group::getName)
                 .map(ShortNames::of)
                 .toList();

@@ -25,7 +25,7 @@ public final class ShortNames {
             Map.entry("fci.v1.DescribeOcfAgentResponse", Set.of("node")),
             Map.entry("fci.v1.Step", Set.of("node")),
             Map.entry("fci.v1.User", Set.of("name")),
-            Map.entry("fci.v1.Wait", Set.of("node")),
+            Map.entry("fci.v1.Wait", Set.of("node", "other_nodes")),
             Map.entry("fci.v1.FencingDevice", Set.of("run_on")),
             Map.entry("fci.v1.FencingDeviceStatus", Set.of("tested_by")));
 

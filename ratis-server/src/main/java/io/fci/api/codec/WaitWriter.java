@@ -16,6 +16,7 @@ final class WaitWriter {
         return Wait.newBuilder()
                 .setTakeover(SpecWriter.write(waiting.takeover()))
                 .setNode(ApiNames.of(waiting.node()))
+                .addAllOtherNodes(waiting.nodes().stream().skip(1).map(ApiNames::of).toList())
                 .setIncarnation(waiting.incarnation())
                 .setSince(Timestamps.of(waiting.sinceWall()))
                 .build();

@@ -14,6 +14,7 @@ import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Receipt;
 import io.fci.core.state.State;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -89,10 +90,10 @@ public final class RequestRules {
         };
     }
 
-    /// The operation of the first group that waited for the node.
+    /// The operation of the first group that waited for this node alone.
     private static OptionalLong takeover(State before, State after, NodeName node) {
         return before.groups().values().stream()
-                .filter(group -> group.waiting().filter(waiting -> waiting.nodes().contains(node)).isPresent())
+                .filter(group -> group.waiting().filter(waiting -> waiting.nodes().equals(List.of(node))).isPresent())
                 .findFirst().flatMap(group -> after.group(group.name())).map(Group::operation)
                 .orElse(OptionalLong.empty());
     }
