@@ -142,7 +142,8 @@ class RecoveryIT {
         assertThat(recover(lab, node, "--from", backup.toString(), "--others-are-off", "n1,n2,n3", "--yes").orFail()
                 .out()).contains("until 'fci node remove': n1, n2, n3", "requires: ledger");
         startAndJoin(lab, node, List.of(node, other));
-        return lab.await("orders is online", TIMEOUT, seen -> seen.online("orders")).group("orders").orElseThrow().epoch();
+        return lab.await("orders is online", TIMEOUT, seen -> seen.online("orders")).group("orders").orElseThrow()
+                .epoch();
     }
 
     /// At once, because the lab's start waits for a quorum.
@@ -181,7 +182,8 @@ class RecoveryIT {
     }
 
     private static void setFencing(Lab lab, String node) {
-        lab.fci("node", "fencing", node, "--set", "switch", "--agent", "fence_lab", "--param", "plug=" + node, "--param",
+        lab.fci("node", "fencing", node, "--set", "switch", "--agent", "fence_lab", "--param", "plug=" + node,
+                "--param",
                 "switch=" + Lab.directory().resolve("power")).orFail();
     }
 

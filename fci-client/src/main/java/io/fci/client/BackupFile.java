@@ -34,7 +34,8 @@ public final class BackupFile {
         var digest = sha256();
         final byte[] start;
         try (var in = Files.newInputStream(file)) {
-            start = in.readNBytes((int) Math.max(MAGIC.length, Math.min(contentBytes, PREFIX_BYTES + MAX_HEADER_BYTES)));
+            start = in
+                    .readNBytes((int) Math.max(MAGIC.length, Math.min(contentBytes, PREFIX_BYTES + MAX_HEADER_BYTES)));
             int compared = Math.min(start.length, MAGIC.length);
             if (compared == 0 || !Arrays.equals(start, 0, compared, MAGIC, 0, compared)) {
                 throw new IOException(file + " is not an FCI backup");

@@ -89,7 +89,8 @@ class BackupTest {
     private static byte[] backup(int version, int stateBytes) throws NoSuchAlgorithmException {
         var header = INFO.toByteArray();
         var content = ByteBuffer.allocate(19 + header.length + stateBytes)
-                .put("FCI-BACKUP\n".getBytes(StandardCharsets.US_ASCII)).putInt(version).putInt(header.length).put(header)
+                .put("FCI-BACKUP\n".getBytes(StandardCharsets.US_ASCII)).putInt(version).putInt(header.length)
+                .put(header)
                 .array();
         return ByteBuffer.allocate(content.length + 32).put(content)
                 .put(MessageDigest.getInstance("SHA-256").digest(content)).array();

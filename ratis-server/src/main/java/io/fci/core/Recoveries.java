@@ -37,7 +37,8 @@ public final class Recoveries {
         long revision = Math.max(clock, epochsAbove + 1);
         long reached = Math.max(state.revision(), knownRevision);
         if (revision <= reached) {
-            throw new IllegalArgumentException("the new revision " + revision + " would not be above revision " + reached
+            throw new IllegalArgumentException("the new revision " + revision + " would not be above revision "
+                    + reached
                     + ", which the cluster has reached; set this machine's clock, or give --epochs-above with a number"
                     + " above every epoch that was ever issued");
         }

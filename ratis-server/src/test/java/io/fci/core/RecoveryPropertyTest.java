@@ -126,6 +126,7 @@ class RecoveryPropertyTest {
 
     @Provide
     Arbitrary<List<String>> members() {
-        return Arbitraries.of(Stream.of("a", "a b c", "a x y", "x y z").map(names -> List.of(names.split(" "))).toList());
+        return Arbitraries
+                .of(Stream.of("a", "a b c", "a x y", "x y z").map(names -> List.of(names.split(" "))).toList());
     }
 }

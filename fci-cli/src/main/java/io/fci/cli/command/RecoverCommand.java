@@ -51,7 +51,8 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (join != null && (backup != null || off != null || epochsAbove != null)) {
-            throw new IllegalArgumentException("--join cannot be combined with --from, --others-are-off or --epochs-above");
+            throw new IllegalArgumentException(
+                    "--join cannot be combined with --from, --others-are-off or --epochs-above");
         }
         if (epochsAbove != null && (epochsAbove < 0 || epochsAbove.toString().length() > 16)) {
             throw new IllegalArgumentException("--epochs-above must be a non-negative number of at most 16 digits");

@@ -298,7 +298,9 @@ public final class RaftJournal implements Journal, Elections {
         var present = member().orElseThrow(() -> new IOException("node " + config.node() + " is still starting"));
         boolean absent = config.era().flatMap(
                 era -> state().node(node).filter(known -> known.life().last() <= era.revision())).isPresent();
-        return present.voter() && absent ? new Invitations(new DataMarker(config).log()).claim(node, claim) : Optional.empty();
+        return present.voter() && absent
+                ? new Invitations(new DataMarker(config).log()).claim(node, claim)
+                : Optional.empty();
     }
 
     /// Waits until a lease from before a recovery cannot be valid any more, and until the other nodes have been asked

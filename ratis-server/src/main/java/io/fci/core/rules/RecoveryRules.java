@@ -85,7 +85,8 @@ public final class RecoveryRules {
     private static void release(Turn turn, Group before, List<NodeName> hosts) {
         var group = Assignment.fresh(turn, before).withProbes(before.owner()
                 .map(owner -> ProbeRules.ownerLost(turn, before, new TakeoverRules.Loss(owner.node(),
-                        owner.incarnation(), Takeover.Proof.LEASE_OVER, MessageCode.ABSENT_SINCE_RECOVERY.of(), 0, false)))
+                        owner.incarnation(), Takeover.Proof.LEASE_OVER, MessageCode.ABSENT_SINCE_RECOVERY.of(), 0,
+                        false)))
                 .orElse(before).probes().withStartHeld(false));
         boolean online = group.desired() == Group.Desired.ONLINE;
         var next = online

@@ -22,7 +22,8 @@ class BackupFormatTest {
     @Test
     void aStateOfEveryFeatureLevelIsReadBack() throws IOException {
         for (int level = Feature.FIRST; level <= Feature.NEWEST; level++) {
-            var content = new BackupFormat.Content(INFO.toBuilder().setFeatureLevel(level).build(), STATE.atLevel(level));
+            var content = new BackupFormat.Content(INFO.toBuilder().setFeatureLevel(level).build(),
+                    STATE.atLevel(level));
             assertThat(read(write(content.info(), content.state()))).isEqualTo(content);
         }
     }

@@ -48,8 +48,9 @@ public final class EraJoining {
         if (config.era().equals(Optional.of(era))) {
             out.accept("Node " + config.node() + " has joined the recovered cluster already. Nothing was changed.");
         } else if (dryRun) {
-            out.accept("Node " + config.node() + " can join the cluster that was recovered at revision " + era.revision()
-                    + ".");
+            out.accept(
+                    "Node " + config.node() + " can join the cluster that was recovered at revision " + era.revision()
+                            + ".");
         } else {
             var directory = new EraDirectory(config.inEra(Optional.of(era)));
             boolean voter = join(directory, era);

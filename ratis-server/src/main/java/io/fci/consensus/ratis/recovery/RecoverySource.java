@@ -56,7 +56,8 @@ public record RecoverySource(State state, Optional<TermIndex> lastEntry, long wa
             var log = new OfflineLog(marker.log());
             var state = replay(log);
             if (!state.clusterId().equals(Optional.of(config.clusterId().toString()))) {
-                throw RecoveryRefused.notNow("the log of node " + config.node() + " holds no state of this cluster" + remedy);
+                throw RecoveryRefused
+                        .notNow("the log of node " + config.node() + " holds no state of this cluster" + remedy);
             }
             return new RecoverySource(state, Optional.of(log.last()),
                     state.events().values().stream().mapToLong(Event::wallMillis).max().orElse(0), log.isDamaged());

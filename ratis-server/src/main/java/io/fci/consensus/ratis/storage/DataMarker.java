@@ -200,7 +200,10 @@ public final class DataMarker {
                             case "true" -> true;
                             case "false" -> false;
                             default -> throw damaged();
-                        }, recovered ? Optional.of(Era.ofLine(lines.get(4)).orElseThrow(this::damaged)) : Optional.empty()));
+                        },
+                        recovered
+                                ? Optional.of(Era.ofLine(lines.get(4)).orElseThrow(this::damaged))
+                                : Optional.empty()));
             }
             throw damaged();
         } catch (IOException e) {

@@ -48,7 +48,8 @@ class EraDirectoryTest {
 
         requireSwitched();
         assertThat(data.resolve("before-1000/marker")).hasContent(oldMarker);
-        assertThat(data.resolve("marker")).as("a format that earlier releases refuse").content().startsWith("fci-node 2\n");
+        assertThat(data.resolve("marker")).as("a format that earlier releases refuse").content()
+                .startsWith("fci-node 2\n");
         assertThatThrownBy(() -> new DataMarker(before).admit()).hasMessageContaining("restart the node");
     }
 
