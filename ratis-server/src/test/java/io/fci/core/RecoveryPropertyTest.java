@@ -83,7 +83,8 @@ class RecoveryPropertyTest {
             @ForAll("members") List<String> members, @ForAll long seed) {
         var state = recover(history.end(), members);
         var random = new Random(seed);
-        for (int i = 0; i < 60; i++) {
+        // The command generator needs two nodes, and may remove all former members.
+        for (int i = 0; i < 60 && state.nodes().size() > 1; i++) {
             var next = apply(state, new PlausibleCommands(random, state).next());
             assertThat(Invariants.broken(next)).isEmpty();
             assertThat(Invariants.broken(state, next)).isEmpty();
