@@ -210,7 +210,7 @@ class ValidateIT {
         }
     }
 
-    /// Without TLS the probes send other bytes, and a connection survives a black hole until it carries a large message.
+    /// Without TLS the probes send other bytes, and a connection survives a black hole until a message is large.
     @Test
     @Order(7)
     @EnabledIfSystemProperty(named = "fci.full", matches = "true")
