@@ -14,9 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +55,7 @@ class RecoveryIT {
 
     @Test
     @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void oneBackupIsRestoredTwiceOntoNewMachinesWithTls() throws IOException {
         var backup = directory.resolve("cluster.fcibackup");
         final String clusterId;
