@@ -155,11 +155,11 @@ class ValidateIT {
         } finally {
             faults();
         }
-        // Not every kernel has netem. Forty packets in the queue of a slow link delay all others by 330 ms.
-        lab.onNode("n3", "tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "1mbit", "burst", "2k", "limit",
-                "200k").orFail();
-        var queue = new ProcessBuilder(lab.inNamespace("n3", "ping", "-q", "-A", "-l", "40", "-s", "1000", "-w", "60",
-                lab.plan.address("n2"))).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        // Not every kernel has netem. A sender that keeps its socket buffer full on a slow link delays all packets.
+        lab.onNode("n3", "tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "1500kbit", "burst", "2k", "limit",
+                "1m").orFail();
+        var queue = new ProcessBuilder(lab.inNamespace("n3", "socat", "-u", "-b", "1000", "/dev/zero",
+                "UDP-SENDTO:" + lab.plan.address("n2") + ":9,sndbuf=106496")).inheritIO().start();
         try {
             finds(List.of("--check", "network.latency"), "failure network.latency n1 -> n3",
                     "pass network.latency n1 -> n2");

@@ -72,8 +72,9 @@ public record ValidationScreen(List<ValidationResult> results) {
     }
 
     private static String number(ValidationResult result) {
+        var unit = result.getValue() == 1 ? result.getUnit().replaceFirst("(?<=...)s$", "") : result.getUnit();
         return result.hasValue()
-                ? " (" + (plain(result.getValue()) + " " + result.getUnit()).strip() + ", limit "
+                ? " (" + (plain(result.getValue()) + " " + unit).strip() + ", limit "
                         + plain(result.getLimit()) + ")"
                 : "";
     }
