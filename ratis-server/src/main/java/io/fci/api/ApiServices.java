@@ -103,7 +103,7 @@ public final class ApiServices implements AutoCloseable {
         var consensus = new Consensus(journal, clusterId, config.node().value(), longest);
         var answers = new UnaryCalls();
         var version = BuildInfo.version().orElse("");
-        access = new AccessControl(consensus, config.security().tls().isPresent());
+        access = new AccessControl(consensus, config.security().tls().isPresent(), config.data());
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
         versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.addresses(),

@@ -10,6 +10,7 @@ import io.fci.api.service.OwnLease;
 import io.fci.api.validation.AddressProbe;
 import io.fci.api.validation.FencingCheck;
 import io.fci.api.validation.LackProbe;
+import io.fci.config.NodeConfig;
 import io.fci.config.NodeConfig.Tls;
 import io.fci.consensus.FakeJournal;
 import io.fci.consensus.NotDecided;
@@ -27,6 +28,7 @@ import io.fci.time.SystemClock;
 import io.fci.transport.tls.Credentials;
 import io.fci.transport.tls.PeerIdentity;
 import io.fci.transport.tls.TestCertificates;
+import io.fci.v1.AddUserResponse;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.ListUsersResponse;
 import io.fci.v1.ObjectKind;
@@ -90,9 +92,11 @@ class AccessControlTest {
     private static final String BETWEEN_NODES = "fci.journal.v1.VersionService/GetVersion";
     private static final Map<String, Tls> KEYS = new HashMap<>();
 
-    private final FakeJournal journal = new FakeJournal(new NodeName("n1"), State.EMPTY.atLevel(Feature.NEWEST));
+    private FakeJournal journal = new FakeJournal(new NodeName("n1"), State.EMPTY.atLevel(Feature.NEWEST));
     private final Map<String, ManagedChannel> channels = new HashMap<>();
     private ApiServer server;
+    @TempDir
+    private Path data;
 
     @BeforeAll
     static void issue(@TempDir Path directory) throws IOException, InterruptedException {
@@ -106,14 +110,30 @@ class AccessControlTest {
         }
     }
 
-    @BeforeEach
-    void start() throws Exception {
-        var config = TestNode.config("127.0.0.1", 0, Optional.of(KEYS.get("n1")));
+    private void serve() throws Exception {
+        var usual = TestNode.config("127.0.0.1", 0, Optional.of(KEYS.get("n1")));
+        var config = new NodeConfig(usual.identity(), new NodeConfig.Directories(data, data), usual.network(),
+                usual.dns(), usual.profile(), usual.selfFencing(), usual.security(), usual.programs());
         var undeclared = ServerServiceDefinition.builder("other.Service")
                 .addMethod(method(UNDECLARED), ServerCalls.asyncUnaryCall((_, caller) -> caller.onCompleted())).build();
         server = ApiServer.start(config, Credentials.read(config, new SystemClock()), journal, AddressProbe.NONE,
                 OwnLease.NONE, FencingCheck.NONE, TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE,
                 List.of(() -> undeclared));
+    }
+
+    /// The node has applied none of its log.
+    private void restartWithoutQuorum() throws Exception {
+        stop();
+        channels.clear();
+        journal = new FakeJournal(new NodeName("n1"), State.EMPTY.atLevel(Feature.NEWEST));
+        journal.heard(-1);
+        journal.failWith(Optional.of(new NotDecided.NotDone("no leader")));
+        serve();
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        serve();
         var own = "127.0.0.1:" + server.port();
         decide(new Command.ClusterInit(TestNode.CLUSTER.toString(),
                 List.of(new Command.ClusterInit.Member(new NodeName("n1"), new Node.Addresses(own, own, own), true))));
@@ -266,7 +286,9 @@ class AccessControlTest {
     @Test
     void badRequestsToAddAUserAreRefused() throws Exception {
         for (var request : List.of(add("anna", "n1"), add("n1", "old"),
-                add("anna", "old") + " expire_time {seconds: 5}",
+                add("anna", "old") + " expire_time {seconds: 5}", add("anna", "old") + " ttl {}",
+                add("anna", "old") + " ttl {seconds: 315000000000}", add("anna", "old") + " ttl {seconds: 1 nanos: -1}",
+                add("anna", "old") + " ttl {seconds: 60} expire_time {seconds: 99999999999}",
                 add("anna", "old") + " expire_time {seconds: 999999999999999}", add("anna", "old").replace("MII", "?"),
                 add("anna", "old").replace("role: ROLE_ADMIN", ""))) {
             assertThat(TestNode.reason(failure(() -> call("n1", "AddUser", request)))).as(request)
@@ -285,6 +307,43 @@ class AccessControlTest {
         call("n1", "ListGroups", local);
         server.caughtUp();
         call("VIEWER", "ListGroups", local);
+    }
+
+    @Test
+    void aRestartedNodeRemembersThatAccessControlIsInUse() throws Exception {
+        restartWithoutQuorum();
+        assertThat(failure(() -> call("old", "ListGroups", "read {consistency: CONSISTENCY_LOCAL}")))
+                .hasMessageContaining("--as-node");
+    }
+
+    @Test
+    void aNodeThatHasNeverSeenAccessControlServesLocalReadsWithoutQuorum(@TempDir Path unused) throws Exception {
+        data = unused;
+        restartWithoutQuorum();
+        restartWithoutQuorum();
+        var local = "read {consistency: CONSISTENCY_LOCAL}";
+        call("old", "ListGroups", local);
+        var change = failure(() -> call("old", "SetRoles", "on: false"));
+        assertThat(TestNode.reason(change)).isEqualTo("NO_QUORUM");
+        assertThat(change).hasMessageNotContaining("--as-node");
+        assertThat(journal.proposed()).as("the node may have missed that roles are on").isEmpty();
+
+        decide(TestNode.birth());
+        decide(new ChangeAccess(new ChangeAccess.Enforce(true)));
+        decide(new ChangeAccess(new ChangeAccess.Enforce(false)));
+        assertThat(failure(() -> call("old", "ListGroups", local))).hasMessageContaining("--as-node");
+    }
+
+    @Test
+    void aRetryWithATtlKeepsTheFirstExpiry() throws Exception {
+        var request = add("anna", "old") + " ttl {seconds: 3600} request_id: 'a'";
+        long before = System.currentTimeMillis();
+        var first = (AddUserResponse) call("n1", "AddUser", request);
+        assertThat(first.getUser().getExpireTime().getSeconds() - 3_600).isBetween(before / 1_000,
+                System.currentTimeMillis() / 1_000);
+        var stored = journal.state();
+        assertThat(call("n1", "AddUser", request)).isEqualTo(first);
+        assertThat(journal.state()).isEqualTo(stored);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.fci.cli.command;
 
-import com.google.protobuf.Timestamp;
 import io.fci.cli.credentials.ClientDirectory;
 import io.fci.cli.credentials.PemCertificates;
 import io.fci.cli.option.ConnectionOptions;
@@ -107,7 +106,7 @@ final class UserAddCommand implements Callable<Integer> {
         return client.users().add(name, Role.valueOf("ROLE_" + role.name()), pem, settings -> {
             settings.setRequestId(requestId).setValidateOnly(dryRun);
             if (expires != null) {
-                settings.setExpireTime(Timestamp.newBuilder().setSeconds(Instant.now().plus(expires).getEpochSecond()));
+                settings.getTtlBuilder().setSeconds(expires.toSeconds()).setNanos(expires.toNanosPart());
             }
         });
     }

@@ -4,6 +4,7 @@ import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
+import io.fci.consensus.Journal;
 import io.fci.transport.tls.PeerIdentity;
 import io.fci.v1.ErrorReason;
 import io.grpc.Attributes;
@@ -17,6 +18,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +38,8 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
 
     private final Consensus consensus;
     private final boolean tls;
+    private final AccessMarker marker;
+    private final Journal.Subscription subscription;
     /// By the name of a method that is served.
     private final Map<String, Requirement> requirements = new ConcurrentHashMap<>();
     private final Set<GuardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
@@ -45,9 +49,12 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
     private volatile boolean caughtUp;
 
     /// @param tls false: callers have no identity, and may call every method that declares who may
-    public AccessControl(Consensus consensus, boolean tls) {
+    /// @param data the node's data directory
+    public AccessControl(Consensus consensus, boolean tls, Path data) {
         this.consensus = consensus;
         this.tls = tls;
+        marker = new AccessMarker(data);
+        subscription = consensus.journal().follow(marker);
         if (tls) {
             rechecker.scheduleWithFixedDelay(this::recheckStreams, RECHECK_MILLIS, RECHECK_MILLIS,
                     TimeUnit.MILLISECONDS);
@@ -112,17 +119,21 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
                 System.currentTimeMillis());
     }
 
-    /// A node that was partitioned may have missed a revocation, and must not forward a change on that basis.
+    /// A node that was down or partitioned may have missed a revocation, and must not forward a change on that basis.
+    /// Reads need no quorum after the start unless the node has seen access control in use.
     private void requireCurrentState(PeerIdentity peer, MethodDescriptor<?, ?> method, Requirement requirement) {
         if (peer.node() || !(requirement instanceof Requirement.AtLeast)) {
             return;
         }
-        if (caughtUp) {
-            if (!method.isSafe() && consensus.cutOff()) {
-                consensus.barrier();
-            }
-            return;
+        if (!caughtUp && marker.isSet()) {
+            catchUp();
+        } else if (!method.isSafe() && (!caughtUp || consensus.cutOff())) {
+            consensus.barrier();
+            caughtUp = true;
         }
+    }
+
+    private void catchUp() {
         try {
             consensus.barrier();
             caughtUp = true;
@@ -149,6 +160,7 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
 
     @Override
     public void close() {
+        subscription.close();
         rechecker.shutdownNow();
     }
 }

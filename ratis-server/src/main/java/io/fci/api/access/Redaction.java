@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.fci.core.state.Access.Role;
+import io.fci.v1.CustomResource;
 import io.fci.v1.FencingDevice;
 import io.fci.v1.FileSystem;
 import io.fci.v1.Group;
@@ -26,7 +27,7 @@ final class Redaction {
 
     private static final Set<Descriptor> WITH_SECRETS = Set.of(Process.getDescriptor(), Ocf.getDescriptor(),
             FileSystem.getDescriptor(), HealthCheck.Exec.getDescriptor(), HealthCheck.Http.getDescriptor(),
-            FencingDevice.getDescriptor());
+            FencingDevice.getDescriptor(), CustomResource.getDescriptor());
     /// The fields of each type that lead to one with secrets.
     private static final Map<Descriptor, List<FieldDescriptor>> PATHS = new ConcurrentHashMap<>();
 
@@ -56,6 +57,8 @@ final class Redaction {
                     .clearCommand().addAllCommand(program(process.getCommandList()))
                     .clearStopCommand().addAllStopCommand(program(process.getStopCommandList())).build();
             case Ocf ocf -> ocf.toBuilder().putAllParameters(hidden(ocf.getParametersMap())).build();
+            case CustomResource custom ->
+                custom.toBuilder().putAllParameters(hidden(custom.getParametersMap())).build();
             case FileSystem mount -> mount.getOptions().isEmpty() ? mount : mount.toBuilder().setOptions(MARK).build();
             case HealthCheck.Exec check ->
                 check.toBuilder().clearCommand().addAllCommand(program(check.getCommandList())).build();
@@ -80,6 +83,7 @@ final class Redaction {
             case Process process -> process.getEnvironmentMap().containsValue(MARK)
                     || process.getCommandList().contains(MARK) || process.getStopCommandList().contains(MARK);
             case Ocf ocf -> ocf.getParametersMap().containsValue(MARK);
+            case CustomResource custom -> custom.getParametersMap().containsValue(MARK);
             case FileSystem mount -> mount.getOptions().contains(MARK);
             case HealthCheck.Exec check -> check.getCommandList().contains(MARK);
             case HealthCheck.Http check -> check.getPath().contains(MARK);

@@ -1,5 +1,6 @@
 package io.fci.api.service;
 
+import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
@@ -60,7 +61,11 @@ public final class UserCalls extends UserServiceGrpc.UserServiceImplBase {
                 requireUsable(grant, certificate);
                 return new ChangeAccess(new ChangeAccess.Add(grant));
             });
-            return AddUserResponse.newBuilder().setHeader(consensus.header(done.revision())).setUser(write(grant))
+            // A retry has computed a later expiry than the one that was stored.
+            var granted = request.hasTtl() && done.command().isEmpty()
+                    ? done.state().access().withKey(grant.fingerprint()).map(Access.User::grant).orElse(grant)
+                    : grant;
+            return AddUserResponse.newBuilder().setHeader(consensus.header(done.revision())).setUser(write(granted))
                     .build();
         });
     }
@@ -135,8 +140,23 @@ public final class UserCalls extends UserServiceGrpc.UserServiceImplBase {
             }
             expires = OptionalLong.of(Timestamps.toMillis(request.getExpireTime()));
         }
+        if (request.hasTtl()) {
+            expires = OptionalLong.of(endOfTtl(request));
+        }
         return new Access.Grant(shortName(request.getName()), role, PeerIdentity.fingerprintOf(certificate), selfSigned,
                 expires);
+    }
+
+    private static long endOfTtl(AddUserRequest request) {
+        if (request.hasExpireTime()) {
+            throw invalid("ttl", "give either expire_time or ttl");
+        }
+        long millis = Durations.isValid(request.getTtl()) ? Durations.toMillis(request.getTtl()) : 0;
+        long end = System.currentTimeMillis() + millis;
+        if (millis <= 0 || end > Timestamps.toMillis(Timestamps.MAX_VALUE)) {
+            throw invalid("ttl", "the time until the expiry must be positive and end before the year 10000");
+        }
+        return end;
     }
 
     private void requireUsable(Access.Grant grant, X509Certificate certificate) {
