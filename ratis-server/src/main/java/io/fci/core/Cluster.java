@@ -262,7 +262,8 @@ public final class Cluster {
         var answer = new Requests.Answer(request.digest(), accepted.revision(), accepted.group(), accepted.operation(),
                 accepted.receipt());
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(), state.access());
+                state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(),
+                state.access());
     }
 
     private static State at(State state, long clusterTime) {
