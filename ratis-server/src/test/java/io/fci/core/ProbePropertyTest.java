@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -41,6 +42,12 @@ class ProbePropertyTest {
             assertThat(ProbeResults.all(run.state, group)).isEmpty();
             assertThat(group.owner().filter(_ -> group.probes().holdsAny())).as("held: %s", group).isEmpty();
         }
+    }
+
+    /// The group is taken offline while it waits for the confirmation of a lost owner.
+    @Example
+    void aFindingIsNotShownWhenNoNodeProbesAnyMore() {
+        nothingStartsBesideAKnownCopyAndNoStartWaitsForever(-3393611098L);
     }
 
     private record Running(NodeName node, ProbeSchedule.Round round, List<ProbeFinding> findings) {}

@@ -43,8 +43,9 @@ public final class ProbeResults {
                         .filter(node -> state.nodes().get(node).quiet().isEmpty()).toList();
     }
 
+    /// Empty for a group that should be offline: no node probes it, so its findings would never be cleared.
     public static List<Report> all(State state, Group group) {
-        return group.probes().findings().isEmpty()
+        return group.probes().findings().isEmpty() || group.desired() == Group.Desired.OFFLINE
                 ? List.of()
                 : probers(state, group).stream().flatMap(node -> group.probes().findingsOf(node).stream()
                         .map(finding -> new Report(node, finding))).toList();
