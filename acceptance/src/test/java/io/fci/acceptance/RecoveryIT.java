@@ -97,10 +97,10 @@ class RecoveryIT {
             join(lab, "m1", "m3");
             lab.await("m1 is up", TIMEOUT, seen -> seen.node("m1").up());
 
+            long lost = lab.seen().node("m1").incarnation();
             lab.kill("m1");
             wipe("m1");
             assertThat(join(lab, "m1", "m3").out()).as("a lost disk").contains("votes once it has caught up");
-            long lost = lab.seen().node("m1").incarnation();
             lab.await("m1 is up again", TIMEOUT, seen -> seen.node("m1").up() && seen.node("m1").incarnation() > lost);
         }
     }
