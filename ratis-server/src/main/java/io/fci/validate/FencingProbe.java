@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /// Queries every fencing device that this node may have to use. Thread-safe.
 ///
 /// Many devices accept one session at a time. A failed query is therefore repeated once, at a different moment on each
-/// node, and a query is abandoned as soon as its target is really being fenced.
+/// node, and a query is abandoned as soon as it could delay a real fencing.
 final class FencingProbe {
     private static final Duration TIMEOUT = Duration.ofSeconds(18);
     private static final Duration POLL = Duration.ofMillis(50);
@@ -58,9 +58,9 @@ final class FencingProbe {
     private CheckResult measure(NodeName target, Device device) throws InterruptedException {
         var checks = new MachineChecks(self);
         var subject = checks.deviceSubject(target, device.id());
-        var fenced = CheckId.FENCING_DEVICE.skipped(subject, target + " is being fenced");
-        if (isBeingFenced(target)) {
-            return fenced;
+        var skipped = skippedForFencing(target, subject);
+        if (skipped.isPresent()) {
+            return skipped.get();
         }
         long start = clock.monotonicNanos();
         var started = new AtomicBoolean();
@@ -76,8 +76,9 @@ final class FencingProbe {
                 return query(target, device, started);
             });
             while (!answer.isDone() && clock.monotonicNanos() - start < TIMEOUT.toNanos()) {
-                if (isBeingFenced(target)) {
-                    return fenced;
+                skipped = skippedForFencing(target, subject);
+                if (skipped.isPresent()) {
+                    return skipped.get();
                 }
                 Thread.sleep(POLL);
             }
@@ -100,7 +101,8 @@ final class FencingProbe {
         }
     }
 
-    private boolean isBeingFenced(NodeName target) {
-        return journal.state().node(target).flatMap(node -> node.fencing().job()).isPresent();
+    private Optional<CheckResult> skippedForFencing(NodeName target, String subject) {
+        return query.competingFencing(target)
+                .map(node -> CheckId.FENCING_DEVICE.skipped(subject, node + " is being fenced"));
     }
 }

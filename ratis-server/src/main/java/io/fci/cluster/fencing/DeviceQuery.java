@@ -2,6 +2,7 @@ package io.fci.cluster.fencing;
 
 import io.fci.consensus.Journal;
 import io.fci.core.state.Fencing.Device;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,15 @@ public final class DeviceQuery {
     public DeviceQuery(Journal journal, FenceAgents agents) {
         this.journal = journal;
         this.devices = new Switch(agents, Duration.ZERO, STILL_UP);
+    }
+
+    /// The node whose fencing a query about `target` could delay. Nodes often share a device, such as a power strip or
+    /// a hypervisor, so any fencing counts until each of its levels has failed once. After that it may last for hours.
+    public Optional<NodeName> competingFencing(NodeName target) {
+        return journal.state().nodes().values().stream()
+                .filter(node -> node.fencing().job().filter(job -> node.name().equals(target)
+                        || (job.assigned().isPresent() && job.attempt() <= node.fencing().levels().size())).isPresent())
+                .map(Node::name).findFirst();
     }
 
     /// Blocks for up to the device's timeout; an interrupt kills the agent.

@@ -103,6 +103,20 @@ class FencerTest {
         assertThat(group().waiting()).isPresent();
     }
 
+    @Test
+    void queriesAboutOtherNodesGiveWayToAFencing() throws Exception {
+        var query = new DeviceQuery(journal, scripts.agents());
+        journal.park();
+        configure("fence_missing");
+        assertThat(query.competingFencing(Members.N2)).isEmpty();
+        members.lose(Members.N1);
+        assertThat(query.competingFencing(Members.N2)).contains(Members.N1);
+        journal.unpark();
+        until("the first attempt has failed", () -> job().flatMap(Fencing.Job::failure).isPresent());
+        assertThat(query.competingFencing(Members.N2)).isEmpty();
+        assertThat(query.competingFencing(Members.N1)).contains(Members.N1);
+    }
+
     /// As it may stand in the state of a cluster that took any agent.
     @Test
     void aDeviceThatOnlyCutsAPortLeavesTheGroupWaitingAndSaysWhy() throws Exception {
