@@ -162,9 +162,10 @@ public final class LocalValidation {
     }
 
     private List<CheckResult> watchdog(TimingBudget timing) {
+        var warnings = journal.state().node(config.node()).map(Node::concerns).orElse(List.of());
         return config.selfFencing().watchdog().map(device -> machine.watchdog(
-                timing.renewMillis() + Steering.longest(device.timeoutSeconds() * 1_000_000_000L) / 1_000_000, timing))
-                .stream().toList();
+                timing.renewMillis() + Steering.longest(device.timeoutSeconds() * 1_000_000_000L) / 1_000_000, timing,
+                warnings)).stream().toList();
     }
 
     private SortedMap<String, String> settings() {

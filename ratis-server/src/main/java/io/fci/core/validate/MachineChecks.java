@@ -10,16 +10,23 @@ public record MachineChecks(NodeName node) {
     /// The daemon does not start with less than 100 MiB.
     private static final Thresholds SPACE = new Thresholds(1_024, 100, "MiB");
     private static final Thresholds VALIDITY = new Thresholds(30, 7, "days");
+    /// With less, the disk probe writes nothing, so that it does not take the log's last space.
+    private static final long MIN_PROBE_BYTES = 16L << 20;
+    /// How the guard's warning starts.
+    private static final String UNCOVERED = "not covered by the watchdog";
     private static final double DAY_MILLIS = 86_400_000;
     private static final String DISK_REMEDY = "Put the data directory on a local SSD that the services do not saturate.";
 
     /// @param nanos the duration of each synchronous write; not empty
     public List<CheckResult> disk(List<Long> nanos, long freeBytes, TimingBudget timing) {
         var limits = new Thresholds(timing.electionMillis() / 5.0, (double) timing.electionMillis(), "ms");
-        return List.of(limits.judge(CheckId.FSYNC, node, Thresholds.medianMillis(nanos),
-                "median of " + nanos.size() + " synchronous writes; elections time out after "
-                        + timing.electionMillis() + " ms",
-                DISK_REMEDY),
+        var fsync = freeBytes < MIN_PROBE_BYTES
+                ? CheckId.FSYNC.skipped(node, "the disk of " + node + " is too full for a test write")
+                : limits.judge(CheckId.FSYNC, node, Thresholds.medianMillis(nanos),
+                        "median of " + nanos.size() + " synchronous writes; elections time out after "
+                                + timing.electionMillis() + " ms",
+                        DISK_REMEDY);
+        return List.of(fsync,
                 SPACE.judge(CheckId.DISK_SPACE, node, (double) (freeBytes >> 20), "free space in the data directory",
                         "Free space on that file system, or give the data directory its own."));
     }
@@ -77,8 +84,14 @@ public record MachineChecks(NodeName node) {
     }
 
     /// @param resetMillis the longest time from the last renewal until the watchdog resets the machine
-    public CheckResult watchdog(long resetMillis, TimingBudget timing) {
+    /// @param warnings the node's own; only its guard knows whether the driver rounded the configured timeout up
+    public CheckResult watchdog(long resetMillis, TimingBudget timing, List<String> warnings) {
         long takeover = (long) timing.leaseMillis() + timing.reactionMillis();
+        var uncovered = warnings.stream().filter(warning -> warning.contains(UNCOVERED)).findFirst();
+        if (resetMillis <= takeover && uncovered.isPresent()) {
+            return CheckId.WATCHDOG.failure(node, uncovered.get(),
+                    "The device does not support the configured timeout. Use another device or a slower profile.");
+        }
         return CheckId.WATCHDOG.result(resetMillis <= takeover ? Verdict.PASS : Verdict.FAILURE, node,
                 "time until the watchdog resets a hung machine; other nodes take over after " + takeover + " ms",
                 "Use profile safe with a watchdog timeout of 2 to 4 s, or wan with 4 to 8 s.")

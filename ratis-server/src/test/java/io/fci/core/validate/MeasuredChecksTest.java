@@ -123,8 +123,20 @@ class MeasuredChecksTest {
 
     @Test
     void aWatchdogMustResetTheMachineBeforeTheTakeover() {
-        assertThat(MACHINE.watchdog(400, LAN).verdict()).isEqualTo(PASS);
-        assertThat(MACHINE.watchdog(401, LAN).verdict()).isEqualTo(FAILURE);
+        assertThat(MACHINE.watchdog(400, LAN, List.of("other")).verdict()).isEqualTo(PASS);
+        assertThat(MACHINE.watchdog(401, LAN, List.of()).verdict()).isEqualTo(FAILURE);
+    }
+
+    @Test
+    void aWatchdogWhoseDriverRoundedTheTimeoutUpFails() {
+        var warning = "not covered by the watchdog: it restarts this machine up to 60050 ms after the last renewal";
+        assertThat(MACHINE.watchdog(400, LAN, List.of(warning)).verdict()).isEqualTo(FAILURE);
+    }
+
+    @Test
+    void aDiskThatIsTooFullToProbeHasNoLatency() {
+        assertThat(MACHINE.disk(millis(0, 0, 0), 15L << 20, LAN)).map(CheckResult::verdict).containsExactly(SKIPPED,
+                FAILURE);
     }
 
     private static List<ClockSample> samples(Random random, long offsetMillis, long ppm, long maxDelayNanos) {
