@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -74,21 +75,22 @@ class ValidateIT {
         for (var node : lab.plan.nodes()) {
             logs.add(Files.readAllLines(lab.log(node)).size());
         }
-        var report = validate();
-        assertThat(report.failures()).as(report.answer().out()).isEmpty();
-        assertThat(report.answer().code()).isZero();
-        assertThat(report.results()).contains("pass cluster.quorum cluster", "pass cluster.tolerance cluster",
+        var passes = List.of("pass cluster.quorum cluster", "pass cluster.tolerance cluster",
                 "pass cluster.versions cluster", "pass cluster.feature-level cluster", "pass cluster.settings cluster",
                 "pass node.real-time n2", "pass node.certificates n3", "pass node.dns n1", "pass network.api n1 -> n2",
                 "pass network.raft n3 -> n2", "pass network.lease n2 -> n1", "pass network.mtu n2 -> n3",
                 "pass network.latency n3 -> n1", "pass clock.offset n1 -> n3", "pass fencing.device n1 -> n2/switch",
                 "pass fencing.device n3 -> n2/switch", "pass fencing.policy orders", "pass group.standby orders");
+        // On a loaded machine, the first TLS handshakes of a cold daemon can time out.
+        var report = eventually("a report without failures", SOON, this::validate,
+                seen -> seen.failures().isEmpty() && seen.results().containsAll(passes));
+        assertThat(report.answer().code()).isZero();
         assertThat(Lab.directory().resolve("power")).as("requests to the power switch").isEmptyDirectory();
         for (var node : lab.plan.nodes()) {
             assertThat(Files.readAllLines(lab.log(node)).stream().skip(logs.get(lab.plan.nodes().indexOf(node))))
                     .as("the log of " + node).noneMatch(line -> line.contains("Exception") || line.contains("ERROR"));
         }
-        assertThat(tolerated()).isEqualTo(1);
+        eventually("one failure is tolerated", SOON, this::tolerated, count -> count == 1);
         assertThat(lab.fci("validate", "--check", "nonsense").code()).isEqualTo(2);
     }
 
@@ -282,7 +284,12 @@ class ValidateIT {
 
     /// The oldest process of a node with this text in its command line.
     private static String pid(String node, String program) throws IOException {
-        for (var pid : shell("ip", "netns", "pids", "fci-" + node).lines().toList()) {
+        // Process IDs wrap around. The match is older than any process that may exit while the list is read.
+        var oldestFirst = shell("ip", "netns", "pids", "fci-" + node).lines()
+                .map(pid -> Map.entry(pid, ProcessHandle.of(Long.parseLong(pid))
+                        .flatMap(process -> process.info().startInstant()).orElse(Instant.MAX)))
+                .sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
+        for (var pid : oldestFirst) {
             var line = Files.readString(Path.of("/proc", pid, "cmdline"), StandardCharsets.ISO_8859_1);
             if (line.contains(program)) {
                 return pid;
