@@ -7,6 +7,7 @@ import io.fci.consensus.ratis.election.EraWatch;
 import io.fci.consensus.ratis.election.FirstStart;
 import io.fci.consensus.ratis.election.LeaderWatch;
 import io.fci.consensus.ratis.election.LostLogs;
+import io.fci.consensus.ratis.election.OldLeases;
 import io.fci.consensus.ratis.leader.ClusterInitialisation;
 import io.fci.consensus.ratis.leader.Duties;
 import io.fci.consensus.ratis.leader.LeaderDuties;
@@ -309,13 +310,8 @@ public final class RaftJournal implements Journal, Elections {
     /// @param longestLease counted from the start of this process, which is later than the recovery
     public void awaitEra(Duration longestLease) throws InterruptedException {
         eraWatch.awaitFirstRound();
-        // A node that has joined in this era has waited already.
-        boolean first = config.era().filter(era -> state().nodes().values().stream()
-                .allMatch(node -> node.life().last() <= era.revision())).isPresent();
-        var left = longestLease.minusNanos(clock.monotonicNanos() - createdNanos);
-        if (first && left.isPositive()) {
-            LOG.info("Waiting for leases from before the recovery to expire: wait_ms={}", left.toMillis());
-            Thread.sleep(left);
+        if (config.era().isPresent()) {
+            OldLeases.await(config.era().get(), this::state, clock, createdNanos + longestLease.toNanos());
         }
     }
 
