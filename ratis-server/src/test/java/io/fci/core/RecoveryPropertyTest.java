@@ -7,6 +7,8 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Entry;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Recovery;
+import io.fci.core.placement.Placement;
+import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -16,7 +18,9 @@ import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -91,6 +95,31 @@ class RecoveryPropertyTest {
             assertThat(next.groups().values()).flatMap(group -> group.owner().stream().map(o -> o.epoch()).toList())
                     .allMatch(epoch -> (long) epoch > REVISION);
             state = next;
+        }
+    }
+
+    @Property(tries = 300)
+    void newFencingDevicesDoNotPowerOffANodeThatHasYetToJoin(@ForAll("histories") History history) {
+        var state = recover(history.end(), List.of("x"));
+        state = apply(state, new Command.GuardUp(new NodeName("x"), "guard", 0, "lan", List.of(), List.of()));
+        var devices = List.of(new Fencing.Device("new", "fence_switch", new TreeMap<>(), List.of(), 10_000, 1, false));
+
+        for (var name : history.end().nodes().keySet()) {
+            state = apply(state, new Command.ConfigureFencing(name, devices, OptionalLong.empty()));
+            assertThat(state.nodes().get(name).fencing().devices()).isEqualTo(devices);
+            assertThat(state.nodes().get(name).fencing().job()).isEmpty();
+            assertThat(Invariants.broken(state)).isEmpty();
+        }
+    }
+
+    @Property(tries = 300)
+    void aWaitingGroupIsExpectedWhereItWillStart(@ForAll("histories") History history) {
+        var state = recover(history.end(), List.of("a", "x"));
+        state = apply(state, new Command.GuardUp(new NodeName("a"), "guard", REVISION, "lan", List.of(), List.of()));
+        state = apply(state, new Command.GuardUp(new NodeName("x"), "other", 0, "lan", List.of(), List.of()));
+
+        for (var group : state.groups().values()) {
+            assertThat(Placement.expected(state, group)).isEqualTo(Placement.next(state, group));
         }
     }
 

@@ -98,6 +98,8 @@ public final class Placement {
     /// Like [#next], but a group that waits to fail over gets the order that applies when its wait ends.
     public static List<NodeName> expected(State state, Group group) {
         return group.waiting()
+                // After a recovery no node counts as the lost owner.
+                .filter(waiting -> waiting.suspects().isEmpty())
                 .filter(waiting -> waiting.next().equals(new Next.Assign(Optional.empty(), Optional.empty())))
                 .map(waiting -> successors(state, group.name(), group.spec(), waiting.node(), true))
                 .orElseGet(() -> next(state, group));

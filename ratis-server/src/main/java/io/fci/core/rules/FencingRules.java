@@ -109,9 +109,15 @@ public final class FencingRules {
         boolean awaited = isAwaited(turn.state(), name);
         if (!awaited && node.fencing().job().filter(job -> job.operation().isEmpty()).isPresent()) {
             over(turn, name, new Progress.Succeeded());
-        } else if (awaited && node.fencing().job().isEmpty() && !node.fencing().devices().isEmpty()) {
+        } else if (awaited && node.fencing().job().isEmpty() && !node.fencing().devices().isEmpty()
+                && !isAbsentSinceRecovery(turn.state(), name)) {
             begin(turn, name, node.life().last(), OptionalLong.empty());
         }
+    }
+
+    /// Such a node may be about to join, so only an operator's request fences it.
+    private static boolean isAbsentSinceRecovery(State state, NodeName name) {
+        return state.groups().awaiting(name).flatMap(g -> g.waiting().stream()).anyMatch(w -> !w.suspects().isEmpty());
     }
 
     /// Whether a group waits for the node to be turned off.
