@@ -56,6 +56,10 @@ public final class EraFounding {
         boolean hasData = new DataMarker(config).exists();
         var mustBeOff = mustBeOff(hasData);
         var off = dryRun && declaredOff.isEmpty() ? mustBeOff : checked(declaredOff.orElse(Set.of()), mustBeOff);
+        if (Era.isSuperseded(config)) {
+            warnings.add("The cluster was recovered without this node before, and this source may lack every change"
+                    + " since then. If the recovered cluster still exists, use 'fci recover --join' instead.");
+        }
         if (source.isBackup() && hasData) {
             compareOwnLog();
         }
