@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 /// The simulator must be able to fail: with a rule of the wiring left undone it finds what the rule prevents, within a few
 /// seeds. One that finds nothing any more has gone blind, however green it is. Rules that take hundreds of seeds are met by
 /// `./scripts/dev sim --break all`.
-@Tag("thorough")
+@Tag("long")
 class MutationTest {
     private static final int SEEDS = 400;
 
