@@ -19,7 +19,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `fci backup` and `fci recover` on real daemons.
@@ -54,7 +53,7 @@ class RecoveryIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Tag("full")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void oneBackupIsRestoredTwiceOntoNewMachinesWithTls() throws IOException {
         var backup = directory.resolve("cluster.fcibackup");
@@ -106,7 +105,7 @@ class RecoveryIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Tag("full")
     void aLoneSurvivorServesAndAnOldQuorumStops() throws IOException {
         try (var lab = Lab.up(Plan.of(List.of("n1", "n2", "n3"), "10.77.0", "fci.test", true).withProfile("relaxed"))) {
             var orders = Instance.create(lab, "orders", 50);

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// `fci validate` passes a healthy cluster and finds provoked faults. The tests share one cluster and break it more and
 /// more, several independent faults at a time.
@@ -145,7 +144,7 @@ class ValidateIT {
 
     @Test
     @Order(4)
-    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Tag("full")
     void aSlowPathAndANodeThatDoesNotFollowTheLog() throws IOException {
         var seen = lab.await("all nodes up", SOON, now -> now.nodes().stream().allMatch(Seen.Node::up));
         var follower = seen.leader().equals("n3") ? "n2" : "n3";
@@ -173,7 +172,7 @@ class ValidateIT {
 
     @Test
     @Order(5)
-    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Tag("full")
     void aBadlyInstalledNode() throws IOException {
         lab.kill("n3");
         Files.writeString(lab.nodeFile("n3"), Files.readString(lab.nodeFile("n3")).replace("fci.test", "other.test")
@@ -215,7 +214,7 @@ class ValidateIT {
     /// Without TLS the probes send other bytes, and a connection survives a black hole until a message is large.
     @Test
     @Order(7)
-    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Tag("full")
     void aBlackHoleThatSwallowsANodesOwnReportIsFoundWithoutTls() {
         lab.close();
         lab = Lab.up(Plan.PATIENT);
@@ -227,7 +226,7 @@ class ValidateIT {
 
     @Test
     @Order(8)
-    @EnabledIfSystemProperty(named = "fci.full", matches = "true")
+    @Tag("full")
     void aSingleNodeToleratesNothing() {
         lab.close();
         lab = Lab.up(Plan.of(List.of("n1"), "10.77.0", "fci.test", false).withProfile("relaxed"));
