@@ -625,6 +625,9 @@ public final class FakeHands implements Hands {
     }
 
     private void check(GroupClaim claim) throws HandsRefused {
+        if (unattended) {
+            throw refused(Reason.UNREACHABLE, "the connection to the guard has ended");
+        }
         if (claim.incarnation() != adopted) {
             throw refused(Reason.NOT_CURRENT, "incarnation " + claim.incarnation() + ", not " + adopted);
         }
