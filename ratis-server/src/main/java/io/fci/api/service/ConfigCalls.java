@@ -60,7 +60,7 @@ public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
         }
         var after = simulated.after();
         for (var group : after.groups().values()) {
-            if (group.desired() == Group.Desired.ONLINE && GroupStates.of(after, group) != GroupState.ONLINE) {
+            if (group.desired() == Group.Desired.ONLINE && !isOnline(GroupStates.of(after, group))) {
                 var written = bytes < maxDetailBytes
                         ? ExplainWriter.write(after, group, after.clusterTime())
                         : Explanation.newBuilder().setName(ApiNames.of(group.name()))
@@ -70,5 +70,10 @@ public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
             }
         }
         return plan.build();
+    }
+
+    /// A partly online group runs everything that its operator wants to run.
+    private static boolean isOnline(GroupState state) {
+        return state == GroupState.ONLINE || state == GroupState.PARTIAL;
     }
 }

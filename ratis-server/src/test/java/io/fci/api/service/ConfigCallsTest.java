@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.api.StartFailed;
 import io.fci.api.TestNode;
 import io.fci.core.Simulate;
+import io.fci.core.command.Command.ActOnResource;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceName;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
 import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.Explanation;
 import io.fci.v1.GroupServiceGrpc;
@@ -14,6 +19,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConfigCallsTest {
+    @Test
+    @Tag("thorough")
+    void aPartlyOnlineGroupIsNotBlocked() throws StartFailed {
+        try (var node = new TestNode()) {
+            GroupServiceGrpc.newBlockingStub(node.channel)
+                    .createGroup(CreateGroupRequest.newBuilder().setGroup(TestNode.instance("orders", 50)).build());
+            var orders = new GroupName("orders");
+            node.decide(new ActOnResource(orders, new ResourceName("process"), ActOnResource.Act.OFFLINE));
+            var state = node.journal.state();
+            var owner = state.group(orders).orElseThrow().owner().orElseThrow().node();
+
+            var simulated = Simulate.of(state, List.of(new Simulate.Incident.NodeLost(owner)));
+            var plan = ConfigCalls.plan(simulated, 100_000);
+
+            assertThat(GroupStates.of(simulated.after().group(orders).orElseThrow())).isEqualTo(GroupState.PARTIAL);
+            assertThat(simulated.refused()).isEmpty();
+            assertThat(plan.getMovesList()).hasSize(1);
+            assertThat(plan.getBlockedList()).isEmpty();
+        }
+    }
+
     @Test
     @Tag("thorough")
     void aPlanBeyondItsSizeLimitListsEveryGroupWithoutDetails() throws StartFailed {
