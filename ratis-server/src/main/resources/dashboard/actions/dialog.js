@@ -1,4 +1,4 @@
-import { ApiError, call, errorText } from "../data/api.js";
+import { call, errorText, isRefusal } from "../data/api.js";
 import { freshness } from "../data/health.js";
 import { stateVersion, useQuery } from "../data/query.js";
 import { cluster } from "../data/store.js";
@@ -59,7 +59,7 @@ function isRunning(operation) {
 /** @param {{progress: Progress}} props */
 function ProgressReport({ progress: { phase, operation, error } }) {
   if (phase === "refused") return html`<${Note} tone="bad">${error}<//>`;
-  if (phase === "unknown") return html`<${Note} tone="warn">The request may or may not have been carried out. It is safe to send it again. ${error}<//>`;
+  if (phase === "unknown") return html`<${Note} tone="warn">The outcome is unknown: the request may or may not have been carried out. It is safe to send it again. ${error}<//>`;
   if (error) return html`<${Note} tone="warn">The request was accepted, but its result is unknown. ${error}<//>`;
   const outage = operation?.outage ? ` The outage was ${durationText(toMillis(operation.outage))}.` : "";
   const note = phase === "sending" || isRunning(operation) ? ["busy", "In progress. Closing this dialog does not stop it."]
@@ -74,8 +74,15 @@ function newRequestId() {
   return [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/** Sends the request and follows its operation. @param {string} method @param {object} request @param {(progress: Progress) => boolean} report false stops */
-async function perform(method, request, report) {
+/**
+ * Sends the request and follows its operation.
+ *
+ * @param {string} method
+ * @param {object} request
+ * @param {boolean} repeated an earlier attempt has an unknown outcome
+ * @param {(progress: Progress) => boolean} report false stops
+ */
+async function perform(method, request, repeated, report) {
   /** @type {Api.Operation | undefined} */
   let operation;
   try {
@@ -85,7 +92,7 @@ async function perform(method, request, report) {
       operation = (await call("OperationService/WaitOperation", { name: operation?.name, timeout: "2s" })).operation;
     }
   } catch (error) {
-    const refused = error instanceof ApiError && !["unavailable", "deadline_exceeded", "internal", "cancelled", "unknown"].includes(error.code);
+    const refused = isRefusal(error, repeated);
     report({ phase: operation ? "accepted" : refused ? "refused" : "unknown", operation, error: errorText(error) });
   }
 }
@@ -112,7 +119,7 @@ function ActionForm({ action }) {
   const submit = (event) => {
     event.preventDefault();
     if (!canSend) return;
-    perform(action.method, { ...action.request(values), requestId }, (next) => {
+    perform(action.method, { ...action.request(values), requestId }, progress?.phase === "unknown", (next) => {
       setProgress(next);
       return Boolean(dialog.current?.open);
     });

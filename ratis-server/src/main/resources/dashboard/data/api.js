@@ -13,6 +13,19 @@ export class ApiError extends Error {
   }
 }
 
+/**
+ * Whether an error proves that a request had no effect.
+ *
+ * @param {unknown} error
+ * @param {boolean} repeated an earlier attempt has an unknown outcome
+ */
+export function isRefusal(error, repeated) {
+  if (!(error instanceof ApiError) || ["unavailable", "deadline_exceeded", "internal", "cancelled", "unknown"].includes(error.code)) return false;
+  // The listener, access control and the limits answer before the cluster looks for the earlier attempt.
+  const turnedAway = !error.reason || ["unauthenticated", "permission_denied", "resource_exhausted"].includes(error.code);
+  return !(repeated && turnedAway);
+}
+
 /** @param {unknown} error */
 export function errorText(error) {
   if (error instanceof ApiError) return error.message;
