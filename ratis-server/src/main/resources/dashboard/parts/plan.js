@@ -24,6 +24,12 @@ export function planSummary(outcomes) {
   return sentences.filter(Boolean).join(" ") || "No group would move.";
 }
 
+/** A scenario that was refused, even in part, proves nothing good. @param {Outcome[]} outcomes @param {string[]} [refused] */
+export function planVerdict(outcomes, refused = []) {
+  const tone = outcomes.some(({ runs }) => !runs) ? "bad" : refused.length ? "warn" : "good";
+  return { tone, text: refused.length && !outcomes.length ? "The scenario could not be simulated in full." : planSummary(outcomes) };
+}
+
 /** @param {{outcomes: Outcome[], brief?: boolean}} props brief omits the reasons unless a group would not run */
 export function PlanTable({ outcomes, brief }) {
   const explained = !brief || outcomes.some(({ runs }) => !runs);

@@ -4,7 +4,7 @@ import { stateVersion, useQuery } from "../data/query.js";
 import { fciCommand, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Card, Command, Note, Pending, StateBadge, paginate } from "../parts/basics.js";
-import { PlanTable, planOutcomes, planSummary } from "../parts/plan.js";
+import { PlanTable, planOutcomes, planVerdict } from "../parts/plan.js";
 import { setQuery } from "../router.js";
 import { useMemo } from "../vendor/hooks.js";
 
@@ -19,9 +19,10 @@ const INCIDENTS = [
 function Result({ simulation, query }) {
   const outcomes = useMemo(() => planOutcomes(simulation), [simulation]);
   const { shown, pager } = paginate(outcomes, query);
-  const refusals = simulation.refused?.map((text) => html`<${Note} tone="warn">Not simulated: ${text}<//>`);
+  const refusals = simulation.refused?.map((why) => html`<${Note} tone="warn">Not simulated: ${why}<//>`);
+  const { tone, text } = planVerdict(outcomes, simulation.refused);
   return html`
-    <${Note} tone=${outcomes.every(({ runs }) => runs) ? "good" : "bad"}><strong>${planSummary(outcomes)}</strong><//>
+    <${Note} tone=${tone}><strong>${text}</strong><//>
     ${refusals}<${PlanTable} outcomes=${shown} />${pager}`;
 }
 
