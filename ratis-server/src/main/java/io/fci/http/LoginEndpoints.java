@@ -28,14 +28,15 @@ final class LoginEndpoints {
     }
 
     /// What [AccessControl] decides by; empty if credentials are needed and there are none. A session takes precedence
-    /// over a certificate, so that a lowered role also holds in a browser that has one.
+    /// over a certificate, so that a lowered role also holds in a browser that has one. The cookie of an ended session
+    /// does not, because the browser keeps it after the daemon has restarted.
     Optional<Attributes> credentialsOf(HttpExchange exchange) {
         if (backend.credentials().isEmpty()) {
             return Optional.of(Attributes.EMPTY);
         }
-        var secret = secretOf(exchange);
-        if (secret.isPresent()) {
-            return sessions.attributesOf(secret.get());
+        var login = sessionOf(exchange);
+        if (login.isPresent()) {
+            return login;
         }
         var tls = backend.credentials().get();
         return exchange.tlsSession().filter(session -> tls.identify(session).isPresent())
@@ -61,13 +62,17 @@ final class LoginEndpoints {
                 .putFields("role", Values.of(caller.role().name()))
                 .putFields("node", Values.of(config.node().value()))
                 .putFields("cluster", Values.of(config.clusterName()))
-                .putFields("login", Values.of(backend.credentials().isPresent() && secretOf(exchange).isPresent()))
+                .putFields("login", Values.of(backend.credentials().isPresent() && sessionOf(exchange).isPresent()))
                 .build());
     }
 
     private HttpReply withCookie(String secret, long seconds) {
         return HttpReply.empty(204).with("Set-Cookie",
                 cookieName + "=" + secret + "; Max-Age=" + seconds + "; Path=/; Secure; HttpOnly; SameSite=Strict");
+    }
+
+    private Optional<Attributes> sessionOf(HttpExchange exchange) {
+        return secretOf(exchange).flatMap(sessions::attributesOf);
     }
 
     private Optional<String> secretOf(HttpExchange exchange) {

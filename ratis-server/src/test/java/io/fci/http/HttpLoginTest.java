@@ -165,6 +165,18 @@ class HttpLoginTest {
     }
 
     @Test
+    void onlyALiveSessionTakesPrecedenceOverACertificate() throws Exception {
+        var browser = node.browser(Optional.of(olga));
+        browser.cookie = logIn(own, Role.ROLE_VIEWER).cookie;
+        assertThat(browser.get("/session").body()).contains("\"n1\"", "VIEWER", "\"login\":true");
+
+        assertThat(browser.post("/logout", "").statusCode()).isEqualTo(204);
+
+        assertThat(browser.get("/session").body()).contains("\"olga\"", "OPERATOR", "\"login\":false");
+        assertThat(browser.post(GET, ORDERS).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void loggingInNeedsNoQuorum() throws Exception {
         node.journal.heard(-1);
         node.journal.failWith(Optional.of(new NotDecided.NotDone("no leader")));
