@@ -31,6 +31,12 @@ public interface Journal extends AutoCloseable {
         return leadership().mine();
     }
 
+    /// How far this node is behind the commits that it knows of. Never blocks. A node that follows the log through a
+    /// stream reports no backlog: its [Leadership#heardMillisAgo] grows instead.
+    default Progress progress() {
+        return Progress.NO_BACKLOG;
+    }
+
     /// Why no majority comes back by itself, and the way out, in one sentence; empty: one may.
     default Optional<String> obstacle() {
         return Optional.empty();
@@ -50,6 +56,11 @@ public interface Journal extends AutoCloseable {
 
     interface Subscriber {
         void changed(Change change);
+    }
+
+    /// Log indexes, which are unrelated to revisions.
+    record Progress(long applied, long committed) {
+        public static final Progress NO_BACKLOG = new Progress(-1, -1);
     }
 
     /// @param leader as far as this node knows

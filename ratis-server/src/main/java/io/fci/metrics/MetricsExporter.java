@@ -13,6 +13,8 @@ public final class MetricsExporter implements AutoCloseable {
     /// An election is not a loss of the quorum.
     private static final Duration MAX_ELECTION = Duration.ofSeconds(2);
     private static final long NEVER = -1;
+    /// A busy node is always a few entries behind, for a few milliseconds each.
+    private static final long MAX_BACKLOG = 100;
 
     private final MetricSources sources;
     private final FailoverCounters counters;
@@ -21,6 +23,7 @@ public final class MetricsExporter implements AutoCloseable {
     /// Prometheus sees only the difference between two samples. So a series starts at 0, and reports what happened
     /// before its first scrape, such as a failover right after a restart, in the second.
     private long scrapedRevision = NEVER;
+    private long scrapedCommitIndex = NEVER;
 
     public MetricsExporter(MetricSources sources) {
         this.sources = sources;
@@ -42,7 +45,8 @@ public final class MetricsExporter implements AutoCloseable {
         var profile = sources.config().profile();
         long maxSilenceMillis = MAX_ELECTION.plusNanos(profile.leaseNanos() + profile.reactionNanos()).toMillis();
         boolean quorum = leadership.heardMillisAgo() >= 0 && leadership.heardMillisAgo() <= maxSilenceMillis;
-        boolean stale = !quorum || subscription == null;
+        var progress = sources.journal().progress();
+        boolean stale = !quorum || subscription == null || isBehind(progress);
         var state = sources.journal().state();
 
         var out = new MetricWriter();
@@ -52,7 +56,14 @@ public final class MetricsExporter implements AutoCloseable {
         groups.write(out, state, counters, scrapedRevision);
         ProcessMetrics.write(out);
         scrapedRevision = state.revision();
+        scrapedCommitIndex = progress.committed();
         return out.toBytes();
+    }
+
+    /// A small backlog counts only if it has lasted since the previous scrape.
+    private boolean isBehind(Journal.Progress progress) {
+        return progress.committed() - progress.applied() > MAX_BACKLOG
+                || progress.applied() < Math.min(progress.committed(), scrapedCommitIndex);
     }
 
     @Override

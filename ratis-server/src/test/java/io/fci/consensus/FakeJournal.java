@@ -40,6 +40,7 @@ public final class FakeJournal implements Journal, Elections {
     private volatile Optional<NotDecided> loss = Optional.empty();
     private volatile boolean leads = true;
     private volatile long heardMillisAgo;
+    private volatile Progress progress = Progress.NO_BACKLOG;
     private volatile Optional<NodeName> other = Optional.empty();
     private volatile SortedMap<NodeName, Handover.Follower> voters = new TreeMap<>();
     private volatile SortedSet<NodeName> mute = new TreeSet<>();
@@ -129,6 +130,15 @@ public final class FakeJournal implements Journal, Elections {
     /// How long ago this node heard of the others.
     public void heard(long millisAgo) {
         heardMillisAgo = millisAgo;
+    }
+
+    public void progress(long applied, long committed) {
+        progress = new Progress(applied, committed);
+    }
+
+    @Override
+    public Progress progress() {
+        return progress;
     }
 
     /// What this leader sees of the other voters.

@@ -81,6 +81,19 @@ class MetricsExporterTest {
     }
 
     @Test
+    void theStateIsStaleWhileTheNodeCatchesUp() {
+        exporter.caughtUp();
+        journal.progress(10, 500);
+        assertThat(scrape()).as("far behind").contains("fci_quorum 1.0", "fci_state_stale 1.0");
+        journal.progress(500, 502);
+        assertThat(scrape()).as("busy").contains("fci_state_stale 0.0");
+        journal.progress(501, 502);
+        assertThat(scrape()).as("stuck").contains("fci_state_stale 1.0");
+        journal.progress(-1, -1);
+        assertThat(scrape()).as("demoted").contains("fci_state_stale 0.0");
+    }
+
+    @Test
     void aNodeWithoutAStateAnswers() {
         var empty = new FakeJournal(SELF);
         empty.heard(-1);

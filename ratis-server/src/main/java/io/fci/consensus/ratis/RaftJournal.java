@@ -378,6 +378,11 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     }
 
     @Override
+    public Progress progress() {
+        return member().filter(_ -> role.isFedByRatis()).map(RatisServer::progress).orElse(Progress.NO_BACKLOG);
+    }
+
+    @Override
     public Optional<String> obstacle() {
         return member().filter(present -> present.leader().isEmpty())
                 .flatMap(present -> present.recovery().missingEntries())

@@ -2,6 +2,7 @@ package io.fci.consensus.ratis;
 
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal.Leadership;
+import io.fci.consensus.Journal.Progress;
 import io.fci.consensus.codec.CodecException;
 import io.fci.consensus.codec.OutcomeCodec;
 import io.fci.consensus.ratis.proposal.GroupCommit;
@@ -413,6 +414,17 @@ final class RatisServer {
                 : division.getCommitInfos().stream()
                         .filter(info -> info.getServer().getId().equals(leader.toByteString()))
                         .mapToLong(CommitInfoProto::getCommitIndex).findAny().orElse(-1);
+    }
+
+    /// A follower's own commit index ends with its log, so only the leader's shows the entries that it still lacks.
+    Progress progress() {
+        try {
+            long committed = Math.max(committedIndex(), leaderCommittedIndex());
+            return new Progress(appliedIndex(), committed);
+        } catch (IOException e) {
+            // The watch sees the same and ends the process.
+            return Progress.NO_BACKLOG;
+        }
     }
 
     /// How the division lives; nothing else tells that it has died.

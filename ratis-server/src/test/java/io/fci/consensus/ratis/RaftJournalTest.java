@@ -6,6 +6,7 @@ import io.fci.consensus.Change;
 import io.fci.consensus.Journal;
 import io.fci.consensus.NotDecided;
 import io.fci.consensus.codec.StateDigest;
+import io.fci.consensus.ratis.settings.CannotStart;
 import io.fci.core.Cluster;
 import io.fci.core.command.Outcome;
 import io.fci.core.state.GroupName;
@@ -78,6 +79,28 @@ class RaftJournalTest {
         lab.killAll();
         lab.start(alone);
         Lab.await("the group", () -> lab.node(alone).state().group(new GroupName("known")).isPresent());
+    }
+
+    @Test
+    @Tag("thorough")
+    void aFollowerReportsTheCommitsThatItHasNotApplied() throws CannotStart {
+        lab = Lab.relaxed(data);
+        var follower = lab.node(lab.follower());
+        var released = new CompletableFuture<Void>();
+        try (var _ = follower.follow(change -> {
+            if (change instanceof Change.Advanced) {
+                released.join();
+            }
+        })) {
+            try {
+                var _ = lab.node(lab.leader()).propose(Asking.create("held"));
+                Lab.await("a backlog", () -> follower.progress().applied() < follower.progress().committed());
+            } finally {
+                released.complete(null);
+            }
+        }
+        Lab.await("no backlog", () -> Lab.NAMES.stream().map(name -> lab.node(name).progress())
+                .allMatch(progress -> progress.applied() > 0 && progress.applied() == progress.committed()));
     }
 
     /// A node that hears no leader for long asks the others for help in the same way, and lives on.
