@@ -109,6 +109,25 @@ tests:
       - {alertname: FciGroupDown, eval_time: 20m}
       - {alertname: FciNoStandby, eval_time: 20m}
 
+  - name: only stale copies, with a quorum and then without
+    interval: 1m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 1x20}
+      - {series: 'fci_state_stale{job="fci", instance="b"}', values: 0x4 1x15}
+      - {series: 'fci_quorum{job="fci", instance="a"}', values: 0x20}
+      - {series: 'fci_quorum{job="fci", instance="b"}', values: 1x9 0x10}
+    alert_rule_test:
+      - {alertname: FciStateStale, eval_time: 4m}
+      - {alertname: FciStateStale, eval_time: 6m}
+      - alertname: FciStateStale
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: critical}
+            exp_annotations:
+              summary: There is a quorum, but no node that answers has the current state, so alerts about nodes and groups cannot fire.
+              runbook: docs/troubleshooting.md#fcistatestale
+      - {alertname: FciStateStale, eval_time: 15m}
+
   - name: a single voter never tolerates a failure
     interval: 1m
     input_series:

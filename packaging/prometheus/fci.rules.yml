@@ -22,6 +22,14 @@ groups:
           summary: "No node answers scrapes, so the state of the cluster is unknown."
           runbook: docs/troubleshooting.md#fciclusterunreachable
 
+      - alert: FciStateStale
+        expr: min by (job, cluster) (fci_state_stale) == 1 and max by (job, cluster) (fci_quorum) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "There is a quorum, but no node that answers has the current state, so alerts about nodes and groups cannot fire."
+          runbook: docs/troubleshooting.md#fcistatestale
+
       - alert: FciNodeUnreachable
         expr: up{job=~"fci.*"} == 0
         for: 5m
