@@ -137,6 +137,26 @@ tests:
     alert_rule_test:
       - {alertname: FciQuorumAtRisk, eval_time: 20m}
 
+  - name: two voters leave each group without a standby
+    interval: 1m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x30}
+      - {series: 'fci_voters{job="fci", instance="a"}', values: 2x30}
+      - {series: 'fci_group_standby_nodes{job="fci", instance="a", group="sql"}', values: 0x30}
+      - {series: 'fci_group_standby_nodes{job="fci", instance="a", group="web"}', values: 0x30}
+    alert_rule_test:
+      - alertname: FciNoStandby
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: warning, group: sql}
+            exp_annotations:
+              summary: No node could take over group sql.
+              runbook: docs/troubleshooting.md#fcinostandby
+          - exp_labels: {job: fci, severity: warning, group: web}
+            exp_annotations:
+              summary: No node could take over group web.
+              runbook: docs/troubleshooting.md#fcinostandby
+
   - name: a group that stays down, and its deletion
     interval: 1m
     input_series:
