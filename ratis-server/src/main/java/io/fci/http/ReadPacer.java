@@ -1,5 +1,6 @@
 package io.fci.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +15,8 @@ final class ReadPacer extends ChannelDuplexHandler {
     /// 500 requests a second.
     private static final Duration READ_COST = Duration.ofMillis(2);
     private static final Duration HANDSHAKE_COST = Duration.ofMillis(8);
+    /// A large read can hold hundreds of small TLS records, so each KiB costs as much as a request.
+    private static final int BYTES_PER_READ_COST = 1 << 10;
 
     private final HostBudgets budgets;
     private final InetAddress host;
@@ -38,10 +41,11 @@ final class ReadPacer extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-        var delay = budgets.charge(host, nextCost);
+        var delay = budgets.charge(host, costOf(bytes));
         nextCost = READ_COST;
-        // Input arrives during a pause only when the client has hung up.
-        if (delay.isEmpty() || paused) {
+        // Input arrives during a pause only when the client has hung up. Responses are written in slices that
+        // keep the channel writable, but Netty answers TLS key updates by itself and would queue those without limit.
+        if (delay.isEmpty() || paused || !context.channel().isWritable()) {
             ReferenceCountUtil.release(bytes);
             context.close();
         } else if (delay.getAsLong() == 0) {
@@ -51,6 +55,12 @@ final class ReadPacer extends ChannelDuplexHandler {
             context.channel().config().setAutoRead(false);
             context.executor().schedule(() -> resume(context, bytes), delay.getAsLong(), TimeUnit.NANOSECONDS);
         }
+    }
+
+    private Duration costOf(Object bytes) {
+        var bySize = READ_COST
+                .multipliedBy(bytes instanceof ByteBuf read ? read.readableBytes() / BYTES_PER_READ_COST : 0);
+        return bySize.compareTo(nextCost) > 0 ? bySize : nextCost;
     }
 
     private void resume(ChannelHandlerContext context, Object bytes) {
