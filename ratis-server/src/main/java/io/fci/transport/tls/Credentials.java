@@ -167,8 +167,11 @@ public final class Credentials implements AutoCloseable {
     ///
     /// @param listed tests the fingerprint of a key
     public SslContext httpServer(Predicate<String> listed) throws SSLException {
+        // Without the doorman: members never connect here, so a refusal says nothing about a member's certificate.
+        var unrecorded = new MemberTrust(trust, () -> used, members);
         return SslContextBuilder.forServer(keys).clientAuth(ClientAuth.OPTIONAL)
-                .trustManager(new ListedKeyTrust(doorman, listed.or(members::isRevoked))).protocols("TLSv1.3").build();
+                .trustManager(new ListedKeyTrust(unrecorded, listed.or(members::isRevoked))).protocols("TLSv1.3")
+                .build();
     }
 
     /// Who is at the other end of an incoming connection, by the present members. Cheap after the first call.
