@@ -3,6 +3,7 @@ package io.fci.http;
 import io.fci.api.ApiServer;
 import io.fci.transport.PeerNetwork;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -19,6 +20,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -41,6 +43,9 @@ final class HttpListener implements AutoCloseable {
     private static final int MAX_READ_BYTES = 16 << 10;
     /// Frees the stream of a browser whose machine has vanished.
     private static final int DEAD_PEER_SECONDS = 60;
+    /// The client picks the group, and the handshake runs on the event loop. The JDK's other groups, up to ffdhe8192,
+    /// take far longer than [ReadPacer] charges.
+    private static final List<String> KEY_EXCHANGE_GROUPS = List.of("x25519", "secp256r1", "secp384r1");
 
     private final HttpService.Backend backend;
     private final HttpLimits limits;
@@ -128,12 +133,22 @@ final class HttpListener implements AutoCloseable {
         }
         var pipeline = channel.pipeline();
         pipeline.addLast(new ReadPacer(budgets, channel.remoteAddress().getAddress(), tls.isPresent()));
-        tls.ifPresent(context -> pipeline.addLast(context.newHandler(channel.alloc())));
+        tls.ifPresent(context -> pipeline.addLast(tlsHandler(context, channel.alloc())));
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(HttpLimits.MAX_LINE_BYTES)
                         .setMaxHeaderSize(HttpLimits.MAX_HEADER_BYTES)),
                 new HttpServerExpectContinueHandler(),
                 new HttpConnection(channel, connections, limits, pendingBytes, router::route));
+    }
+
+    static SslHandler tlsHandler(SslContext context, ByteBufAllocator allocator) {
+        var handler = context.newHandler(allocator);
+        var parameters = handler.engine().getSSLParameters();
+        parameters.setNamedGroups(KEY_EXCHANGE_GROUPS.toArray(String[]::new));
+        handler.engine().setSSLParameters(parameters);
+        // The deadline for the first request includes the handshake.
+        handler.setHandshakeTimeoutMillis(0);
+        return handler;
     }
 
     @Override
