@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
@@ -11,6 +12,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -109,10 +111,29 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
+    /// Clients such as socat end their output after the request and still expect the answer. That looks the same as a
+    /// client that has left, so API calls and streams, which occupy one of few slots, are cancelled.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            closing = true;
+            if (answering == null || answering.path().startsWith(ApiBridge.PREFIX)) {
+                ReadPacer.abort(channel);
+            } else {
+                abortAfter(limits.write());
+            }
+        }
+        context.fireUserEventTriggered(event);
+    }
+
     private void awaitRequest() {
+        abortAfter(limits.request());
+    }
+
+    private void abortAfter(Duration time) {
         cancelDeadline();
         if (channel.isOpen()) {
-            deadline = channel.eventLoop().schedule(() -> ReadPacer.abort(channel), limits.request().toNanos(),
+            deadline = channel.eventLoop().schedule(() -> ReadPacer.abort(channel), time.toNanos(),
                     TimeUnit.NANOSECONDS);
         }
     }
