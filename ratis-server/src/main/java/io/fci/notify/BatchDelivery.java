@@ -74,6 +74,7 @@ final class BatchDelivery {
                 }
                 var summary = Optional.of(result.get().summary() + " on " + origin.sender());
                 if (!summary.equals(failure)) {
+                    LOG.warn("Notifications are failing: target={} error={}", target.name(), result.get().summary());
                     failure = summary;
                     record(false);
                 }

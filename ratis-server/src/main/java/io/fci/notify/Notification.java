@@ -6,8 +6,10 @@ import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Values;
 import io.fci.core.state.Event;
 import io.fci.core.state.NodeName;
+import io.fci.core.wording.CredentialText;
 import io.fci.core.wording.Wording;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
@@ -22,10 +24,13 @@ public record Notification(Origin origin, String id, long wallMillis, Event.Seve
     public record Origin(String clusterId, String clusterName, NodeName sender) {
         /// A recovery skips revisions, so the lost history cannot have used the id of a later event.
         Notification of(Event event) {
+            // An event may quote a process's output, and the receiver is often a third party.
+            var facts = new LinkedHashMap<>(event.facts());
+            facts.replaceAll((_, value) -> CredentialText.redact(value));
             return new Notification(this,
                     String.format(Locale.ROOT, "%s/%016d-%03d", clusterId, event.revision(), event.index()),
                     event.wallMillis(), event.severity(), event.reason(), event.subject(),
-                    event.node().map(NodeName::value).orElse(""), Wording.of(event), event.facts());
+                    event.node().map(NodeName::value).orElse(""), CredentialText.redact(Wording.of(event)), facts);
         }
 
         /// For what the sender observes itself, outside the log.

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.fci.core.state.Access.Role;
+import io.fci.core.wording.CredentialText;
 import io.fci.v1.CustomResource;
 import io.fci.v1.FencingDevice;
 import io.fci.v1.FileSystem;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
 /// Removes from any response what a role may not read. It goes by message type, so a new RPC that returns a group or a
 /// node is covered. Values are hidden whatever their name, because a URL or an argument can hold a password too.
 public final class Redaction {
-    public static final String MARK = "(redacted)";
+    public static final String MARK = CredentialText.MARK;
 
     private static final Set<Descriptor> WITH_SECRETS = Set.of(Process.getDescriptor(), Ocf.getDescriptor(),
             FileSystem.getDescriptor(), HealthCheck.Exec.getDescriptor(), HealthCheck.Http.getDescriptor(),

@@ -4,6 +4,7 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.fci.api.access.Redaction;
 import io.fci.core.state.Access.Role;
+import io.fci.core.wording.CredentialText;
 import io.fci.guard.protocol.SecretNames;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -20,18 +21,6 @@ final class SecretFilter {
     /// A shorter value, such as a port or `true`, is searched only if its name says that it is a secret, and only as a
     /// whole word.
     private static final int MIN_LENGTH = 6;
-    private static final String VALUE = "(\"[^\"\\n]{0,4096}\"|'[^'\\n]{0,4096}'|[^\\s,;&\"']+)";
-    private static final String SECRET_NAME = "(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|credentials?)";
-    /// The first group of each is the secret.
-    private static final List<Pattern> CREDENTIALS = List.of(
-            Pattern.compile("(?i)" + SECRET_NAME + "(?:=|\": ?)" + VALUE),
-            Pattern.compile("(?i)(?:password|passwd|secret): " + VALUE),
-            Pattern.compile("(?i)--[a-z-]{0,32}" + SECRET_NAME + " (?!-)" + VALUE),
-            Pattern.compile("\\b(?:Bearer|Basic) ([A-Za-z0-9._~+/=-]{8,})"),
-            Pattern.compile("://[^\\s/:@]{0,256}:([^\\s/]{1,256})@"),
-            Pattern.compile("https?://[^\\s/?]{1,512}[/?]([^\\s\"']{12,})(?<![),.;])"),
-            Pattern.compile("\\bfci1\\.([A-Za-z0-9._-]{16,})"),
-            Pattern.compile("(?s)PRIVATE KEY-----(?<!END PRIVATE KEY-----)(.{1,8192}?)(?:-----END|\\z)"));
     /// A program may print one part of an argument, an option list or a URL.
     private static final Pattern SEPARATORS = Pattern.compile("[\\s,;&?=:@/\"']+");
     private static final Pattern LOOKS_RANDOM = Pattern.compile("(?=.*[0-9])(?=.*[A-Za-z]).{12,}");
@@ -67,8 +56,7 @@ final class SecretFilter {
                     .forEach(this::add);
             SEPARATORS.splitAsStream(value).filter(part -> LOOKS_RANDOM.matcher(part).matches())
                     .filter(part -> !visible.contains(part)).forEach(this::add);
-            CREDENTIALS.forEach(pattern -> pattern.matcher(value).results()
-                    .forEach(match -> add(match.group(1).replaceAll("^[\"']|[\"']$", ""))));
+            CredentialText.find(value).forEach(secret -> add(secret.replaceAll("^[\"']|[\"']$", "")));
         }
     }
 
@@ -115,21 +103,12 @@ final class SecretFilter {
         };
     }
 
-    /// Marks all matches before it replaces any, so that overlapping secrets leave no remainder.
     String clean(String text) {
         var hidden = new BitSet();
         for (int start = 0; start < text.length(); start++) {
             markConfigured(text, start, hidden);
         }
-        CREDENTIALS.forEach(
-                pattern -> pattern.matcher(text).results().forEach(match -> hidden.set(match.start(1), match.end(1))));
-        var result = new StringBuilder();
-        int position = 0;
-        for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(position)) {
-            result.append(text, position, start).append(Redaction.MARK);
-            position = hidden.nextClearBit(start);
-        }
-        return result.append(text, position, text.length()).toString();
+        return CredentialText.redact(text, hidden);
     }
 
     private void markConfigured(String text, int start, BitSet hidden) {

@@ -43,7 +43,7 @@ class SecretFilterTest {
     @ParameterizedTest
     @ValueSource(strings = {"DB_PASSWORD=gone1234", "token=\"a gone1234\"", "{\"apiKey\": \"gone1234\"}",
             "password: gone1234", "--api-token gone1234", "Authorization: Bearer gone1234", "redis://:gone1234@db",
-            "https://chat.test/hooks/gone1234", "fci1.AAAAAAAAAAAAAAAA.gone1234",
+            "https://0000gone1234@errors.test/1", "https://chat.test/hooks/gone1234", "fci1.AAAAAAAAAAAAAAAA.gone1234",
             "-----BEGIN PRIVATE KEY-----\n  | gone1234\n  | -----END PRIVATE KEY-----"})
     void aCredentialThatIsNoLongerConfiguredIsRecognisedByItsForm(String text) {
         assertThat(filter.clean(text)).doesNotContain("gone1234").contains("(redacted)");

@@ -1,0 +1,51 @@
+package io.fci.core.wording;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Recognises credentials in free text by their form, for text that leaves the cluster.
+public final class CredentialText {
+    public static final String MARK = "(redacted)";
+
+    private static final String VALUE = "(\"[^\"\\n]{0,4096}\"|'[^'\\n]{0,4096}'|[^\\s,;&\"']+)";
+    private static final String SECRET_NAME = "(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|credentials?)";
+    /// The first group of each is the secret.
+    private static final List<Pattern> PATTERNS = List.of(
+            Pattern.compile("(?i)" + SECRET_NAME + "(?:=|\": ?)" + VALUE),
+            Pattern.compile("(?i)(?:password|passwd|secret): " + VALUE),
+            Pattern.compile("(?i)--[a-z-]{0,32}" + SECRET_NAME + " (?!-)" + VALUE),
+            Pattern.compile("\\b(?:Bearer|Basic) ([A-Za-z0-9._~+/=-]{8,})"),
+            Pattern.compile("://[^\\s/:@]{0,256}:([^\\s/]{1,256})@"),
+            Pattern.compile("://([^\\s/:@]{12,256})@"),
+            Pattern.compile("https?://[^\\s/?]{1,512}[/?]([^\\s\"']{12,})(?<![),.;])"),
+            Pattern.compile("\\bfci1\\.([A-Za-z0-9._-]{16,})"),
+            Pattern.compile("(?s)PRIVATE KEY-----(?<!END PRIVATE KEY-----)(.{1,8192}?)(?:-----END|\\z)"));
+
+    private CredentialText() {}
+
+    public static Stream<String> find(String text) {
+        return PATTERNS.stream().flatMap(pattern -> pattern.matcher(text).results()).map(match -> match.group(1));
+    }
+
+    public static String redact(String text) {
+        return redact(text, new BitSet());
+    }
+
+    /// Marks all matches before it replaces any, so that overlapping secrets leave no remainder.
+    ///
+    /// @param known the positions of other secrets, which are replaced too
+    public static String redact(String text, BitSet known) {
+        var hidden = (BitSet) known.clone();
+        PATTERNS.forEach(
+                pattern -> pattern.matcher(text).results().forEach(match -> hidden.set(match.start(1), match.end(1))));
+        var result = new StringBuilder();
+        int position = 0;
+        for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(position)) {
+            result.append(text, position, start).append(MARK);
+            position = hidden.nextClearBit(start);
+        }
+        return result.append(text, position, text.length()).toString();
+    }
+}
