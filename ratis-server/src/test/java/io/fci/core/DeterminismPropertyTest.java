@@ -16,9 +16,11 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /// The same log leads to the same state, on every machine and however it was cut into entries.
+@Tag("thorough")
 class DeterminismPropertyTest {
     @Property(edgeCases = EdgeCasesMode.NONE)
     void replayGivesTheSameStatesAndAnswers(@ForAll("histories") History history) {
