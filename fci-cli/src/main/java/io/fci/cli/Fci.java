@@ -48,9 +48,11 @@ public final class Fci implements Runnable {
             Thread.ofPlatform().daemon().name("preload")
                     .start(() -> NettyChannels.clientBuilder().endpoints("127.0.0.1:1").plaintext().build().close());
         }
-        System.exit(List.of(args).equals(List.of("--warm-up"))
+        int code = List.of(args).equals(List.of("--warm-up"))
                 ? warmUp(Terminal.ofProcess(), new BufferedReader(new InputStreamReader(System.in)).lines())
-                : execute(Terminal.ofProcess(), args));
+                : execute(Terminal.ofProcess(), args);
+        NettyChannels.prepareForExit();
+        System.exit(code);
     }
 
     /// Several commands in one process, until one fails: so a build can record what the usual ones need.

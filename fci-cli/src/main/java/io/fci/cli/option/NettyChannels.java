@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /// The command's transport, tuned for start-up time: it skips the search for transports, resolvers and native code.
 public final class NettyChannels {
@@ -28,6 +29,16 @@ public final class NettyChannels {
         return FciClient.builder().channelFactory(NettyChannels::newBuilder).connectTimeout(Duration.ofSeconds(10))
                 // A command contacts only the nodes that it was given.
                 .discoverEndpoints(false);
+    }
+
+    /// Call last: an exiting JVM waits 300 ms for a thread in a system call, such as the transport's `epoll_wait`. The
+    /// thread is parked rather than shut down, so that a client that another thread is still building reports no error.
+    public static void prepareForExit() {
+        LOOP.execute(() -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        });
     }
 
     private static ManagedChannelBuilder<?> newBuilder(String host, int port, ChannelCredentials credentials) {
