@@ -62,6 +62,8 @@ export async function call(method, request) {
  */
 export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS) {
   const abort = new AbortController();
+  // A page in the back/forward cache would keep one of the six connections that a browser allows to a host.
+  addEventListener("pagehide", () => abort.abort(new Error("the page was left")), { signal: abort.signal });
   /** @template T @param {Promise<T>} promise @param {number} millis */
   const within = (promise, millis) => {
     const timer = setTimeout(() => abort.abort(new Error("timed out")), millis);
