@@ -58,8 +58,11 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The JDK reads this once. The daemon sets it before its first use of TLS, but tests share a JVM in any order. -->
-          <systemPropertyVariables><jdk.tls.server.newSessionTicketCount>0</jdk.tls.server.newSessionTicketCount></systemPropertyVariables>
+          <!-- The JDK reads these once. The daemon sets them before their first use, but tests share a JVM in any order. -->
+          <systemPropertyVariables>
+            <jdk.tls.server.newSessionTicketCount>0</jdk.tls.server.newSessionTicketCount>
+            <jdk.httpclient.allowRestrictedHeaders>host,connection</jdk.httpclient.allowRestrictedHeaders>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

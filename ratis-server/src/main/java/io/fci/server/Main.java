@@ -54,6 +54,8 @@ public final class Main {
     static {
         // Not at the root of the jar, where it would configure the logging of programs that use the test kit.
         System.getProperties().putIfAbsent("logback.configurationFile", "io/fci/server/logback.xml");
+        // HTTP checks set these headers. The JDK reads the list once, at the first request, which may be a webhook's.
+        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host,connection");
     }
 
     private Main() {}

@@ -23,12 +23,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 
 /// A GET over a connection of its own: one that is kept says nothing about whoever takes new ones.
+/// The daemon's `main` class allows the restricted headers `Host` and `Connection`.
 final class HttpProbe {
-    static {
-        // Read once, by the first client of this process. A service may answer by the name that it is asked for.
-        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host,connection");
-    }
-
     /// The status decides. The body gets a moment, so that it can be quoted and the server sees no broken pipe.
     private static final long BODY_MILLIS = 500;
     private static final HttpClient CLIENT = client().build();

@@ -139,6 +139,7 @@ class HealthProbesTest {
     void theStatusCountsWhileTheBodyStaysOpen() throws Exception {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor(); var server = new ServerSocket()) {
             server.bind(ANY);
+            server.setSoTimeout(30_000);
             var answer = threads.submit(() -> ask(http(server.getLocalPort(), false, "/"), 600_000));
             try (var connection = server.accept()) {
                 connection.setSoTimeout(30_000);
@@ -157,6 +158,7 @@ class HealthProbesTest {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var server = tls(ended()).getServerSocketFactory().createServerSocket()) {
             server.bind(ANY);
+            server.setSoTimeout(30_000);
             var port = port(server.getLocalPort());
             var checks = Map.of(
                     "a.example.net",
