@@ -26,7 +26,6 @@ public final class DataMarker {
     /// @param copy there is a log, and it may lack what this node has acknowledged since it was copied
     public record StartMode(boolean create, boolean voter, boolean copy) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(DataMarker.class);
     private static final String FORMAT = "fci-node 1";
     /// Has a line with the era. Earlier releases refuse it.
     private static final String RECOVERED_FORMAT = "fci-node 2";
@@ -135,7 +134,7 @@ public final class DataMarker {
         }
         // Before that is mended: should this start end before the node has caught up, the next one must not vote either.
         write(false);
-        LOG.warn("The disk was full when this node recorded its vote; it will not vote until it has caught up");
+        logger().warn("The disk was full when this node recorded its vote; it will not vote until it has caught up");
         return true;
     }
 
@@ -147,7 +146,7 @@ public final class DataMarker {
         } catch (IOException e) {
             throw new CannotStart("cannot read " + birthmark.file() + ": " + Causes.sentence(e), e);
         }
-        LOG.warn("The data directory is a copy; this node will not vote until it has caught up. If the"
+        logger().warn("The data directory is a copy; this node will not vote until it has caught up. If the"
                 + " directory was only moved while the node was stopped, and the cluster needs this vote,"
                 + " stop the node, remove the file and start the node: directory={} file={}", file.getParent(),
                 birthmark.file());
@@ -182,7 +181,7 @@ public final class DataMarker {
             birthmark.make();
         } catch (IOException e) {
             // What the disk objects is found and told by its own watch.
-            LOG.debug("Could not update the copy-detection file: file={} error={}", birthmark.file(),
+            logger().debug("Could not update the copy-detection file: file={} error={}", birthmark.file(),
                     Causes.sentence(e));
         }
     }
@@ -192,7 +191,7 @@ public final class DataMarker {
         try {
             birthmark.alive(wallMillis);
         } catch (IOException e) {
-            LOG.debug("Could not record that this node is running: file={} error={}", birthmark.file(),
+            logger().debug("Could not record that this node is running: file={} error={}", birthmark.file(),
                     Causes.sentence(e));
         }
     }
@@ -241,5 +240,10 @@ public final class DataMarker {
     private CannotStart damaged() {
         return new CannotStart(file + " is damaged: restore it from a backup, or "
                 + CannotStart.getAnew(file.getParent()));
+    }
+
+    /// Not a constant: `fcid --guard-settings` reads the marker, and starting Logback would double its run time.
+    private static Logger logger() {
+        return LoggerFactory.getLogger(DataMarker.class);
     }
 }
