@@ -6,26 +6,35 @@ import io.fci.api.call.UnaryCalls;
 import io.fci.api.codec.ApiNames;
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.transport.PeerChannels;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.GetReportFilesRequest;
 import io.fci.v1.GetReportFilesResponse;
 import io.fci.v1.ReportServiceGrpc;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// ReportService.
 public final class ReportFileCalls extends ReportServiceGrpc.ReportServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(ReportFileCalls.class);
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
     private static final Duration MAX_WRITE_TIME = Duration.ofSeconds(15);
     private static final Duration MAX_PEER_WAIT = Duration.ofSeconds(18);
 
@@ -98,8 +107,10 @@ public final class ReportFileCalls extends ReportServiceGrpc.ReportServiceImplBa
                     node.value());
         }
         try {
+            var channel = channels.to(node, address);
+            requireAnswer(channel);
             // Without a name, so that the peer never forwards the request again.
-            var response = ReportServiceGrpc.newBlockingStub(channels.to(node, address))
+            var response = ReportServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(MAX_PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                     .getReportFiles(request.toBuilder().clearNode().build());
             var header = response.getHeader();
@@ -109,13 +120,34 @@ public final class ReportFileCalls extends ReportServiceGrpc.ReportServiceImplBa
                             : missing("another node or cluster answers at " + address).build();
         } catch (StatusRuntimeException e) {
             channels.forget(node);
-            var status = e.getStatus();
-            return missing(status.getCode() == Status.Code.UNIMPLEMENTED
-                    ? "its release cannot write reports"
-                    : "not reachable from " + config.node() + " (" + status.getCode() + ": " + status.getDescription()
-                            + ")")
-                    .build();
+            LOG.info("Could not fetch a report: node={} error={}", node, e.getMessage());
+            return missing(explain(node, e.getStatus())).build();
         }
+    }
+
+    /// Writing a report takes long, so only a short call can tell early that a node is gone. A refusal is an answer too.
+    private static void requireAnswer(Channel channel) {
+        try {
+            var _ = HealthGrpc.newBlockingStub(channel).withDeadlineAfter(MAX_SILENCE.toMillis(), TimeUnit.MILLISECONDS)
+                    .check(HealthCheckRequest.getDefaultInstance());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                throw Status.UNAVAILABLE.withDescription("no answer within " + MAX_SILENCE.toSeconds() + " s")
+                        .withCause(e).asRuntimeException();
+            }
+        }
+    }
+
+    private String explain(NodeName node, Status status) {
+        return switch (status.getCode()) {
+            case UNIMPLEMENTED -> "its release cannot write reports";
+            case UNAVAILABLE -> "not reachable from " + config.node()
+                    + (consensus.journal().state().node(node).filter(Node::isUp).isPresent() ? "" : ", and not up")
+                    + "; if its machine runs, use 'journalctl -u fci' there";
+            case DEADLINE_EXCEEDED -> "it did not send its files within " + MAX_PEER_WAIT.toSeconds() + " s";
+            default -> "it refused the request of " + config.node() + ": "
+                    + Objects.requireNonNullElse(status.getDescription(), "it gave no reason");
+        };
     }
 
     private GetReportFilesResponse.Builder missing(String why) {
