@@ -324,6 +324,26 @@ tests:
               summary: Fencing device ipmi of node b fails its test.
               runbook: docs/troubleshooting.md#fcifencingdevicefailed
 
+  - name: a notification target fails and recovers, and a stale copy is ignored
+    interval: 1m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x20}
+      - {series: 'fci_state_stale{job="fci", instance="b"}', values: 1x20}
+      - {series: 'fci_notification_failing{job="fci", instance="a", target="pager"}', values: 1x9 0x10}
+      - {series: 'fci_notification_failing{job="fci", instance="b", target="pager"}', values: 0x20}
+      - {series: 'fci_notification_failing{job="fci", instance="a", target="chat"}', values: 0x20}
+      - {series: 'fci_notification_failing{job="fci", instance="b", target="chat"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: FciNotificationsFailing, eval_time: 4m}
+      - alertname: FciNotificationsFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: warning, target: pager}
+            exp_annotations:
+              summary: Notifications to pager are failing.
+              runbook: docs/troubleshooting.md#fcinotificationsfailing
+      - {alertname: FciNotificationsFailing, eval_time: 11m}
+
   - name: work that was left unfinished for a day
     interval: 4m
     input_series:

@@ -172,6 +172,14 @@ groups:
           summary: "Node {{ $labels.node }} could not be fenced for 2 minutes."
           runbook: docs/troubleshooting.md#fcifencingstuck
 
+      - alert: FciNotificationsFailing
+        expr: min by (job, cluster, target) (fci_notification_failing and on (job, instance) fci_state_stale == 0) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Notifications to {{ $labels.target }} are failing."
+          runbook: docs/troubleshooting.md#fcinotificationsfailing
+
       - alert: FciVersionSkew
         expr: count by (job, cluster) (count by (job, cluster, version) (fci_build_info)) > 1
         for: 1d

@@ -4,13 +4,15 @@ import static io.fci.metrics.MetricWriter.flag;
 
 import io.fci.core.placement.Majority;
 import io.fci.core.state.Node;
+import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.Quota;
 import io.fci.core.state.State;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
-/// The voters, members, fencing devices and quota in the replicated state.
+/// The voters, members, fencing devices, quota and notification targets in the replicated state.
 final class ClusterMetrics {
     private ClusterMetrics() {}
 
@@ -28,6 +30,18 @@ final class ClusterMetrics {
         writeQuota(out, state);
         writeNodes(out, state);
         writeFencing(out, List.copyOf(state.nodes().values()));
+        writeNotifications(out, state);
+    }
+
+    private static void writeNotifications(MetricWriter out, State state) {
+        var targets = state.notifications().values();
+        Function<NotificationTarget, Labels> labels = target -> Labels.of("target", target.name());
+        out.gauges("fci_notification_failing", "1 if deliveries to the target fail.", targets, labels,
+                target -> flag(target.progress().failure().isPresent()));
+        out.gauges("fci_notification_pending_events", "Events that await delivery to the target.", targets, labels,
+                target -> target.pending(state).size());
+        out.counters("fci_notification_dropped_events_total", "Events that the target will never receive.", targets,
+                labels, target -> target.progress().dropped());
     }
 
     private static void writeQuota(MetricWriter out, State state) {

@@ -10,9 +10,11 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Event;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
 import io.fci.guard.protocol.LeaseHealth;
@@ -141,6 +143,20 @@ class MetricsExporterTest {
         assertThat(scrape()).contains("fci_group_up{group=\"sql\"} 1.0",
                 "fci_outage_seconds_total{cause=\"node_lost\"} "
                         + (journal.state().clusterTime() - failover.outage().from().orElseThrow()) / 1e3);
+    }
+
+    @Test
+    void aFailingNotificationTargetIsReportedWithoutItsDestination() {
+        decide(new Command.SetNotificationTarget(new NotificationTarget.Spec("pager",
+                new NotificationTarget.Webhook("http://127.0.0.1/hunter2"), Event.Severity.INFO)));
+        assertThat(scrape()).contains("fci_notification_failing{target=\"pager\"} 0.0",
+                "fci_notification_pending_events{target=\"pager\"} 1.0");
+        decide(new Command.RecordDelivery("pager", journal.state().notifications().get("pager").revision(),
+                journal.state().events().lastKey(), Optional.of("status 500"), true));
+
+        assertThat(scrape()).contains("fci_notification_failing{target=\"pager\"} 1.0",
+                "fci_notification_dropped_events_total{target=\"pager\"} 1.0")
+                .noneMatch(line -> line.contains("hunter2"));
     }
 
     @Test
