@@ -64,6 +64,10 @@ declare namespace Api {
   }
   interface Group {
     name: string;
+    /** Only in a summary from /overview, which lacks the resources and most of the last change: its revision. */
+    summaryAt?: string;
+    /** Only in a summary. */
+    addresses?: string[];
     labels?: Record<string, string>;
     spec: { desiredState?: string; description?: string; resources?: Resource[] };
     status: {
@@ -107,4 +111,5 @@ declare namespace Api {
   interface Change { type: string; object: { node?: Node; group?: Group; event?: Event } }
   interface WatchResponse { header: Header; kind: string; changes?: Change[] }
   interface Session { user?: string; role: string; node: string; cluster: string; login?: boolean }
+  interface Overview { session: Session; header: Header; events?: Event[]; nodes: Node[]; groups: Group[] }
 }

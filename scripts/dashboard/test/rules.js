@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";
 import { clusterProblems, verdict } from "../../../ratis-server/src/main/resources/dashboard/data/health.js";
-import { fciCommand } from "../../../ratis-server/src/main/resources/dashboard/format.js";
+import { mergeEvents } from "../../../ratis-server/src/main/resources/dashboard/data/store.js";
+import { fciCommand, numberText, sortByName } from "../../../ratis-server/src/main/resources/dashboard/format.js";
 
 /** @typedef {import("../../../ratis-server/src/main/resources/dashboard/data/store.js").Cluster} Cluster */
 
@@ -14,7 +15,7 @@ const HEADER = { node: "nodes/n1", leader: "nodes/n2", staleness: "0.050s" };
 function title(changes, status = {}) {
   /** @type {Cluster} */
   const cluster = {
-    connection: "live", error: "", heardAt: 60_000, quorumAt: 59_950, events: [], eventsError: "", header: HEADER, details: { ...HEADER, failuresTolerated: 1 },
+    connection: "live", error: "", heardAt: 60_000, quorumAt: 59_950, events: [], history: "latest", eventsError: "", header: HEADER, details: { ...HEADER, failuresTolerated: 1 },
     nodes: ["n1", "n2", "n3"].map((name) => ({ name: `nodes/${name}`, spec: {}, status: { state: "STATE_UP", profile: "lan" } })),
     groups: [{ name: "groups/orders", spec: {}, status: { state: "STATE_ONLINE", owner: "nodes/n1", standbyNodes: ["nodes/n2"], ...status } }],
     ...changes,
@@ -31,13 +32,23 @@ test("only a current state is healthy", () => {
   assert.equal(title({ quorumAt: 0, header: { ...HEADER, staleness: undefined } }), "No quorum");
 });
 
-test("the worst problem decides the health", () => {
+test("any problem degrades the health, as in fci status", () => {
   assert.equal(title({}, { state: "STATE_OFFLINE" }), "Healthy");
-  assert.equal(title({}, { state: "STATE_STARTING" }), "Changing");
+  assert.equal(title({}, { state: "STATE_STARTING" }), "Degraded");
   assert.equal(title({}, { standbyNodes: undefined }), "Degraded");
   assert.equal(title({}, { state: "STATE_OF_A_LATER_RELEASE" }), "Degraded");
   assert.equal(title({ details: { ...HEADER, failuresTolerated: 0 } }), "Degraded");
-  assert.equal(title({ details: { ...HEADER, failuresTolerated: 0 } }, { state: "STATE_BLOCKED" }), "Critical");
+  assert.equal(title({ details: { ...HEADER, failuresTolerated: 0 } }, { state: "STATE_BLOCKED" }), "Degraded");
+});
+
+test("events are newest first, in whatever order they arrive", () => {
+  const events = (/** @type {string[]} */ ...ids) => ids.map((id) => ({ name: `events/00000000000000${id}`, severity: "SEVERITY_INFO" }));
+  assert.deepEqual(mergeEvents(events("10-000", "09-000"), events("08-000", "10-000", "11-000", "10-001"), 4), events("11-000", "10-001", "10-000", "09-000"));
+});
+
+test("numbers are grouped, and sort by value within names", () => {
+  assert.deepEqual([0, 999, 1000, 1234567].map(numberText), ["0", "999", "1,000", "1,234,567"]);
+  assert.deepEqual(sortByName(["g10", "h", "g2-b", "g2"].map((name) => ({ name }))).map(({ name }) => name), ["g2", "g2-b", "g10", "h"]);
 });
 
 test("a shell reads a command as the arguments that it was made from", () => {

@@ -1,6 +1,7 @@
 import { ActionDialog } from "./actions/dialog.js";
+import { needHistory, stayConnected } from "./data/connect.js";
 import { clusterProblems, freshness, verdict as judge } from "./data/health.js";
-import { cluster, subscribe } from "./data/store.js";
+import { current, subscribe } from "./data/store.js";
 import { shortName } from "./format.js";
 import { html } from "./html.js";
 import { enableShortcuts } from "./keyboard.js";
@@ -23,6 +24,9 @@ import { WhatIfView } from "./views/what-if.js";
  * @property {URLSearchParams} query
  */
 
+/** Rendering "Loading" first would delay an answer that is about to arrive. */
+const MAX_BLANK_MS = 400;
+
 const VIEWS = new Map([["", Overview], ["groups", GroupListView], ["timeline", TimelineView], ["what-if", WhatIfView]]);
 
 /** @param {string} path @param {ViewProps} props */
@@ -40,10 +44,11 @@ function view(path, props) {
 
 function App() {
   const [, setRenders] = useState(0);
+  const cluster = current();
   useLayoutEffect(() => {
     const rerender = () => setRenders((count) => count + 1);
     // Ages keep growing when no message arrives.
-    setInterval(() => cluster.connection !== "live" && rerender(), 1000);
+    setInterval(() => current().connection !== "live" && rerender(), 1000);
     return subscribe(rerender);
   }, []);
   const { path, query } = useRoute();
@@ -57,10 +62,11 @@ function App() {
     document.querySelector("main")?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [path]);
-  // Effects run after the browser has painted. Benchmarks read this mark.
+  useEffect(() => void (path && needHistory()), [path]);
+  // Benchmarks read this mark. A timer that starts in an animation frame fires when that frame has been painted.
   const loaded = cluster.connection === "live";
-  useEffect(() => {
-    if (loaded && performance.getEntriesByName("first-view").length === 0) performance.mark("first-view");
+  useLayoutEffect(() => {
+    if (loaded && performance.getEntriesByName("first-view").length === 0) requestAnimationFrame(() => setTimeout(() => performance.mark("first-view")));
   }, [loaded]);
 
   return html`
@@ -68,9 +74,13 @@ function App() {
       <${TopBar} cluster=${cluster} verdict=${verdict} path=${path} />
       <${StaleBanner} cluster=${cluster} verdict=${verdict} />
     </div>
-    <main tabindex="-1" class=${state === "live" ? "" : "stale"}>${view(path, { cluster, problems, verdict, query })}</main>
+    <main tabindex="-1" class=${state === "live" || state === "loading" ? "" : "stale"}>${view(path, { cluster, problems, verdict, query })}</main>
     <${ActionDialog} cluster=${cluster} />`;
 }
 
 enableShortcuts();
-render(html`<${App} />`, /** @type {HTMLElement} */ (document.getElementById("app")));
+stayConnected();
+new Promise((resolve) => {
+  subscribe(() => resolve(undefined));
+  setTimeout(resolve, MAX_BLANK_MS);
+}).then(() => render(html`<${App} />`, /** @type {HTMLElement} */ (document.getElementById("app"))));

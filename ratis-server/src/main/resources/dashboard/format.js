@@ -13,14 +13,31 @@ export function capitalize(text) {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Sorts g2 before g10. */
-export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
+// These avoid Intl and the names of time zones, whose data takes the browser longer to load than the overview to render.
 
-const NUMBER = new Intl.NumberFormat("en");
+/** Sorts g2 before g10. @param {string} name */
+function sortKey(name) {
+  return name.replace(/\d+/g, (digits) => digits.padStart(20, "0"));
+}
 
-/** @param {number} number */
-export function numberText(number) {
-  return NUMBER.format(number);
+/** @param {string} a @param {string} b */
+function compareKeys(a, b) {
+  return a < b ? -1 : Number(a > b);
+}
+
+/** @param {string} a @param {string} b */
+export function compareNames(a, b) {
+  return compareKeys(sortKey(a), sortKey(b));
+}
+
+/** @template {{name: string}} T @param {T[]} objects */
+export function sortByName(objects) {
+  return objects.map((object) => ({ object, key: sortKey(object.name) })).sort((a, b) => compareKeys(a.key, b.key)).map(({ object }) => object);
+}
+
+/** @param {number} integer */
+export function numberText(integer) {
+  return `${integer}`.replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
 /** @param {number} number @param {string} noun */
@@ -50,7 +67,7 @@ export function ageText(millis) {
 /** The local time, with the date unless it is today. @param {string | number} time */
 export function clockText(time) {
   const date = new Date(time);
-  const clock = date.toTimeString().slice(0, 8);
+  const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => `${part}`.padStart(2, "0")).join(":");
   return date.toDateString() === new Date().toDateString() ? clock : `${date.toDateString().slice(4, 10)} ${clock}`;
 }
 

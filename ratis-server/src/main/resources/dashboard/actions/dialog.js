@@ -1,7 +1,7 @@
 import { call, errorText, isRefusal } from "../data/api.js";
 import { freshness } from "../data/health.js";
 import { stateVersion, useQuery } from "../data/query.js";
-import { cluster } from "../data/store.js";
+import { current } from "../data/store.js";
 import { count, durationText, toMillis } from "../format.js";
 import { html } from "../html.js";
 import { Command, Note, Pending, Suggestions } from "../parts/basics.js";
@@ -22,8 +22,8 @@ let show = () => {};
 
 /** Why the user cannot act now, or "". The node enforces the same. */
 function obstacle() {
-  if (!["OPERATOR", "ADMIN"].includes(cluster.session?.role ?? "")) return "This needs the operator role.";
-  return freshness(cluster) === "live" ? "" : "Not possible while the page is not live.";
+  if (!["OPERATOR", "ADMIN"].includes(current().session?.role ?? "")) return "This needs the operator role.";
+  return freshness(current()) === "live" ? "" : "Not possible while the page is not live.";
 }
 
 /** @param {{action: Action}} props */
@@ -106,7 +106,7 @@ function ActionForm({ action }) {
   // Sending the same values again is a retry, which the cluster recognises by this ID.
   const requestId = useMemo(newRequestId, [values]);
 
-  const version = stateVersion(cluster);
+  const version = stateVersion(current());
   const editing = !progress || progress.phase === "refused";
   // The reason cannot change the effect, and each dry run costs the cluster a log entry.
   const dryRun = useQuery(action.method, editing ? { ...action.request({ ...values, reason: "" }), validateOnly: true } : undefined, version);

@@ -1,4 +1,4 @@
-import { cluster } from "../data/store.js";
+import { current } from "../data/store.js";
 import { count, fciCommand, shortName } from "../format.js";
 import { REASON_FIELD, commentOption, maintenance } from "./action.js";
 
@@ -20,7 +20,7 @@ function drain({ name }) {
     // The simulation drains without force, so it leaves these groups where they are.
     caveat: ({ force }, { plan }) => {
       const moving = new Set(plan.moves?.map(({ group }) => group));
-      const left = cluster.groups.filter((group) => group.status.owner === name && !moving.has(group.name)).map((group) => group.name);
+      const left = current().groups.filter((group) => group.status.owner === name && !moving.has(group.name)).map((group) => group.name);
       return left.length ? `${groupsText(left)} cannot move and would ${force ? "stop" : "stay, so the drain would fail"}.` : "";
     },
   };
@@ -49,5 +49,5 @@ export function drainOrResume(node) {
 
 /** @param {Api.Node} node */
 export function nodeMaintenance({ name, status }) {
-  return maintenance(name, status.maintenance, cluster.groups.filter((group) => group.status.owner === name));
+  return maintenance(name, status.maintenance, current().groups.filter((group) => group.status.owner === name));
 }

@@ -57,7 +57,7 @@ export async function call(method, request) {
  *
  * @param {string} method
  * @param {object} request
- * @param {number} maxSilenceMs between two pieces of data
+ * @param {number} maxSilenceMs before each piece of data
  * @returns {AsyncGenerator<any>}
  */
 export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS) {
@@ -70,7 +70,7 @@ export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS) {
     return promise.finally(() => clearTimeout(timer));
   };
   try {
-    const response = await within(post(`/api/fci.v1.${method}`, request, { signal: abort.signal }), 3 * maxSilenceMs);
+    const response = await within(post(`/api/fci.v1.${method}`, request, { signal: abort.signal }), maxSilenceMs);
     const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
     let partial = "";
     for (;;) {
@@ -90,9 +90,9 @@ export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS) {
   }
 }
 
-/** @returns {Promise<Api.Session>} */
-export async function readSession() {
-  return (await send("/session", {})).json();
+/** The first call takes the response that index.html has preloaded. @returns {Promise<Api.Overview>} */
+export async function readOverview() {
+  return (await send("/overview", {})).json();
 }
 
 export function logOut() {

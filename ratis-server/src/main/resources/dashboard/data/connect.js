@@ -1,8 +1,8 @@
-// Keeps the store current through one watch, and reconnects for as long as the session lasts.
+// Fills the store from the node's overview, keeps it current through one watch, and reconnects for as long as the session lasts.
 
-import { compareNames, toMillis } from "../format.js";
-import { ApiError, LOCAL_READ, call, errorText, readSession, stream } from "./api.js";
-import { cluster, update } from "./store.js";
+import { sortByName, toMillis } from "../format.js";
+import { ApiError, LOCAL_READ, call, errorText, readOverview, stream } from "./api.js";
+import { current, mergeEvents, update } from "./store.js";
 
 const WATCH = { kinds: ["OBJECT_KIND_NODE", "OBJECT_KIND_GROUP", "OBJECT_KIND_EVENT"], bookmarkInterval: "1s", allowStale: true };
 const MAX_SILENCE_MS = 3500;
@@ -21,6 +21,11 @@ class ObjectTable {
   /** @type {T[] | undefined} */
   #sorted;
 
+  /** @param {T[]} objects */
+  constructor(objects) {
+    objects.forEach((object) => this.#byName.set(object.name, object));
+  }
+
   /** @param {string} type @param {T} object */
   apply(type, object) {
     if (type === "TYPE_DELETE") this.#byName.delete(object.name);
@@ -29,27 +34,30 @@ class ObjectTable {
   }
 
   list() {
-    return (this.#sorted ??= [...this.#byName.values()].sort((a, b) => compareNames(a.name, b.name)));
+    return (this.#sorted ??= sortByName([...this.#byName.values()]));
   }
 }
+
+let historyWanted = false;
 
 /** @param {Api.Event[]} added */
 function withEvents(added) {
-  if (added.length === 0) return cluster.events;
-  const shown = added.filter((event) => event.severity !== "SEVERITY_DEBUG");
-  const byName = new Map([...cluster.events, ...shown].map((event) => [event.name, event]));
-  const id = (/** @type {Api.Event} */ event) => Number(event.name.slice("events/".length));
-  return [...byName.values()].sort((a, b) => id(b) - id(a)).slice(0, MAX_EVENTS);
+  return added.length === 0 ? current().events : mergeEvents(current().events, added, MAX_EVENTS);
 }
 
-/** A snapshot has no events. */
-async function loadEvents() {
+async function loadHistory() {
   try {
     const { events = [] } = await call("HistoryService/ListEvents", { read: LOCAL_READ, page: { pageSize: MAX_EVENTS } });
-    update({ events: withEvents(events), eventsError: "" });
+    update({ events: withEvents(events), history: "complete", eventsError: "" });
   } catch (error) {
-    update({ eventsError: errorText(error) });
+    update({ history: "failed", eventsError: errorText(error) });
   }
+}
+
+/** The overview has only the latest events. From now on, the store also gets the earlier ones. */
+export function needHistory() {
+  if (!historyWanted && current().connection === "live") loadHistory();
+  historyWanted = true;
 }
 
 /** Watches omit the tolerated failures and the notices, so they come from the smallest possible read. */
@@ -62,7 +70,7 @@ let readingDetails = false;
 
 /** @param {Api.Header} header */
 async function refreshDetails(header) {
-  const known = cluster.details;
+  const known = current().details;
   // A node that is briefly cut off reports that it tolerates no failure, without a new revision when that ends.
   if (readingDetails || (known?.failuresTolerated && known.revision === header.revision)) return;
   readingDetails = true;
@@ -73,31 +81,34 @@ async function refreshDetails(header) {
 
 /** Returns when the tab has been hidden for too long. */
 async function watch() {
-  const [session, details] = await Promise.all([readSession(), readDetails()]);
-  update({ session, details });
-  /** @type {ObjectTable<Api.Node>} */
-  const nodes = new ObjectTable();
-  /** @type {ObjectTable<Api.Group>} */
-  const groups = new ObjectTable();
-  /** @type {Api.Event[]} */
-  const events = [];
-  let complete = false;
+  const overview = await readOverview();
+  const { session, header: details } = overview;
+  const revision = details.revision ?? "0";
+  const nodes = new ObjectTable(overview.nodes);
+  const groups = new ObjectTable(overview.groups.map((group) => /** @type {Api.Group} */ ({ ...group, summaryAt: revision })));
+  const events = overview.events ?? [];
+  let live = false;
   let visibleAt = Date.now();
   let timer = 0;
-  /** @type {Api.Header} */
   let header = details;
   const publish = () => {
     clearTimeout(timer);
     timer = 0;
-    const connection = complete ? "live" : "loading";
     const heardAt = Date.now();
     // A node that has no leader may not say when it last had one.
-    const quorumAt = header.staleness ? heardAt - toMillis(header.staleness) : cluster.quorumAt;
-    update({ connection, header, heardAt, quorumAt, nodes: nodes.list(), groups: groups.list(), events: withEvents(events.splice(0)) });
-    if (complete) refreshDetails(header);
+    const quorumAt = header.staleness ? heardAt - toMillis(header.staleness) : current().quorumAt;
+    update({
+      ...(!live && { session, details }),
+      connection: "live", header, heardAt, quorumAt, nodes: nodes.list(), groups: groups.list(), events: withEvents(events.splice(0)),
+    });
+    if (live) refreshDetails(header);
+    else if (historyWanted) loadHistory();
+    live = true;
   };
+  // After a failure the page waits for the watch, or it would flicker while the node refuses only watches.
+  if (current().connection !== "lost") publish();
   try {
-    for await (const each of stream("WatchService/Watch", WATCH, MAX_SILENCE_MS)) {
+    for await (const each of stream("WatchService/Watch", { ...WATCH, startRevision: `${BigInt(revision) + 1n}` }, MAX_SILENCE_MS)) {
       const message = /** @type {Api.WatchResponse} */ (each);
       header = message.header;
       for (const { type, object } of message.changes ?? []) {
@@ -105,14 +116,7 @@ async function watch() {
         if (object.group) groups.apply(type, object.group);
         if (object.event && type === "TYPE_PUT") events.push(object.event);
       }
-      if (message.kind === "KIND_SNAPSHOT_END") {
-        complete = true;
-        publish();
-        loadEvents();
-      } else if (complete || cluster.connection === "loading") {
-        // A later snapshot replaces the previous state only once it is complete.
-        timer ||= setTimeout(publish, complete ? BATCH_MS : 10 * BATCH_MS);
-      }
+      timer ||= setTimeout(publish, BATCH_MS);
       if (!document.hidden) visibleAt = Date.now();
       else if (Date.now() - visibleAt > MAX_HIDDEN_MS) return;
     }
@@ -122,7 +126,7 @@ async function watch() {
   }
 }
 
-async function stayConnected() {
+export async function stayConnected() {
   for (;;) {
     try {
       await watch();
@@ -136,7 +140,7 @@ async function stayConnected() {
         return;
       }
       // In a large cluster, one change to a node can exceed the size of a message.
-      if (cluster.connection === "live" && ["REVISION_COMPACTED", "SLOW_CONSUMER"].includes(failure?.reason ?? "")) {
+      if (current().connection === "live" && ["REVISION_COMPACTED", "SLOW_CONSUMER"].includes(failure?.reason ?? "")) {
         update({ connection: "reloading" });
       } else {
         update({ connection: "lost", error: errorText(error) });
@@ -145,5 +149,3 @@ async function stayConnected() {
     }
   }
 }
-
-stayConnected();

@@ -11,6 +11,7 @@ import { count, enumText, numberText, shortName } from "../format.js";
 /** How long a node may go without hearing from a quorum: its lease, but at least a second. @type {Record<string, number>} */
 const MAX_STALENESS_MS = { relaxed: 2000, safe: 4000, wan: 8000 };
 const ELECTION_MS = 2000;
+const MAX_OBSTACLES = 5;
 
 /** @type {Record<string, Tone>} */
 const STATE_TONES = {
@@ -87,7 +88,8 @@ export function groupProblems(group, expectStandby) {
     if (exited) add("warn", `is in maintenance, and ${shortName(exited.name)} has exited: ${exited.ended}`);
     if (expectStandby && !status.standbyNodes?.length) {
       const obstacles = (status.obstacles ?? []).filter(({ node }) => node !== status.owner);
-      add("warn", `has no standby: ${obstacles.map(({ node, message }) => `${shortName(node)} ${message}`).join("; ") || "no other node can take it over"}`);
+      const why = obstacles.map(({ node, message }, i) => (i < MAX_OBSTACLES ? `${shortName(node)} ${message}` : "and more")).slice(0, MAX_OBSTACLES + 1);
+      add("warn", `has no standby: ${why.join("; ") || "no other node can take it over"}`);
     }
   } else if (status.state !== "STATE_OFFLINE") {
     const why = status.failure?.message ?? status.probeWait ?? status.lastChange?.message;
@@ -138,7 +140,7 @@ export function verdict(cluster, problems) {
   const missing = wanted.filter((group) => !isOnline(group)).length;
   const running = wanted.length === 0 ? "No group is set to be online." : "Every group that should run is online.";
   const summary = missing ? `${numberText(missing)} of ${count(wanted.length, "group")} ${missing === 1 ? "is" : "are"} not online.` : running;
-  const tone = problems[0]?.tone ?? "good";
-  const titles = { bad: "Critical", warn: "Degraded", busy: "Changing", good: "Healthy", idle: "Healthy" };
-  return { tone, title: titles[tone], summary };
+  if (problems.length === 0) return { tone: "good", title: "Healthy", summary };
+  // Like `fci status`, one word for any problem. The colour tells whether a group is down.
+  return { tone: problems[0].tone === "bad" ? "bad" : "warn", title: "Degraded", summary };
 }

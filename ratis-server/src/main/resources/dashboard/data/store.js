@@ -14,19 +14,32 @@
  * @property {Api.Node[]} nodes
  * @property {Api.Group[]} groups
  * @property {Api.Event[]} events newest first
+ * @property {"latest" | "complete" | "failed"} history whether the earlier events have been read
  * @property {string} eventsError why earlier events are missing
  */
 
 /** Replaced, never modified, and so are its lists. @type {Cluster} */
-export let cluster = { connection: "loading", error: "", heardAt: 0, quorumAt: 0, nodes: [], groups: [], events: [], eventsError: "" };
+let cluster = { connection: "loading", error: "", heardAt: 0, quorumAt: 0, nodes: [], groups: [], events: [], history: "latest", eventsError: "" };
 
 /** @type {Set<() => void>} */
 const listeners = new Set();
+
+export function current() {
+  return cluster;
+}
 
 /** @param {Partial<Cluster>} changes */
 export function update(changes) {
   cluster = { ...cluster, ...changes };
   listeners.forEach((listener) => listener());
+}
+
+/** Newest first, without duplicates and debug events. @param {Api.Event[]} known @param {Api.Event[]} added @param {number} limit */
+export function mergeEvents(known, added, limit) {
+  const shown = added.filter((event) => event.severity !== "SEVERITY_DEBUG");
+  const byName = new Map([...known, ...shown].map((event) => [event.name, event]));
+  // Names are padded, so they sort by order of occurrence.
+  return [...byName.values()].sort((a, b) => (a.name < b.name ? 1 : -1)).slice(0, limit);
 }
 
 /** @param {() => void} listener */

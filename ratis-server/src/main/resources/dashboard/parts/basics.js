@@ -1,6 +1,6 @@
 import { freshness, stateTone } from "../data/health.js";
-import { cluster } from "../data/store.js";
-import { ageText, capitalize, durationText, enumText, numberText, shortName, toMillis } from "../format.js";
+import { current } from "../data/store.js";
+import { ageText, capitalize, clockText, durationText, enumText, numberText, shortName, toMillis } from "../format.js";
 import { html } from "../html.js";
 import { href, setQuery } from "../router.js";
 import { useState } from "../vendor/hooks.js";
@@ -23,7 +23,7 @@ export function Icon({ tone, label }) {
 
 /** How to show a state of the cluster: in the past tense and without colour unless the page is live. @param {string} state */
 export function stateLook(state) {
-  const live = freshness(cluster) === "live";
+  const live = freshness(current()) === "live";
   return { tone: live ? stateTone(state) : "idle", text: live ? enumText(state) : `was ${enumText(state)}` };
 }
 
@@ -49,7 +49,7 @@ export function NameList({ names = [] }) {
 
 /** @param {{time?: string}} props */
 export function Age({ time }) {
-  return time && html`<time datetime=${time} title=${new Date(time).toString()}>${ageText(Date.now() - Date.parse(time))} ago</time>`;
+  return time && html`<time datetime=${time} title=${clockText(time)}>${ageText(Date.now() - Date.parse(time))} ago</time>`;
 }
 
 /** @type {Record<string, string>} */

@@ -1,4 +1,4 @@
-import { cluster } from "../data/store.js";
+import { current } from "../data/store.js";
 import { clockText, enumText } from "../format.js";
 import { html } from "../html.js";
 import { Icon, Note, ObjectLink } from "./basics.js";
@@ -16,10 +16,11 @@ export function eventObject({ subject = "" }) {
 
 /** @param {{events: Api.Event[], detailed?: boolean}} props */
 export function EventList({ events, detailed }) {
+  const cluster = current();
   const causeOf = (/** @type {Api.Event} */ event) => event.cause && cluster.events.find(({ name }) => name === event.cause);
   return html`
     ${cluster.eventsError && html`<${Note} tone="warn">Earlier events are missing. ${cluster.eventsError}<//>`}
-    ${events.length === 0 && html`<p class="empty">No events.</p>`}
+    ${events.length === 0 && html`<p class="empty">${cluster.history === "latest" && cluster.events.length ? "Loading…" : "No events."}</p>`}
     <ol class="rows events">
       ${events.map((event) => {
         const cause = detailed && causeOf(event);

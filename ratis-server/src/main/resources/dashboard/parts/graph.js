@@ -7,7 +7,7 @@ const BOX = { width: 176, height: 56 };
 
 /** @param {Api.Resource[]} resources @param {boolean} downwards instead of from left to right */
 async function layOut(resources, downwards) {
-  // The largest library, and only this view needs it.
+  // The largest library, and only this view needs it. The path must also hold for the bundle, which is in the root.
   const { Graph, layout } = await import("../vendor/dagre.js");
   const graph = new Graph().setGraph({ rankdir: downwards ? "TB" : "LR", nodesep: 16, ranksep: downwards ? 32 : 64, marginx: 2, marginy: 2 });
   resources.forEach(({ id }) => graph.setNode(id, { ...BOX }));

@@ -53,7 +53,7 @@ function WhyHere({ group, cluster }) {
 function LastChange({ group, cluster, query }) {
   const request = { target: group.name, read: LOCAL_READ, page: { pageSize: MAX_OPERATIONS } };
   const { data, error } = useQuery("OperationService/ListOperations", request, stateVersion(cluster));
-  const last = group.status.lastChange;
+  const last = group.summaryAt ? undefined : group.status.lastChange;
   /** @type {Api.Operation[]} */
   const operations = data?.operations ?? (last ? [last] : []);
   const failover = operations.find(({ kind }) => kind === "KIND_FAILOVER");
@@ -64,7 +64,7 @@ function LastChange({ group, cluster, query }) {
   return html`<${Card} id="change" title=${selected ? capitalize(enumText(selected.kind)) : title}
     aside=${operations.length > 1 && html`<${Filter} query=${query} name="operation" options=${options} />`}>
     ${error && html`<${Pending} error=${error} />`}
-    ${!operation ? html`<p class="empty">No change is on record.</p>` : html`
+    ${!operation ? !error && html`<p class="empty">${data ? "No change is on record." : "Loading…"}</p>` : html`
       <${Facts} facts=${{
         Outage: operation.outage && durationText(toMillis(operation.outage)),
         Owner: `${shortName(operation.fromNode) || "none"} → ${shortName(operation.toNode) || "none"}`,
@@ -78,16 +78,27 @@ function LastChange({ group, cluster, query }) {
   <//>`;
 }
 
+/** The store has only a summary of a group until the watch reports a change to it. @param {Props} props */
+function useWholeGroup({ group, cluster }) {
+  const { name, summaryAt } = group;
+  const { data, error } = useQuery("GroupService/GetGroup", summaryAt ? { name, read: LOCAL_READ } : undefined, `${summaryAt} ${stateVersion(cluster)}`);
+  if (!summaryAt) return { whole: group };
+  // After a reconnection, the previous answer may be older than the summary.
+  return data && BigInt(data.header.revision ?? 0) >= BigInt(summaryAt) ? { whole: /** @type {Api.Group} */ (data.group) } : { error };
+}
+
 /** @param {Props} props */
 export function GroupView(props) {
-  const { group, cluster, query } = props;
+  const { cluster, query } = props;
+  const { whole, error } = useWholeGroup(props);
+  const group = whole ?? props.group;
   const { name, spec, status } = group;
   const problems = freshness(cluster) === "live" ? groupProblems(group, true) : [];
   const hasAlternatives = spec.resources?.some(({ dependsOn }) => dependsOn?.some(({ anyOf }) => anyOf.length > 1));
   return html`
     <div class="heading">
       <h1>${shortName(name)}</h1><${StateBadge} state=${status.state} />
-      <div class="actions">${groupActions(group, cluster.nodes).map((action) => html`<${ActionButton} key=${action.label} action=${action} />`)}</div>
+      <div class="actions">${whole && groupActions(group, cluster.nodes).map((action) => html`<${ActionButton} key=${action.label} action=${action} />`)}</div>
       ${(spec.description || group.labels) && html`<p class="description">
         <span>${spec.description}</span>${Object.entries(group.labels ?? {}).map(([key, value]) => html`<span class="tag">${key}=${value}</span>`)}
       </p>`}
@@ -96,16 +107,15 @@ export function GroupView(props) {
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
     <section class="card" id="summary"><${Facts} facts=${{
       Owner: html`<${ObjectLink} name=${status.owner} />`,
-      Standby: html`<${NameList} names=${status.standbyNodes} />`,
+      Standby: status.state !== "STATE_OFFLINE" && html`<${NameList} names=${status.standbyNodes} />`,
       Address: groupAddresses(group).join(", "),
       "DNS name": status.instance?.networkName,
       Epoch: status.ownerEpoch,
       "Last change": status.lastChange && html`<${Age} time=${status.lastChange.createTime} />`,
     }} /></section>
-    <div class="columns"><${WhyHere} ...${props} /><${LastChange} ...${props} /></div>
+    <div class="columns"><${WhyHere} ...${props} /><${LastChange} ...${props} group=${group} /></div>
     <${Card} id="resources" title="Resources" aside=${html`<span class="muted">Arrows show the start order${hasAlternatives && "; dashed ones are alternatives"}</span>`}>
-      <${DependencyGraph} group=${group} />
-      <${ResourceTable} group=${group} />
+      ${whole ? html`<${DependencyGraph} group=${group} /><${ResourceTable} group=${group} />` : html`<${Pending} error=${error} />`}
     <//>
     <${OutputCard} name=${name} cluster=${cluster} query=${query} />
     <${Card} title="Recent events" aside=${html`<a href=${href("timeline", { object: name })}>Timeline</a>`}>

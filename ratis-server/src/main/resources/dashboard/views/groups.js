@@ -6,8 +6,8 @@ import { useMemo } from "../vendor/hooks.js";
 const STATES = ["ONLINE", "PARTIALLY_ONLINE", "STARTING", "STOPPING", "RECOVERING", "BLOCKED", "FAILED", "OFFLINE"].map((state) => `STATE_${state}`);
 
 /** @param {Api.Group} group */
-export function groupAddresses({ spec }) {
-  return (spec.resources ?? []).flatMap(({ ipAddress, ipv6TunnelAddress }) => (ipAddress ?? ipv6TunnelAddress)?.address?.split("/")[0] ?? []);
+export function groupAddresses({ addresses, spec }) {
+  return addresses ?? (spec.resources ?? []).flatMap(({ ipAddress, ipv6TunnelAddress }) => (ipAddress ?? ipv6TunnelAddress)?.address?.split("/")[0] ?? []);
 }
 
 /** @param {Api.Group} group */
@@ -38,7 +38,7 @@ export function GroupTable({ groups, query, empty }) {
           <td><${ObjectLink} name=${group.name} /> ${maintenance && html`<span class="tag warn">maintenance</span>`}<small class="clipped">${group.spec.description}</small></td>
           <td><${StateBadge} state=${state} /></td>
           <td><${ObjectLink} name=${owner} /></td>
-          <td class="wide"><${NameList} names=${standbyNodes} /></td>
+          <td class="wide">${state !== "STATE_OFFLINE" && html`<${NameList} names=${standbyNodes} />`}</td>
           <td class="wide">${groupAddresses(group)[0]}</td>
           <td class="wide muted">${change && html`<${ChangeSummary} change=${change} />`}</td>
         </tr>`;

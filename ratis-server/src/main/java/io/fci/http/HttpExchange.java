@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -148,6 +149,11 @@ final class HttpExchange {
         ReadPacer.abort(channel);
     }
 
+    /// Cancel the result to keep the connection.
+    Future<?> abortAfter(Duration delay) {
+        return channel.eventLoop().schedule(this::abort, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     private HttpResponse head(HttpReply reply) {
         var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status));
         SECURITY_HEADERS.forEach(head.headers()::set);
@@ -176,7 +182,7 @@ final class HttpExchange {
 
     /// One slice at a time, because Netty copies whatever it is given into native memory.
     private void writeSlices(byte[] content, int length) {
-        var deadline = channel.eventLoop().schedule(this::abort, writeTimeout.toNanos(), TimeUnit.NANOSECONDS);
+        var deadline = abortAfter(writeTimeout);
         for (int offset = 0; offset < length && isConnected(); offset += SLICE_BYTES) {
             var slice = Unpooled.wrappedBuffer(content, offset, Math.min(SLICE_BYTES, length - offset));
             var written = channel.writeAndFlush(new DefaultHttpContent(slice));

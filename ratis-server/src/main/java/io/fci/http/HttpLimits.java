@@ -15,9 +15,10 @@ record HttpLimits(int connections, Duration request, Duration write, int calls, 
     static final int MAX_BODY_BYTES = 64 << 10;
     /// Of all large responses that clients have not taken yet.
     static final int MAX_PENDING_BYTES = 24 << 20;
+    static final int MAX_OVERVIEWS = 8;
 
-    /// API calls and streams cannot occupy the threads that metrics and files need.
+    /// API calls, streams and overviews cannot occupy the threads that metrics and files need.
     int workers() {
-        return calls + streams + 16;
+        return calls + streams + MAX_OVERVIEWS + 16;
     }
 }

@@ -1,7 +1,5 @@
 package io.fci.http;
 
-import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import io.fci.api.access.AccessControl;
 import io.fci.api.access.SessionStore;
 import io.fci.api.call.Caller;
@@ -18,6 +16,17 @@ final class LoginEndpoints {
     private final NodeConfig config;
     private final SessionStore sessions;
     private final String cookieName;
+
+    /// Who asks, and which node answers.
+    ///
+    /// @param login the caller came with a cookie, not a certificate
+    record Session(Caller caller, NodeConfig config, boolean login) {
+        JsonText write(JsonText json) {
+            return json.open('{').field("user", caller.principal()).field("role", caller.role().name())
+                    .field("node", config.node().value()).field("cluster", config.clusterName()).name("login")
+                    .literal(login).close('}');
+        }
+    }
 
     LoginEndpoints(HttpService.Backend backend) {
         this.backend = backend;
@@ -57,13 +66,8 @@ final class LoginEndpoints {
         return withCookie("", 0);
     }
 
-    HttpReply describe(HttpExchange exchange, Caller caller) {
-        return JsonReplies.of(200, Struct.newBuilder().putFields("user", Values.of(caller.principal()))
-                .putFields("role", Values.of(caller.role().name()))
-                .putFields("node", Values.of(config.node().value()))
-                .putFields("cluster", Values.of(config.clusterName()))
-                .putFields("login", Values.of(backend.credentials().isPresent() && sessionOf(exchange).isPresent()))
-                .build());
+    Session describe(HttpExchange exchange, Caller caller) {
+        return new Session(caller, config, backend.credentials().isPresent() && sessionOf(exchange).isPresent());
     }
 
     private HttpReply withCookie(String secret, long seconds) {

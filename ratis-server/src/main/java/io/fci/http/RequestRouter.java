@@ -34,6 +34,7 @@ final class RequestRouter implements AutoCloseable {
     private final HealthEndpoints health;
     private final LoginEndpoints logins;
     private final ApiBridge bridge;
+    private final OverviewEndpoint overview;
     private final Map<String, HttpRoute> routes;
     private final StaticFiles loginFiles = new StaticFiles("/login");
     private final StaticFiles dashboard = new StaticFiles("/dashboard");
@@ -50,6 +51,7 @@ final class RequestRouter implements AutoCloseable {
         health = new HealthEndpoints(backend);
         logins = new LoginEndpoints(backend);
         bridge = new ApiBridge(backend.api().intercepted(), limits, deadlines);
+        overview = new OverviewEndpoint(backend, limits);
         this.routes = routes.stream().collect(Collectors.toMap(HttpRoute::path, route -> route));
         workers = pool("http-worker-", 0, limits.workers(), new SynchronousQueue<>());
         ownerChecks = pool("http-owner-", 1, 1, new ArrayBlockingQueue<>(limits.connections()));
@@ -121,21 +123,25 @@ final class RequestRouter implements AutoCloseable {
                 if (path.startsWith(ApiBridge.PREFIX)) {
                     bridge.call(exchange, credentials);
                 } else {
-                    exchange.send(read(exchange, path, credentials));
+                    read(exchange, path, credentials);
                 }
             });
         }
     }
 
-    private HttpReply read(HttpExchange exchange, String path, Attributes credentials) {
+    private void read(HttpExchange exchange, String path, Attributes credentials) {
         var route = routes.get(path);
         var caller = admit(credentials, path, route == null ? Role.VIEWER : route.role());
         if (route != null) {
-            return route.handler().apply(new HttpRoute.Request(queryOf(exchange), exchange::header));
+            exchange.send(route.handler().apply(new HttpRoute.Request(queryOf(exchange), exchange::header)));
+        } else if (path.equals(OverviewEndpoint.PATH)) {
+            overview.send(exchange, logins.describe(exchange, caller));
+        } else if (path.equals("/session")) {
+            exchange.send(
+                    HttpReply.of(200, HttpReply.JSON, logins.describe(exchange, caller).write(new JsonText()).take()));
+        } else {
+            exchange.send(dashboard.get(path.equals("/") ? "/index.html" : path, exchange.header("If-None-Match")));
         }
-        return path.equals("/session")
-                ? logins.describe(exchange, caller)
-                : dashboard.get(path.equals("/") ? "/index.html" : path, exchange.header("If-None-Match"));
     }
 
     private static Map<String, List<String>> queryOf(HttpExchange exchange) {

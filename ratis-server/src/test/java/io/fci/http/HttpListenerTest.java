@@ -121,6 +121,20 @@ class HttpListenerTest {
     }
 
     @Test
+    void theOverviewNeedsNoQuorumAndNamesItsRevision() throws Exception {
+        start();
+        node.create("orders", 50);
+        node.journal.heard(-1);
+        node.journal.failWith(Optional.of(new NotDecided.NotDone("no leader")));
+        for (int i = 0; i <= HttpLimits.MAX_OVERVIEWS; i++) {
+            assertThat(browser.get("/overview").body()).contains("\"addresses\":[\"10.77.0.50\"]",
+                    "\"failuresTolerated\":0", "\"revision\":\"" + node.journal.state().revision() + "\"")
+                    .doesNotContain("staleness").endsWith("]}");
+        }
+        assertThat(raw("HEAD /overview", "Host: localhost")).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");
+    }
+
+    @Test
     void theBridgeTranslatesResponsesAndErrors() throws Exception {
         start();
         node.create("orders", 50);

@@ -97,7 +97,7 @@ class HttpLoginTest {
         for (var path : List.of("/livez", "/owner/orders", "/login", "/login.js", "/login.css")) {
             assertThat(browser.get(path).statusCode()).as(path).isEqualTo(200);
         }
-        for (var path : List.of("/session", "/echo", "/index.html", "/missing")) {
+        for (var path : List.of("/session", "/overview", "/echo", "/index.html", "/missing")) {
             assertThat(browser.get(path).statusCode()).as(path).isEqualTo(401);
         }
         assertThat(browser.get("/").headers().firstValue("Location")).contains("/login");
@@ -111,7 +111,9 @@ class HttpLoginTest {
         assertThat(browser.get("/session").body()).contains("\"olga\"", "OPERATOR", "\"login\":false");
         assertThat(browser.post(GET, ORDERS).body()).contains("(redacted)").doesNotContain(SECRET);
         assertThat(browser.post("/api/fci.v1.OutputService/ReadOutput", "").statusCode()).isEqualTo(403);
+        assertThat(browser.get("/overview").body()).contains("\"olga\"", "groups/orders").doesNotContain(SECRET);
         listOlga(Access.Role.RESOLVER);
+        assertThat(browser.get("/overview").statusCode()).isEqualTo(403);
         assertThat(browser.get("/echo").statusCode()).isEqualTo(403);
         assertThat(node.browser(Optional.of(unlisted)).get("/echo").statusCode()).isEqualTo(403);
         assertThatThrownBy(() -> node.browser(Optional.of(stranger)).get("/echo")).isInstanceOf(IOException.class);

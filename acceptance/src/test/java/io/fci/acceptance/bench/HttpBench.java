@@ -4,7 +4,9 @@ import static io.fci.acceptance.Eventually.eventually;
 
 import io.fci.acceptance.monitoring.Browser;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -13,6 +15,8 @@ import java.util.stream.IntStream;
 final class HttpBench implements Runnable {
     private static final int CREATORS = 32;
     private static final int PORT = 7403;
+    /// The overview gives only the number of a longer list.
+    private static final int MAX_LISTED_GROUPS = 6;
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(15);
     private static final String WITHOUT = "no listener";
     private static final String WITH = "listener";
@@ -49,7 +53,7 @@ final class HttpBench implements Runnable {
             if (!requests.subjects().isEmpty()) {
                 System.out.println(requests.table(List.of()));
                 System.out.println("A scrape is timed by curl, on a new connection. The first view ends when headless"
-                        + " Chromium has painted all groups. A node's first scrape loads the library.");
+                        + " Chromium has painted the overview of all groups. A node's first scrape loads the library.");
             }
             if (cases.contains("idle")) {
                 measureIdle(testbed);
@@ -101,14 +105,28 @@ final class HttpBench implements Runnable {
 
     private void measureFirstViews(Testbed testbed, Results results) {
         try (var browser = Browser.start(List.of())) {
+            browser.recordFirstView();
             for (var node : testbed.nodes()) {
                 awaitListener(testbed, node);
                 for (int run = 0; run <= runs; run++) {
                     browser.open(url(testbed, node, "/"));
                     results.add(run == 0 ? "first view, empty cache, ms" : "first view, reloaded, ms",
                             groups + " groups", browser.firstViewMillis());
+                    requireAllGroups(browser.firstViewText());
                 }
             }
+        }
+    }
+
+    /// The page sets the mark itself, so its text at that moment must prove that it had the whole state.
+    private void requireAllGroups(String page) {
+        var expected = new ArrayList<>(List.of("Healthy", "Nodes up3 / 3",
+                String.format(Locale.ROOT, "Groups online%,d / %<,d", online)));
+        if (groups - online > MAX_LISTED_GROUPS) {
+            expected.add(String.format(Locale.ROOT, "All %,d groups", groups - online));
+        }
+        if (!expected.stream().allMatch(page::contains) || page.contains("No events") || page.contains("Loading")) {
+            throw new AssertionError("the first view should have " + expected + " and events, but has: " + page);
         }
     }
 

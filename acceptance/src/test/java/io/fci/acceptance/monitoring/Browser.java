@@ -70,7 +70,23 @@ public final class Browser implements AutoCloseable {
 
     /// From the start of the navigation until the dashboard has painted the cluster's complete state.
     public double firstViewMillis() {
-        return number("the first view", "return performance.getEntriesByName('first-view')[0]?.startTime ?? -1");
+        return number("the first view", """
+                const times = ['first-view', 'first-contentful-paint'].map(n => performance.getEntriesByName(n)[0]);
+                return times.every(Boolean) ? Math.max(...times.map(each => each.startTime)) : -1""");
+    }
+
+    /// Makes each page that is opened afterwards keep the text that it has at its first view.
+    public void recordFirstView() {
+        driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", """
+                const mark = performance.mark.bind(performance);
+                performance.mark = name => {
+                    window.firstViewText = document.body.textContent;
+                    return mark(name);
+                }"""));
+    }
+
+    public String firstViewText() {
+        return String.valueOf(script("return window.firstViewText"));
     }
 
     /// Changes the view without loading the page again.

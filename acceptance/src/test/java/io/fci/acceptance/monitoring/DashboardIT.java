@@ -214,8 +214,8 @@ class DashboardIT {
         browser.await("#change", "Last failover", "n1 → n2", "Detect the failure", "Start process");
         browser.await(".graph", "10.77.0.50/24", "orders.fci.test", "/bin/sleep");
         Measured.millis("from the end of the failover until the page shows it", shownAt - browser.number("the end", """
-                return import('/data/store.js').then(({cluster}) =>
-                    Date.parse(cluster.groups.find(g => g.name === 'groups/orders').status.lastChange.endTime))"""));
+                return import('/data/api.js').then(api => api.call('GroupService/GetGroup', {name: 'orders'}))
+                    .then(({group}) => Date.parse(group.status.lastChange.endTime))"""));
         assertThat(browser.consoleErrors()).isEmpty();
 
         restarted.join();

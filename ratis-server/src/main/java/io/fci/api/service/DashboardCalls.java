@@ -13,6 +13,7 @@ import io.fci.v1.CreateLoginLinkRequest;
 import io.fci.v1.CreateLoginLinkResponse;
 import io.fci.v1.DashboardServiceGrpc;
 import io.fci.v1.ErrorReason;
+import io.fci.v1.ResponseHeader;
 import io.grpc.stub.StreamObserver;
 
 /// DashboardService.
@@ -46,6 +47,11 @@ public final class DashboardCalls extends DashboardServiceGrpc.DashboardServiceI
 
     public void setListener(ListenerState state) {
         listener = state;
+    }
+
+    /// For a response that the HTTP listener writes itself.
+    public ResponseHeader header(long revision) {
+        return consensus.header(revision);
     }
 
     @Override
