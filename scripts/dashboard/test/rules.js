@@ -33,6 +33,7 @@ test("only a current state is healthy", () => {
 });
 
 test("any problem degrades the health, as in fci status", () => {
+  assert.equal(title({}, { requirementWarning: "its owner n1 fails a requirement" }), "Degraded");
   assert.equal(title({}, { state: "STATE_OFFLINE" }), "Healthy");
   assert.equal(title({}, { state: "STATE_STARTING" }), "Degraded");
   assert.equal(title({}, { standbyNodes: undefined }), "Degraded");

@@ -43,8 +43,8 @@ async function send(path, options) {
 
 /** @param {string} path @param {object} request @param {RequestInit} [options] */
 function post(path, request, options) {
-  const headers = { "Content-Type": "application/json", "X-FCI-CSRF": "1" };
-  return send(path, { method: "POST", headers, body: JSON.stringify(request), ...options });
+  const headers = { "Content-Type": "application/json", "X-FCI-CSRF": "1", ...options?.headers };
+  return send(path, { method: "POST", body: JSON.stringify(request), ...options, headers });
 }
 
 /** @param {string} method such as "GroupService/MoveGroup" @param {object} request @returns {Promise<any>} */
@@ -58,9 +58,10 @@ export async function call(method, request) {
  * @param {string} method
  * @param {object} request
  * @param {number} maxSilenceMs before each piece of data
+ * @param {Record<string, string>} headers
  * @returns {AsyncGenerator<any>}
  */
-export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS) {
+export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS, headers = {}) {
   const abort = new AbortController();
   // A page in the back/forward cache would keep one of the six connections that a browser allows to a host.
   addEventListener("pagehide", () => abort.abort(new Error("the page was left")), { signal: abort.signal });
@@ -70,7 +71,7 @@ export async function* stream(method, request, maxSilenceMs = CALL_TIMEOUT_MS) {
     return promise.finally(() => clearTimeout(timer));
   };
   try {
-    const response = await within(post(`/api/fci.v1.${method}`, request, { signal: abort.signal }), maxSilenceMs);
+    const response = await within(post(`/api/fci.v1.${method}`, request, { signal: abort.signal, headers }), maxSilenceMs);
     const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
     let partial = "";
     for (;;) {

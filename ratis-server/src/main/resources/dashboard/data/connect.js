@@ -5,6 +5,10 @@ import { ApiError, LOCAL_READ, call, errorText, readOverview, stream } from "./a
 import { current, mergeEvents, update } from "./store.js";
 
 const WATCH = { kinds: ["OBJECT_KIND_NODE", "OBJECT_KIND_GROUP", "OBJECT_KIND_EVENT"], bookmarkInterval: "1s", allowStale: true };
+/** A change to a node changes every group. In a large cluster, a new overview is much faster than that message. */
+const WATCH_HEADERS = { "X-FCI-Max-Message-Bytes": "131072" };
+/** How long the page stays live while it reads a new overview. */
+const MAX_REREAD_MS = 1000;
 const MAX_SILENCE_MS = 3500;
 const RETRY_MS = 1000;
 /** Browsers allow six connections to a host, so hidden tabs must give theirs back. */
@@ -81,7 +85,8 @@ async function refreshDetails(header) {
 
 /** Returns when the tab has been hidden for too long. */
 async function watch() {
-  const overview = await readOverview();
+  const slow = setTimeout(() => current().connection === "live" && update({ connection: "reloading" }), MAX_REREAD_MS);
+  const overview = await readOverview().finally(() => clearTimeout(slow));
   const { session, header: details } = overview;
   const revision = details.revision ?? "0";
   const nodes = new ObjectTable(overview.nodes);
@@ -108,7 +113,7 @@ async function watch() {
   // After a failure the page waits for the watch, or it would flicker while the node refuses only watches.
   if (current().connection !== "lost") publish();
   try {
-    for await (const each of stream("WatchService/Watch", { ...WATCH, startRevision: `${BigInt(revision) + 1n}` }, MAX_SILENCE_MS)) {
+    for await (const each of stream("WatchService/Watch", { ...WATCH, startRevision: `${BigInt(revision) + 1n}` }, MAX_SILENCE_MS, WATCH_HEADERS)) {
       const message = /** @type {Api.WatchResponse} */ (each);
       header = message.header;
       for (const { type, object } of message.changes ?? []) {
@@ -139,10 +144,8 @@ export async function stayConnected() {
         update({ connection: "logged-out", error: failure.message });
         return;
       }
-      // In a large cluster, one change to a node can exceed the size of a message.
-      if (current().connection === "live" && ["REVISION_COMPACTED", "SLOW_CONSUMER"].includes(failure?.reason ?? "")) {
-        update({ connection: "reloading" });
-      } else {
+      const skipped = failure?.code === "out_of_range" || ["REVISION_COMPACTED", "SLOW_CONSUMER"].includes(failure?.reason ?? "");
+      if (!skipped || current().connection !== "live") {
         update({ connection: "lost", error: errorText(error) });
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       }

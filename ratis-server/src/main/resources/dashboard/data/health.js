@@ -15,10 +15,10 @@ const MAX_OBSTACLES = 5;
 
 /** @type {Record<string, Tone>} */
 const STATE_TONES = {
-  STATE_ONLINE: "good", STATE_UP: "good", STATE_SUCCEEDED: "good",
+  STATE_ONLINE: "good", STATE_UP: "good", STATE_SUCCEEDED: "good", STATE_PASSING: "good",
   STATE_STARTING: "busy", STATE_STOPPING: "busy", STATE_RUNNING: "busy", STATE_PENDING: "busy",
   STATE_OFFLINE: "idle", STATE_WAITING: "idle", STATE_SUPERSEDED: "idle",
-  STATE_FAILED: "bad", STATE_BLOCKED: "bad", STATE_RECOVERING: "bad", STATE_DOWN: "bad", STATE_FENCING: "bad",
+  STATE_FAILED: "bad", STATE_BLOCKED: "bad", STATE_RECOVERING: "bad", STATE_DOWN: "bad", STATE_FENCING: "bad", STATE_FAILING: "bad",
 };
 
 /** Most urgent first. @type {Tone[]} */
@@ -86,7 +86,7 @@ export function groupProblems(group, expectStandby) {
     const exited = status.resources?.find((resource) => resource.ended);
     if (status.failure) add("warn", `is online, but ${status.failure.message}`);
     if (exited) add("warn", `is in maintenance, and ${shortName(exited.name)} has exited: ${exited.ended}`);
-    if (expectStandby && !status.standbyNodes?.length) {
+    if (expectStandby && !status.requirementWarning && !status.standbyNodes?.length) {
       const obstacles = (status.obstacles ?? []).filter(({ node }) => node !== status.owner);
       const why = obstacles.map(({ node, message }, i) => (i < MAX_OBSTACLES ? `${shortName(node)} ${message}` : "and more")).slice(0, MAX_OBSTACLES + 1);
       add("warn", `has no standby: ${why.join("; ") || "no other node can take it over"}`);
@@ -95,6 +95,7 @@ export function groupProblems(group, expectStandby) {
     const why = status.failure?.message ?? status.probeWait ?? status.lastChange?.message;
     add(stateTone(status.state), `is ${enumText(status.state)}${status.owner ? ` on ${shortName(status.owner)}` : ""}${why ? `: ${why}` : ""}`);
   }
+  if (status.requirementWarning) add("warn", `needs attention: ${status.requirementWarning}`);
   for (const { node, resource, message, blocksStart } of status.warnings ?? []) {
     add("warn", `has a problem with ${shortName(resource)}: ${shortName(node)} ${message}${blocksStart ? "; failover is blocked" : ""}`);
   }

@@ -57,7 +57,7 @@ const CHANGE_NAMES = { KIND_ONLINE: "started", KIND_OFFLINE: "stopped", KIND_MOV
 
 /** "failover 2 min ago, outage 600 ms" @param {{change: Api.Operation}} props */
 export function ChangeSummary({ change: { kind, createTime, outage } }) {
-  return html`${CHANGE_NAMES[kind] ?? enumText(kind)} <${Age} time=${createTime} />${outage && `, outage ${durationText(toMillis(outage))}`}`;
+  return html`${CHANGE_NAMES[kind] ?? enumText(kind)} <${Age} time=${createTime} />${outage && html`, <span class="nowrap">outage ${durationText(toMillis(outage))}</span>`}`;
 }
 
 /** @param {{title: string, aside?: unknown, id?: string, children: unknown}} props */

@@ -1,4 +1,4 @@
-import { count, shortName } from "../format.js";
+import { compareNames, count, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Icon, ObjectLink } from "./basics.js";
 
@@ -11,7 +11,7 @@ export function planOutcomes({ plan: { moves = [], blocked = [] } }) {
   for (const { name, headline } of blocked) {
     outcomes.set(name, { ...outcomes.get(name), group: name, runs: false, reason: headline });
   }
-  return [...outcomes.values()].sort((a, b) => Number(a.runs) - Number(b.runs));
+  return [...outcomes.values()].sort((a, b) => Number(a.runs) - Number(b.runs) || compareNames(a.group, b.group));
 }
 
 /** @param {Outcome[]} outcomes */

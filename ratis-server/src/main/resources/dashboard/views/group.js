@@ -9,6 +9,7 @@ import { Age, Card, Facts, Filter, NameList, Note, ObjectLink, Pending, StateBad
 import { EventList, eventObject } from "../parts/events.js";
 import { DependencyGraph } from "../parts/graph.js";
 import { OutputCard } from "../parts/output.js";
+import { RequirementsCard } from "../parts/requirements.js";
 import { ResourceTable } from "../parts/resources.js";
 import { Waterfall } from "../parts/waterfall.js";
 import { href } from "../router.js";
@@ -114,6 +115,7 @@ export function GroupView(props) {
       "Last change": status.lastChange && html`<${Age} time=${status.lastChange.createTime} />`,
     }} /></section>
     <div class="columns"><${WhyHere} ...${props} /><${LastChange} ...${props} group=${group} /></div>
+    <${RequirementsCard} group=${group} />
     <${Card} id="resources" title="Resources" aside=${html`<span class="muted">Arrows show the start order${hasAlternatives && "; dashed ones are alternatives"}</span>`}>
       ${whole ? html`<${DependencyGraph} group=${group} /><${ResourceTable} group=${group} />` : html`<${Pending} error=${error} />`}
     <//>

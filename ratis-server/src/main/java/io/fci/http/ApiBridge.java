@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
 final class ApiBridge {
     static final String PREFIX = "/api/";
     private static final String TIMEOUT_HEADER = "X-FCI-Timeout-Ms";
+    /// Lets a client that has a cheaper way to get the state spare the node the printing of a large message.
+    private static final String SIZE_HEADER = "X-FCI-Max-Message-Bytes";
     private static final long MAX_TIMEOUT_MILLIS = 30_000;
     /// The others define commands, issue credentials or return all secrets. A stolen cookie must not be worth that.
     private static final Set<String> SERVED_ADMIN_METHODS = Set.of("fci.v1.OutputService/ReadOutput");
@@ -80,23 +82,24 @@ final class ApiBridge {
             return;
         }
         try (var context = unary
-                ? Context.ROOT.withDeadlineAfter(timeoutMillis(exchange), TimeUnit.MILLISECONDS, deadlines)
+                ? Context.ROOT.withDeadlineAfter(limit(exchange, TIMEOUT_HEADER, MAX_TIMEOUT_MILLIS), TimeUnit.MILLISECONDS, deadlines)
                 : Context.ROOT.withCancellation()) {
             var request = parse(descriptor, exchange.bodyText());
-            new BridgedCall<>(descriptor, credentials, exchange, this::print).run(method.getServerCallHandler(),
-                    request,
-                    context);
+            new BridgedCall<>(descriptor, credentials, exchange, this::print,
+                    limit(exchange, SIZE_HEADER, Integer.MAX_VALUE))
+                    .run(method.getServerCallHandler(), request, context);
         } finally {
             room.release();
         }
     }
 
-    private static long timeoutMillis(HttpExchange exchange) {
-        var text = exchange.header(TIMEOUT_HEADER).orElse(Long.toString(MAX_TIMEOUT_MILLIS));
+    /// The header's value, which can only lower the maximum.
+    private static long limit(HttpExchange exchange, String header, long maximum) {
+        var text = exchange.header(header).orElse(Long.toString(maximum));
         if (!text.matches("[1-9][0-9]{0,9}")) {
-            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, TIMEOUT_HEADER + " must be a positive number");
+            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, header + " must be a positive number");
         }
-        return Math.min(Long.parseLong(text), MAX_TIMEOUT_MILLIS);
+        return Math.min(Long.parseLong(text), maximum);
     }
 
     private static <Q> Q parse(MethodDescriptor<Q, ?> method, String json) {

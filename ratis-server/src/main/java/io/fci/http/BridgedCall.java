@@ -29,6 +29,8 @@ final class BridgedCall<Q, A> extends ServerCall<Q, A> {
     private final Attributes credentials;
     private final HttpExchange exchange;
     private final Function<Message, byte[]> printer;
+    /// Of one message of a stream, as protobuf.
+    private final long maxMessageBytes;
     // Guarded by this.
     private final Queue<Message> queue = new ArrayDeque<>();
     private long queuedBytes;
@@ -37,11 +39,12 @@ final class BridgedCall<Q, A> extends ServerCall<Q, A> {
     private boolean cancelled;
 
     BridgedCall(MethodDescriptor<Q, A> method, Attributes credentials, HttpExchange exchange,
-            Function<Message, byte[]> printer) {
+            Function<Message, byte[]> printer, long maxMessageBytes) {
         this.method = method;
         this.credentials = credentials;
         this.exchange = exchange;
         this.printer = printer;
+        this.maxMessageBytes = maxMessageBytes;
     }
 
     /// Returns when the call has ended and the response is on its way.
@@ -98,6 +101,11 @@ final class BridgedCall<Q, A> extends ServerCall<Q, A> {
         listener.onReady();
         for (var next = take(); next.isPresent() && exchange.isConnected(); next = take()) {
             startStream();
+            if (next.get().getSerializedSize() > maxMessageBytes) {
+                exchange.finish(JsonReplies.errorLine(Status.OUT_OF_RANGE
+                        .withDescription("a message exceeds " + maxMessageBytes + " bytes").asRuntimeException()));
+                return false;
+            }
             exchange.stream(printer.apply(next.get()));
             if (becameReady()) {
                 listener.onReady();

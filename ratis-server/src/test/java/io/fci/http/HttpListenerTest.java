@@ -135,6 +135,15 @@ class HttpListenerTest {
     }
 
     @Test
+    void aStreamEndsAtAMessageThatExceedsTheClientsLimit() throws Exception {
+        start();
+        node.createLarge("orders", 50);
+        assertThat(browser.post(WATCH, "", "X-FCI-Max-Message-Bytes", "20000").body()).startsWith("{\"error\":")
+                .contains("out_of_range").hasLineCount(1);
+        assertThat(browser.post(WATCH, "", "X-FCI-Max-Message-Bytes", "0").statusCode()).isEqualTo(400);
+    }
+
+    @Test
     void theBridgeTranslatesResponsesAndErrors() throws Exception {
         start();
         node.create("orders", 50);
