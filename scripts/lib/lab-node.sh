@@ -100,6 +100,14 @@ start_node() {
   until_deadline 10 init_of "$node" > /dev/null || die "node $node did not start: $(tail -n 3 "$home/log")"
 }
 
+# set_session_nice NODE NICE. The daemon runs at nice -10, but a kernel with autogroups applies that only within the node's
+# session. The lab's client, which stands for another machine, would take half of the CPUs from a starting node.
+set_session_nice() {
+  local init
+  init=$(init_of "$1") || return 0
+  { echo "$2" > "/proc/$init/autogroup"; } 2> /dev/null || true
+}
+
 # A host crash: the link goes first, so that no last word of the dying processes reaches anybody.
 crash_node() {
   local node=$1 init
