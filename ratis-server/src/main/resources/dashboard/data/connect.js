@@ -9,6 +9,8 @@ const WATCH = { kinds: ["OBJECT_KIND_NODE", "OBJECT_KIND_GROUP", "OBJECT_KIND_EV
 const WATCH_HEADERS = { "X-FCI-Max-Message-Bytes": "131072" };
 /** How long the page stays live while it reads a new overview. */
 const MAX_REREAD_MS = 1000;
+/** Keeps a tab from reading overviews without a pause while a large cluster keeps changing. */
+const MIN_REREAD_INTERVAL_MS = 400;
 const MAX_SILENCE_MS = 3500;
 const RETRY_MS = 1000;
 /** Browsers allow six connections to a host, so hidden tabs must give theirs back. */
@@ -85,6 +87,8 @@ async function refreshDetails(header) {
 
 /** Returns when the tab has been hidden for too long. */
 async function watch() {
+  // The page asks for its first overview while it loads.
+  const askedAt = current().connection === "loading" ? performance.timeOrigin : Date.now();
   const slow = setTimeout(() => current().connection === "live" && update({ connection: "reloading" }), MAX_REREAD_MS);
   const overview = await readOverview().finally(() => clearTimeout(slow));
   const { session, header: details } = overview;
@@ -111,7 +115,8 @@ async function watch() {
     live = true;
   };
   // After a failure the page waits for the watch, or it would flicker while the node refuses only watches.
-  if (current().connection !== "lost") publish();
+  // It also waits if the overview is too old to show that the node is still there.
+  if (current().connection !== "lost" && Date.now() - askedAt < MAX_SILENCE_MS) publish();
   try {
     for await (const each of stream("WatchService/Watch", { ...WATCH, startRevision: `${BigInt(revision) + 1n}` }, MAX_SILENCE_MS, WATCH_HEADERS)) {
       const message = /** @type {Api.WatchResponse} */ (each);
@@ -133,6 +138,7 @@ async function watch() {
 
 export async function stayConnected() {
   for (;;) {
+    const startedAt = Date.now();
     try {
       await watch();
       update({ connection: "paused" });
@@ -148,6 +154,8 @@ export async function stayConnected() {
       if (!skipped || current().connection !== "live") {
         update({ connection: "lost", error: errorText(error) });
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      } else {
+        await new Promise((resolve) => setTimeout(resolve, startedAt + MIN_REREAD_INTERVAL_MS - Date.now()));
       }
     }
   }

@@ -57,7 +57,7 @@ class DashboardIT {
     @AfterEach
     void theConsoleHasNoErrors() {
         assertThat(browser.consoleErrors()).allSatisfy(error -> assertThat(error)
-                .containsPattern(":7403/(api/\\S+|session) - Failed to load resource"));
+                .containsPattern(":7403/(api/\\S+|session|overview) - Failed to load resource"));
     }
 
     @Test
