@@ -82,7 +82,8 @@ final class ApiBridge {
             return;
         }
         try (var context = unary
-                ? Context.ROOT.withDeadlineAfter(limit(exchange, TIMEOUT_HEADER, MAX_TIMEOUT_MILLIS), TimeUnit.MILLISECONDS, deadlines)
+                ? Context.ROOT.withDeadlineAfter(limit(exchange, TIMEOUT_HEADER, MAX_TIMEOUT_MILLIS),
+                        TimeUnit.MILLISECONDS, deadlines)
                 : Context.ROOT.withCancellation()) {
             var request = parse(descriptor, exchange.bodyText());
             new BridgedCall<>(descriptor, credentials, exchange, this::print,
