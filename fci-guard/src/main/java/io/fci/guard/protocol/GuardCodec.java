@@ -126,6 +126,8 @@ public final class GuardCodec {
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
             case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit());
+            case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
+            case ProbeRequest.Ping r -> out.tag(9).text(r.literal()).i32(r.limitMillis());
         }
     }
 
@@ -149,6 +151,8 @@ public final class GuardCodec {
             }
             case 6 -> new ProbeRequest.IdentifyStorage(storage(in));
             case 7 -> new ProbeRequest.IdentifyUnit(in.text());
+            case 8 -> new ProbeRequest.FindLinkFault(in.text());
+            case 9 -> new ProbeRequest.Ping(in.text(), in.i32());
             default -> throw new WireException("unknown kind of probe");
         };
     }

@@ -1,6 +1,6 @@
 package io.fci.guard.protocol;
 
-/// A read-only question about a resource. It needs neither a lease nor ownership. Except for [Run], the answer is
+/// A read-only question about this node. It needs neither a lease nor ownership. Except for [Run], the answer is
 /// [HandsAnswer.Said], which is `well` if the guard found nothing. Identities are its text, one on each line.
 public sealed interface ProbeRequest {
     /// Is the address configured on this node by something other than FCI?
@@ -20,6 +20,12 @@ public sealed interface ProbeRequest {
 
     /// Which unit is this an alias of?
     record IdentifyUnit(String unit) implements ProbeRequest {}
+
+    /// Is the interface missing, down or without a carrier?
+    record FindLinkFault(String name) implements ProbeRequest {}
+
+    /// Does the address fail to answer an ICMP echo request in time?
+    record Ping(String literal, int limitMillis) implements ProbeRequest {}
 
     /// Runs a probe program, such as an OCF monitor. The answer is [HandsAnswer.Examined].
     record Run(HandsRequest.Examine command) implements ProbeRequest {}

@@ -117,6 +117,23 @@ final class SystemdBus implements AutoCloseable {
         }
     }
 
+    /// The unit's `ActiveState`, or its `LoadState` if it is inactive because it cannot be loaded.
+    String state(String unit) throws IOException {
+        try {
+            var properties = connection.getRemoteObject(SYSTEMD, manager.loadUnit(unit).getPath(), Properties.class,
+                    false);
+            String state = properties.Get(UNIT, STATE);
+            if (!IDLE.contains(state)) {
+                return state;
+            }
+            String load = properties.Get(UNIT, "LoadState");
+            return load.equals("loaded") ? state : load;
+        } catch (DBusException | DBusExecutionException e) {
+            close();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     @Override
     public void close() {
         connection.disconnect();

@@ -34,7 +34,7 @@ public final class UnitStates implements AutoCloseable {
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile Optional<SystemdBus> bus = Optional.empty();
     /// A question that was not answered in time. Until it is, nobody waits for another.
-    private volatile Future<Boolean> overdue = CompletableFuture.completedFuture(false);
+    private volatile Future<?> overdue = CompletableFuture.completedFuture(false);
 
     /// @param socket of the bus
     /// @param patience how long an answer is waited for
@@ -78,6 +78,24 @@ public final class UnitStates implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return Optional.empty();
+    }
+
+    /// The unit's state in systemd's terms, such as `active`, `failed` or `not-found`.
+    public String state(String unit, Duration timeout) throws IOException, InterruptedException {
+        if (!overdue.isDone()) {
+            throw new IOException("an earlier query is still unanswered");
+        }
+        var answer = asking.submit(() -> connected().state(unit));
+        try {
+            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause() instanceof NoSuchFileException
+                    ? "there is no D-Bus socket at " + socket
+                    : e.getCause().getMessage(), e);
+        } catch (TimeoutException e) {
+            overdue = answer;
+            throw new IOException("no answer within " + timeout.toMillis() + " ms", e);
+        }
     }
 
     private SystemdBus connected() throws IOException {

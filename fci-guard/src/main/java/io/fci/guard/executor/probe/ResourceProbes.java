@@ -9,6 +9,8 @@ import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.host.UnitFiles;
+import io.fci.guard.linux.IcmpEcho;
+import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.mount.MountProbe;
 import io.fci.guard.protocol.HandsAnswer;
@@ -71,6 +73,8 @@ public final class ResourceProbes {
                             program.argv().getFirst(), () -> processes.find(program)));
             case ProbeRequest.FindUncontained(var group, var resource) ->
                 reply.accept(said(machine.processes().uncontained(group, resource)));
+            case ProbeRequest.FindLinkFault(var name) -> reply.accept(said(linkFault(name)));
+            case ProbeRequest.Ping(var literal, var limitMillis) -> reply.accept(said(ping(literal, limitMillis)));
             case ProbeRequest.Run(var command) -> run(command, reply);
         }
     }
@@ -102,6 +106,23 @@ public final class ResourceProbes {
         return Optional.empty();
     }
 
+    private static Optional<String> linkFault(String name) throws IOException {
+        try (var netlink = RouteNetlink.open()) {
+            return netlink.links().stream().filter(link -> link.isCalled(name)).findFirst().map(Link::cutOff)
+                    .orElseGet(() -> Optional.of("interface " + name + " does not exist"));
+        }
+    }
+
+    private static Optional<String> ping(String literal, int limitMillis) {
+        try {
+            return IcmpEcho.answers(InetAddress.ofLiteral(literal), limitMillis)
+                    ? Optional.empty()
+                    : Optional.of(literal + " did not answer a ping within " + limitMillis + " ms");
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of("cannot ping " + literal + ": " + e.getMessage());
+        }
+    }
+
     /// Each run has its own cgroup, so that the delayed removal of one cannot hit the next.
     private synchronized GroupEpoch nextPlace(String group) {
         return new GroupEpoch(group, PROBE_EPOCH - runs++);
@@ -111,7 +132,7 @@ public final class ResourceProbes {
         var places = machine.undoing();
         var of = nextPlace(command.claim().group());
         var resource = command.program().resource();
-        programs.run(of, command, new Examinations.Place() {
+        var place = new Examinations.Place() {
             @Override
             public List<String> joining(List<String> argv) throws IOException {
                 places.open(of);
@@ -122,10 +143,16 @@ public final class ResourceProbes {
             public void end() throws IOException {
                 places.kill(of, resource);
             }
-        }, leaseFiles.path(of), () -> {}, answer -> {
+        };
+        try {
+            programs.run(of, command, place, leaseFiles.path(of), () -> {}, answer -> {
+                removeWhenEmpty(of, resource);
+                reply.accept(answer);
+            });
+        } catch (IOException e) {
             removeWhenEmpty(of, resource);
-            reply.accept(answer);
-        });
+            throw e;
+        }
     }
 
     private void removeWhenEmpty(GroupEpoch of, String resource) {
