@@ -62,7 +62,7 @@ declare namespace Api {
     ended?: string;
     health?: { ok?: boolean; message?: string };
   }
-  interface RequirementResult { node: string; state: string; message?: string; since?: string; heldDown?: boolean }
+  interface RequirementResult { node?: string; state: string; message?: string; since?: string }
   interface Group {
     name: string;
     /** Only in a summary from /overview, which lacks the resources and most of the last change: its revision. */
@@ -70,7 +70,7 @@ declare namespace Api {
     /** Only in a summary. */
     addresses?: string[];
     labels?: Record<string, string>;
-    spec: { desiredState?: string; description?: string; resources?: Resource[]; placement?: { requires?: { strict?: boolean; group?: object }[] } };
+    spec: { desiredState?: string; description?: string; resources?: Resource[] };
     status: {
       state: string;
       owner?: string;
@@ -84,7 +84,7 @@ declare namespace Api {
       maintenance?: Hold;
       warnings?: { node: string; resource: string; message: string; blocksStart?: boolean }[];
       probeWait?: string;
-      requirements?: { description: string; state: string; nodes?: RequirementResult[] }[];
+      requirements?: { description: string; strict?: boolean; results?: RequirementResult[] }[];
       requirementWarning?: string;
     };
   }

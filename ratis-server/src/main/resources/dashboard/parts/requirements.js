@@ -3,21 +3,21 @@ import { html } from "../html.js";
 import { Age, Card, Icon, ObjectLink, stateLook } from "./basics.js";
 
 /** @param {{result: Api.RequirementResult}} props */
-function NodeResult({ result: { node, state, message, since, heldDown } }) {
+function NodeResult({ result: { node = "", state, message, since } }) {
   const { tone, text } = stateLook(state);
   return html`<div class="result" data-result=${shortName(node)}>
-    <${Icon} tone=${heldDown && tone === "good" ? "warn" : tone} /><${ObjectLink} name=${node} />
+    <${Icon} tone=${tone} /><${ObjectLink} name=${node} />
     <span>
-      ${capitalize(text)}${message && `: ${message}`}${heldDown && ", but no standby yet after repeated failures"}
+      ${capitalize(text)}${message && `: ${message}`}
       ${since && html`<span class="muted"> · changed <${Age} time=${since} /></span>`}
     </span>
   </div>`;
 }
 
-/** A start order has no results per node. @param {{state: string}} props */
-function StartOrder({ state }) {
+/** A start order has no results per node. @param {{result: Api.RequirementResult}} props */
+function StartOrder({ result: { state, message } }) {
   const { tone, text } = stateLook(state);
-  return html`<div class="result"><${Icon} tone=${tone} /><span>${capitalize(text)}<span class="muted"> · must be online before this group starts</span></span></div>`;
+  return html`<div class="result"><${Icon} tone=${tone} /><span>${capitalize(text)}${message && `: ${message}`}<span class="muted"> · must be online before this group starts</span></span></div>`;
 }
 
 /** What a node must meet to own the group, and which nodes do. @param {{group: Api.Group}} props */
@@ -27,11 +27,9 @@ export function RequirementsCard({ group }) {
     <table class="requirements">
       <thead><tr><th>Requirement</th><th>Results</th></tr></thead>
       <tbody>
-        ${requirements.map(({ description, state, nodes }, i) => html`<tr>
-          <td><strong>${description}</strong>${group.spec.placement?.requires?.[i]?.strict && html` <span class="tag">strict</span>`}</td>
-          <td>${group.spec.placement?.requires?.[i]?.group
-            ? html`<${StartOrder} state=${state} />`
-            : nodes?.map((result) => html`<${NodeResult} key=${result.node} result=${result} />`)}</td>
+        ${requirements.map(({ description, strict, results }) => html`<tr>
+          <td><strong>${description}</strong>${strict && html` <span class="tag">strict</span>`}</td>
+          <td>${results?.map((result) => html`<${result.node ? NodeResult : StartOrder} key=${result.node} result=${result} />`)}</td>
         </tr>`)}
       </tbody>
     </table>

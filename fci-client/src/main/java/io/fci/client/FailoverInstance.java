@@ -9,6 +9,7 @@ import io.fci.v1.IpAddress;
 import io.fci.v1.Ipv6TunnelAddress;
 import io.fci.v1.NetworkName;
 import io.fci.v1.Process;
+import io.fci.v1.Requirement;
 import io.fci.v1.Resource;
 import io.fci.v1.SafetyPolicy;
 import java.util.ArrayList;
@@ -51,10 +52,15 @@ public final class FailoverInstance {
     /// "10.77.0.50/24" or "2001:db8::50/64": the address and the length of the network it lies in. Called `ip` or `ip6`, a
     /// second one of its kind `ip-2`.
     public FailoverInstance address(String addressAndLength) {
-        var kind = addressAndLength.indexOf(':') >= 0 ? "ip6" : "ip";
+        return address(IpAddress.newBuilder().setAddress(addressAndLength).build());
+    }
+
+    /// Like [#address(String)], for an address with routes or other settings.
+    public FailoverInstance address(IpAddress address) {
+        var kind = address.getAddress().indexOf(':') >= 0 ? "ip6" : "ip";
         addresses.add(Resource.newBuilder()
                 .setId(numbered(kind, addresses))
-                .setIpAddress(IpAddress.newBuilder().setAddress(addressAndLength))
+                .setIpAddress(address)
                 .build());
         return this;
     }
@@ -113,6 +119,18 @@ public final class FailoverInstance {
     public FailoverInstance preferredNodes(List<String> nodes) {
         group.getSpecBuilder().getPlacementBuilder().clearPreferredNodes().addAllPreferredNodes(nodes);
         return this;
+    }
+
+    /// Adds a condition that a node must meet to run the group. Every possible owner checks it all the time.
+    public FailoverInstance requires(Requirement requirement) {
+        group.getSpecBuilder().getPlacementBuilder().addRequires(requirement);
+        return this;
+    }
+
+    /// Starts the group only while another group is online, on any node.
+    public FailoverInstance requiresGroup(String name) {
+        return requires(Requirement.newBuilder()
+                .setGroup(Requirement.OnlineGroup.newBuilder().setName(name).setAnywhere(true)).build());
     }
 
     public FailoverInstance description(String text) {

@@ -155,7 +155,7 @@ final class OverviewWriter {
         if (status.hasMaintenance()) {
             writeMaintenance(status.getMaintenance());
         }
-        json.field("probeWait", status.getProbeWait());
+        json.field("probeWait", status.getProbeWait()).field("requirementWarning", status.getRequirementWarning());
         json.objects("obstacles",
                 status.getObstaclesList().subList(0, Math.min(MAX_OBSTACLES, status.getObstaclesCount())),
                 obstacle -> json.field("node", obstacle.getNode()).field("message", obstacle.getMessage()));

@@ -43,7 +43,8 @@ class OverviewWriterTest {
             "status.owner", "status.standbyNodes", "status.instance.networkName", "status.lastChange.kind",
             "status.lastChange.createTime", "status.lastChange.outage", "status.failure.message", "status.probeWait",
             "status.maintenance.by", "status.maintenance.until", "status.warnings.node", "status.warnings.resource",
-            "status.warnings.message", "status.warnings.blocksStart", "status.resources.ended");
+            "status.warnings.message", "status.warnings.blocksStart", "status.resources.ended",
+            "status.requirementWarning");
     private static final List<String> EVENT_FIELDS = List.of("name", "time", "severity", "reason", "subject",
             "message", "cause");
 

@@ -6,6 +6,7 @@ import io.fci.cli.option.OperationOptions;
 import io.fci.cli.option.PlacementOptions;
 import io.fci.cli.option.ProcessOptions;
 import io.fci.cli.option.ReachOptions;
+import io.fci.cli.option.RequirementOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Parameters;
                 "    --user nobody --check http:8080/ --process \\",
                 "    '/usr/bin/python3 -m http.server 8080 --directory /usr/share/doc'",
                 "  fci create web --ip 10.77.0.51/24 --unit nginx",
+                "  fci create proxy --ip 10.77.0.52/24 --requires unit:haproxy",
                 "  fci create -f orders.yaml"})
 public final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -52,6 +54,9 @@ public final class CreateCommand implements Callable<Integer> {
 
     @ArgGroup(validate = false, order = 4, heading = "%nPlacement:%n")
     private PlacementOptions placement = new PlacementOptions();
+
+    @ArgGroup(validate = false, order = 5, heading = "%nRequirements:%n")
+    private RequirementOptions requirements = new RequirementOptions();
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -92,7 +97,7 @@ public final class CreateCommand implements Callable<Integer> {
 
     private Group group() {
         if (file != null) {
-            if (name != null || reach.isGiven() || processes.isGiven()) {
+            if (name != null || reach.isGiven() || processes.isGiven() || requirements.isGiven()) {
                 throw new ParameterException(spec.commandLine(),
                         "define the group with a file or with options, not both");
             }
@@ -107,6 +112,7 @@ public final class CreateCommand implements Callable<Integer> {
         }
         var instance = FailoverInstance.named(name).description(description);
         placement.addTo(instance);
+        requirements.addTo(instance);
         reach.addTo(instance);
         processes.resources(limits).forEach(instance::resource);
         if (offline) {

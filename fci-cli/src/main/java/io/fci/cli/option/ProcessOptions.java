@@ -133,7 +133,7 @@ public final class ProcessOptions {
         return resource.build();
     }
 
-    private static com.google.protobuf.Duration protobuf(Duration time) {
+    static com.google.protobuf.Duration protobuf(Duration time) {
         return com.google.protobuf.Duration.newBuilder().setSeconds(time.toSeconds()).setNanos(time.toNanosPart())
                 .build();
     }

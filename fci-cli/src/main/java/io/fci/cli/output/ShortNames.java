@@ -16,6 +16,8 @@ public final class ShortNames {
             Map.entry("fci.v1.Placement", Set.of("possible_nodes", "preferred_nodes")),
             Map.entry("fci.v1.GroupStatus", Set.of("owner", "operation", "standby_nodes")),
             Map.entry("fci.v1.GroupStatus.Obstacle", Set.of("node")),
+            Map.entry("fci.v1.Requirement.OnlineGroup", Set.of("name")),
+            Map.entry("fci.v1.RequirementStatus.Result", Set.of("node")),
             Map.entry("fci.v1.Instance", Set.of("group", "owner")),
             Map.entry("fci.v1.ResourceStatus", Set.of("name")),
             Map.entry("fci.v1.Node", Set.of("name")),

@@ -41,6 +41,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             for (var group : groups) {
                 lines.add("");
                 lines.addAll(Tables.resources("  ", group));
+                lines.addAll(requirements(group.getStatus()));
                 group.getStatus().getObstaclesList().forEach(each -> lines.add("  " + ShortNames.of(each.getNode())
                         + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()));
                 group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
@@ -50,6 +51,24 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                         + Takeovers.words(group.getSpec().getSafety().getTakeover()));
             }
         }
+        return lines;
+    }
+
+    private static List<String> requirements(GroupStatus status) {
+        if (status.getRequirementsCount() == 0) {
+            return List.of();
+        }
+        var table = new Table("  ", "REQUIRES", "NODE", "RESULT", "SINCE", "NOTE");
+        for (var requirement : status.getRequirementsList()) {
+            for (var result : requirement.getResultsList()) {
+                table.row(requirement.getDescription() + (requirement.getStrict() ? " (strict)" : ""),
+                        ShortNames.of(result.getNode()), Words.of(result.getState()),
+                        result.hasSince() ? Tables.since(result.getSince()) : "", result.getMessage());
+            }
+        }
+        var lines = new ArrayList<>(table.lines());
+        lines.addFirst("");
+        lines.add("");
         return lines;
     }
 
@@ -165,6 +184,9 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         }
         for (var group : groups) {
             attention(group).ifPresent(lines::add);
+            if (!group.getStatus().getRequirementWarning().isEmpty()) {
+                lines.add(ShortNames.of(group.getName()) + ": " + group.getStatus().getRequirementWarning());
+            }
             for (var warning : group.getStatus().getWarningsList()) {
                 // A blocked group has named the cause in its own line.
                 if (!group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait()

@@ -6,6 +6,7 @@ import io.fci.v1.GroupStatus;
 import io.fci.v1.Hold;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.Operation;
+import io.fci.v1.RequirementStatus;
 import io.fci.v1.Stop;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,6 +71,10 @@ public final class Words {
             case STATE_FAILED -> "drain failed";
             case STATE_NOT_STARTED, STATE_UNSPECIFIED, UNRECOGNIZED -> "paused";
         };
+    }
+
+    static String of(RequirementStatus.State state) {
+        return word(state, "STATE_");
     }
 
     public static String of(Operation.State state) {

@@ -1,0 +1,37 @@
+package io.fci.cli.option;
+
+import io.fci.v1.Requirement;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Parses a requirement: a health check, or unit:haproxy, link:eth1, gateway:192.0.2.1, group:db.
+final class RequirementConverter implements ITypeConverter<Requirement> {
+    static final String FORMS = "tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE], exec:COMMAND,"
+            + " unit:UNIT, link:INTERFACE, gateway:ADDRESS or group:GROUP";
+
+    @Override
+    public Requirement convert(String text) {
+        var parts = text.split(":", 2);
+        if (parts.length < 2 || parts[1].isBlank()) {
+            throw malformed(text);
+        }
+        var checks = new CheckConverter();
+        var result = Requirement.newBuilder();
+        return (switch (parts[0]) {
+            case "tcp" -> result.setTcp(checks.convert(text).getTcp());
+            case "http", "https" -> result.setHttp(checks.convert(text).getHttp());
+            case "grpc" -> result.setGrpc(checks.convert(text).getGrpc());
+            case "exec" -> result.setExec(
+                    Requirement.Exec.newBuilder().addAllCommand(checks.convert(text).getExec().getCommandList()));
+            case "unit" -> result.setUnitActive(parts[1]);
+            case "link" -> result.setLink(parts[1]);
+            case "gateway" -> result.setGateway(parts[1]);
+            case "group" -> result.setGroup(Requirement.OnlineGroup.newBuilder().setName(parts[1]).setAnywhere(true));
+            default -> throw malformed(text);
+        }).build();
+    }
+
+    private static TypeConversionException malformed(String text) {
+        return new TypeConversionException("'" + text + "' is not a requirement; write " + FORMS);
+    }
+}
