@@ -8,6 +8,7 @@ import io.fci.v1.GroupStatus;
 import io.fci.v1.Membership;
 import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
+import io.fci.v1.RequirementStatus;
 import io.fci.v1.ResponseHeader;
 import java.util.List;
 import java.util.stream.Stream;
@@ -70,5 +71,18 @@ class StatusScreenTest {
         assertThat(lines(group.build(), false)).noneMatch(line -> line.contains("nginx"));
         assertThat(lines(group.build(), true))
                 .contains("  n3 could not start orders now: it has no program /usr/sbin/nginx");
+    }
+
+    @Test
+    void aFailedRequirementDegradesTheClusterAndIsListedWithItsGroup() {
+        var group = FakeCluster.group().toBuilder();
+        group.getStatusBuilder().setRequirementWarning("no node passes tcp:80").addRequirementsBuilder()
+                .setDescription("tcp:80").addResultsBuilder().setNode("nodes/n1")
+                .setState(RequirementStatus.State.STATE_FAILING).setMessage("Connection refused");
+
+        assertThat(lines(group.build(), false)).contains("  ! orders: no node passes tcp:80")
+                .anyMatch(line -> line.startsWith("DEGRADED"));
+        assertThat(lines(group.build(), true)).contains("  tcp:80    n1    failing  -      Connection refused");
+        assertThat(Json.text(group.build())).doesNotContain("nodes/n1");
     }
 }

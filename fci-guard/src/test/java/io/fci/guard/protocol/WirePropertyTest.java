@@ -152,6 +152,8 @@ class WirePropertyTest {
         var examine = spawn.map(program -> (HandsRequest) new HandsRequest.Examine((HandsRequest.Spawn) program, 7));
         return Arbitraries.oneOf(adopt, spawn, examine, add, probe, tunnel, claims().map(HandsRequest.Open::new),
                 claims().map(HandsRequest.Left::new),
+                names().map(ProbeRequest.FindLinkFault::new).map(HandsRequest.Inspect::new),
+                Combinators.combine(texts(), ports()).as(ProbeRequest.Ping::new).map(HandsRequest.Inspect::new),
                 Combinators.combine(names(), texts()).as(HandsRequest.Need::new),
                 Combinators.combine(counts(), ports()).as(HandsRequest.TakeOver::new),
                 claims().map(HandsRequest.Close::new),

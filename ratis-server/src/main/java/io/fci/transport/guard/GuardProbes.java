@@ -49,6 +49,18 @@ public final class GuardProbes {
         return find(() -> new ProbeRequest.FindUncontained(group, resource));
     }
 
+    /// @return why the interface carries no traffic; empty if it is up and has a carrier
+    public Optional<String> findLinkFault(String name) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindLinkFault(name));
+    }
+
+    /// Occupies a thread of the guard until it returns.
+    ///
+    /// @return why there was no reply; empty if there was one
+    public Optional<String> ping(String literal, Duration limit) throws HandsRefused {
+        return find(() -> new ProbeRequest.Ping(literal, Math.toIntExact(limit.toMillis())), limit);
+    }
+
     /// Runs a probe program, which the guard kills after `limit`. The claim only names the group.
     public Examined run(GroupClaim claim, String resource, MainProcess program, Duration limit) throws HandsRefused {
         var exit = (HandsAnswer.Examined) link.inspect(() -> new ProbeRequest.Run(new HandsRequest.Examine(
@@ -57,7 +69,11 @@ public final class GuardProbes {
     }
 
     private Optional<String> find(Supplier<ProbeRequest> request) throws HandsRefused {
-        var answer = (HandsAnswer.Said) link.inspect(request, Duration.ZERO);
+        return find(request, Duration.ZERO);
+    }
+
+    private Optional<String> find(Supplier<ProbeRequest> request, Duration limit) throws HandsRefused {
+        var answer = (HandsAnswer.Said) link.inspect(request, limit);
         return answer.well() ? Optional.empty() : Optional.of(answer.words());
     }
 }

@@ -14,11 +14,13 @@ import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.mount.MountProbe;
 import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.ProbeRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,8 @@ public final class ResourceProbes {
     /// Gives probe programs a cgroup that no stop action of a real epoch uses.
     private static final long PROBE_EPOCH = Long.MAX_VALUE;
     private static final int MAX_CONCURRENT = 32;
+    /// Processes that hang on dead storage cannot be killed, and a repeated probe must not pile them up.
+    private static final int MAX_UNFINISHED_RUNS = 32;
     private static final int REMOVE_DELAY_MILLIS = 200;
     private static final int LOOPBACK_INDEX = 1;
     private static final String FOUND = "found";
@@ -39,6 +43,8 @@ public final class ResourceProbes {
     private final LeaseFiles leaseFiles;
     private final Lookout lookout;
     private final ProcessSearch processes;
+    /// The number of runs that may still have processes, by group and resource.
+    private final Map<List<String>, Integer> unfinished = new HashMap<>();
     private long runs;
 
     private interface Search {
@@ -124,14 +130,24 @@ public final class ResourceProbes {
     }
 
     /// Each run has its own cgroup, so that the delayed removal of one cannot hit the next.
-    private synchronized GroupEpoch nextPlace(String group) {
+    private synchronized GroupEpoch nextPlace(String group, String resource) throws RefusedException {
+        var key = List.of(group, resource);
+        if (unfinished.getOrDefault(key, 0) >= MAX_UNFINISHED_RUNS) {
+            throw new RefusedException(HandsReason.SYSTEM,
+                    "the processes of " + MAX_UNFINISHED_RUNS + " earlier runs have not exited");
+        }
+        unfinished.merge(key, 1, Integer::sum);
         return new GroupEpoch(group, PROBE_EPOCH - runs++);
+    }
+
+    private synchronized void finished(GroupEpoch of, String resource) {
+        unfinished.computeIfPresent(List.of(of.group(), resource), (_, count) -> count == 1 ? null : count - 1);
     }
 
     private void run(HandsRequest.Examine command, Consumer<HandsAnswer> reply) throws IOException, RefusedException {
         var places = machine.undoing();
-        var of = nextPlace(command.claim().group());
         var resource = command.program().resource();
+        var of = nextPlace(command.claim().group(), resource);
         var place = new Examinations.Place() {
             @Override
             public List<String> joining(List<String> argv) throws IOException {
@@ -149,7 +165,7 @@ public final class ResourceProbes {
                 removeWhenEmpty(of, resource);
                 reply.accept(answer);
             });
-        } catch (IOException e) {
+        } catch (IOException | RefusedException | RuntimeException e) {
             removeWhenEmpty(of, resource);
             throw e;
         }
@@ -158,9 +174,17 @@ public final class ResourceProbes {
     private void removeWhenEmpty(GroupEpoch of, String resource) {
         var places = machine.undoing();
         chores.after(REMOVE_DELAY_MILLIS, "removing the cgroup of a probe", () -> {
-            if (places.running(of, resource)) {
+            boolean running;
+            try {
+                running = places.running(of, resource);
+            } catch (IOException e) {
+                finished(of, resource);
+                throw e;
+            }
+            if (running) {
                 removeWhenEmpty(of, resource);
             } else {
+                finished(of, resource);
                 places.remove(of, resource);
                 places.remove(of);
             }
