@@ -25,5 +25,10 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><scope>provided</scope></dependency>
     <!-- Only FciExtension needs JUnit, and users bring their own release. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <!-- For the tests of "fci apply" against the real rules. In fci-cli they would make that module wait for the daemon's build. -->
+    <dependency>
+      <groupId>io.fci</groupId><artifactId>fci-cli</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 </project>

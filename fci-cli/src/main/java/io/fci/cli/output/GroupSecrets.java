@@ -37,7 +37,7 @@ public final class GroupSecrets {
         }
     }
 
-    static Group hidden(Group group) {
+    public static Group hidden(Group group) {
         return changed(group, setting -> setting.isSecret() ? setting.reference() : setting.value());
     }
 
