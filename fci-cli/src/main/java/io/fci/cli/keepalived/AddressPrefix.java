@@ -1,0 +1,58 @@
+package io.fci.cli.keepalived;
+
+import io.fci.cli.option.Cidr;
+import java.math.BigInteger;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// An address with a prefix length, which defaults to that of a single host.
+record AddressPrefix(String literal, InetAddress ip, int length) {
+    /// Stricter than the JDK, which also takes "10.1" and leading zeros.
+    private static final Pattern FORM = Pattern.compile("((?:(?:0|[1-9]\\d*)\\.){3}(?:0|[1-9]\\d*)|\\p{XDigit}*:[\\p{XDigit}:.]+)(?:/(\\d{1,3}))?");
+
+    static AddressPrefix of(ConfigDirective entry, int index) {
+        var form = FORM.matcher(entry.word(index));
+        var expected = entry.label() + ": expected an IP address, such as 192.0.2.10 or 192.0.2.10/24";
+        if (!form.matches()) {
+            throw entry.line().malformed(expected);
+        }
+        InetAddress ip;
+        try {
+            ip = InetAddress.ofLiteral(form.group(1));
+        } catch (IllegalArgumentException e) {
+            throw entry.line().malformed(expected);
+        }
+        int bits = ip.getAddress().length * 8;
+        int length = form.group(2) == null ? bits : Integer.parseInt(form.group(2));
+        if (length > bits) {
+            throw entry.line().malformed("the prefix length is greater than " + bits);
+        }
+        return new AddressPrefix(bits == 32 ? ip.getHostAddress() : form.group(1).toLowerCase(Locale.ROOT), ip, length);
+    }
+
+    boolean v4() {
+        return ip instanceof Inet4Address;
+    }
+
+    Cidr network() {
+        return Cidr.of(toString());
+    }
+
+    /// Whether the cluster accepts it as a virtual IP.
+    boolean movable() {
+        var bytes = ip.getAddress();
+        int hostBits = bytes.length * 8 - length;
+        var value = new BigInteger(1, bytes);
+        int ones = value.mod(BigInteger.ONE.shiftLeft(hostBits)).bitCount();
+        boolean edge = hostBits > 1 && (ones == 0 || v4() && ones == hostBits);
+        boolean reserved = v4() ? bytes[0] == 0 || (bytes[0] & 0xff) >= 240 : ip.isLinkLocalAddress() || value.bitLength() <= 32;
+        return length > 0 && !edge && !reserved && !ip.isLoopbackAddress() && !ip.isMulticastAddress();
+    }
+
+    @Override
+    public String toString() {
+        return literal + "/" + length;
+    }
+}

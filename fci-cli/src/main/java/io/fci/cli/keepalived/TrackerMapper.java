@@ -1,0 +1,116 @@
+package io.fci.cli.keepalived;
+
+import static io.fci.cli.keepalived.ImportNote.Result.CHANGED;
+import static io.fci.cli.keepalived.ImportNote.Result.IGNORED;
+import static io.fci.cli.keepalived.ImportNote.Result.LOST;
+import static io.fci.cli.keepalived.ImportNote.Result.MAPPED;
+
+import io.fci.v1.Requirement;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Maps one node's `track_*` lists to requirements. Without a weight a failure means FAULT, which is `strict`.
+final class TrackerMapper {
+    private static final int MAX_REQUIREMENTS = 16;
+    private static final int MAX_WEIGHT = 254;
+
+    private final VrrpUnit unit;
+    private final NodeRanking ranking;
+    private final Set<String> local;
+    private final Map<Requirement, ConfigDirective> requirements = new LinkedHashMap<>();
+
+    private TrackerMapper(VrrpUnit unit, NodeRanking ranking, Set<String> local) {
+        this.unit = unit;
+        this.ranking = ranking;
+        this.local = local;
+    }
+
+    /// @param local interface names that not all nodes share
+    static Map<Requirement, ConfigDirective> map(VrrpUnit unit, NodeRanking ranking, Set<String> local) {
+        var mapper = new TrackerMapper(unit, ranking, local);
+        for (var block : unit.blocks()) {
+            for (var kind : List.of("track_script", "track_process", "track_file")) {
+                block.entries("placement.requires", kind).forEach(entry -> mapper.named(block, kind, entry));
+            }
+            block.entries("placement.requires", "track_interface").forEach(entry ->
+                    mapper.weighted(block, entry, TrackerDefinitions.link(entry.interfaceName(0)), List.of(entry)));
+        }
+        unit.instances().forEach(mapper::primary);
+        var weighted = mapper.requirements.entrySet().stream().filter(each -> !each.getKey().getStrict()).toList();
+        if (weighted.size() > 1) {
+            weighted.forEach(each -> each.getValue().report(CHANGED, "FCI does not add up weights: a standby must pass every check"));
+        }
+        return mapper.requirements;
+    }
+
+    private void primary(ConfigDirective instance) {
+        var untracked = instance.all("dont_track_primary");
+        untracked.forEach(each -> each.report(CHANGED, "no link requirement is added, but FCI still monitors the interface of each address"));
+        if (untracked.isEmpty() && !instance.all("interface").isEmpty()) {
+            add(instance.all("interface").getLast(), TrackerDefinitions.link(unit.node().interfaceOf(instance)).setStrict(true).build());
+        }
+    }
+
+    private void named(ConfigDirective block, String kind, ConfigDirective entry) {
+        var definition = unit.node().definition(kind, entry.keyword());
+        var check = definition.flatMap(each -> TrackerDefinitions.of(each, unit.node().scriptUser()));
+        if (check.isEmpty()) {
+            entry.report(IGNORED, "the definition is missing or incomplete, so keepalived does not track it either");
+            definition.ifPresent(each -> each.reportBlock(IGNORED, "does not say what to check"));
+            return;
+        }
+        if (!unit.node().precedes(definition.get(), block)) {
+            entry.report(CHANGED, "keepalived skips it, because it is defined after its use; FCI checks it");
+        }
+        var settings = Stream.concat(definition.get().setting("weight", "strict, if the weight is 0").stream(), Stream.of(entry)).toList();
+        if (kind.equals("track_file") && weight(settings, 1) != 0) {
+            entry.report(LOST, "the file's value changes the priority, and FCI has no variable priorities; only weight 0 is imported");
+        } else {
+            weighted(block, entry, check.get(), settings);
+        }
+    }
+
+    private static int weight(List<ConfigDirective> settings, int fallback) {
+        int weight = fallback;
+        for (var setting : settings) {
+            int at = setting.words().lastIndexOf("weight");
+            weight = at < 0 ? weight : (int) setting.number(at + 1, -MAX_WEIGHT, MAX_WEIGHT, weight);
+        }
+        return weight;
+    }
+
+    /// @param settings where a weight may be given; later ones override earlier ones
+    private void weighted(ConfigDirective block, ConfigDirective entry, Requirement.Builder check, List<ConfigDirective> settings) {
+        if (entry.words().size() > 1 && !entry.word(1).equals("weight")) {
+            entry.report(LOST, "unknown text after the name; write one name per line");
+        }
+        int weight = weight(settings, 0);
+        boolean discarded = block != unit.head() && unit.head().all("sync_group_tracking_weight", "global_tracking").isEmpty();
+        check.setStrict(weight == 0 || discarded && check.hasLink());
+        if (!check.getStrict()) {
+            (discarded ? Optional.of("keepalived skips a weighted check in a member of a sync group; FCI moves the group when it fails")
+                    : ranking.caveat(weight)).ifPresent(caveat -> entry.report(CHANGED, caveat));
+        }
+        if (settings.reversed().stream().map(each -> each.words().getLast()).filter(word -> word.matches("(no)?reverse"))
+                .findFirst().filter("reverse"::equals).isPresent()) {
+            check.setExec(ScriptCall.testing(check.build()).negated().exec());
+        }
+        add(entry.report(MAPPED, check.getStrict() ? "a strict requirement" : "a requirement"), check.build());
+    }
+
+    private void add(ConfigDirective entry, Requirement requirement) {
+        if (requirement.hasLink() && local.contains(requirement.getLink())) {
+            entry.report(CHANGED, "the nodes use different interface names, so FCI finds the interface by the address's subnet and has no link requirement");
+        } else if (!ScriptCall.testing(requirement).fits()) {
+            entry.report(LOST, "the command is too long; put it into a script");
+        } else if (requirements.size() == MAX_REQUIREMENTS && !requirements.containsKey(requirement)) {
+            entry.report(LOST, "a group takes at most " + MAX_REQUIREMENTS + " requirements");
+        } else {
+            requirements.putIfAbsent(requirement, entry);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.fci.cli.keepalived;
+
+import static io.fci.cli.keepalived.ImportNote.Result.IGNORED;
+import static io.fci.cli.keepalived.ImportNote.Result.LOST;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.util.Durations;
+import io.fci.v1.FailbackPolicy;
+import io.fci.v1.Group;
+import io.fci.v1.GroupSpec;
+import io.fci.v1.Requirement;
+import io.fci.v1.Resource;
+import io.fci.v1.Route;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// In configurations, ';' stands for a line break.
+class KeepalivedImportTest {
+    static final Path GATEWAY = Path.of("src/test/resources/keepalived/gateway.conf");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aSyncGroupInASharedFileBecomesOneRankedGroup() {
+        var imported = KeepalivedImport.of(List.of(GATEWAY.toString()));
+        assertThat(imported.notes()).noneMatch(note -> note.result() == LOST || note.result() == IGNORED);
+        assertThat(imported.groups()).extracting(Group::getName).containsExactly("gateway");
+        var spec = imported.groups().getFirst().getSpec();
+        assertThat(spec.getPlacement().getPreferredNodesList()).containsExactly("n2", "n1");
+        assertThat(spec.getFailback().getStableFor().getSeconds()).isEqualTo(5);
+        assertThat(spec.getResourcesList()).filteredOn(Resource::hasIpAddress).extracting(each -> each.getIpAddress().getAddress())
+                .containsExactly("10.77.0.50/24", "10.77.0.51/24", "2001:db8::50/128", "198.51.100.2/29");
+        assertThat(spec.getResources(1).getIpAddress().getRoutesList()).containsExactly(Route.newBuilder()
+                .setDestination("192.0.2.0/24").setGateway("10.77.0.1").setMetric(7).setTable(9).setSource(true).build());
+        assertThat(spec.getResources(3).getIpAddress().getRoutes(0).getDestination()).isEqualTo("default");
+        assertThat(spec.getPlacement().getRequiresList()).hasSize(5).filteredOn(each -> !each.getStrict()).containsExactly(Requirement.newBuilder()
+                .setExec(new ScriptCall(List.of("/usr/bin/env", "killall", "-0", "haproxy"), "nobody").exec())
+                .setInterval(Durations.fromMillis(500)).setTimeout(Durations.fromMillis(500)).setFailures(2).setPasses(3).build());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            track_script { s }                       | mapped: s: a strict requirement
+            track_script { s weight -11 }            | mapped: s: a requirement
+            track_script { s weight 10 }             | changed: s: weight 10 alone does not let priority 100 beat 110
+            nopreempt;track_script { s weight 50 }   | changed: s: a node with nopreempt
+            track_script { absent }                  | ignored: absent
+            state MASTER;nopreempt                   | ignored: nopreempt
+            advert_int 1                             | unneeded: advert_int
+            advert_itn 1                             | ignored: advert_itn
+            use_vmac                                 | lost: use_vmac
+            smtp_alert off                           | unneeded: smtp_alert
+            notify_stop /a                           | lost: notify_stop
+            virtual_routes { blackhole 10.1.0.0/16 } | lost: blackhole
+            virtual_ipaddress { fe80::1/64 }         | lost: fe80::1/64
+            @n2 virtual_ipaddress { 10.0.0.9 }       | lost: 10.0.0.9: the address or its routes are missing or different on node n1
+            @n1 track_script { s }                   | lost: s: the check is missing or different on node n2
+            @n3 priority 1                           | lost: @
+            @n1 interface a;@n2 interface b          | changed: interface: the nodes use different interface names
+            };virtual_server 10.0.0.1 80 { }         | lost: virtual_server
+            """)
+    void classifies(String settings, String note) throws IOException {
+        assertThat(pair(settings).notes()).anyMatch(each -> each.toString().contains(note));
+    }
+
+    @Test
+    void onlyAHigherPriorityThatPreemptsFailsBack() throws IOException {
+        assertThat(spec("").getFailback().getMode()).isEqualTo(FailbackPolicy.Mode.MODE_IMMEDIATE);
+        assertThat(spec("nopreempt").hasFailback()).isFalse();
+        assertThat(spec("priority 7").hasFailback()).isFalse();
+    }
+
+    @Test
+    void notifyScriptsTellAFaultFromAMoveAndCannotFail() throws Exception {
+        var process = spec("track_script { s };notify_backup /bin/false;notify \"echo '$a  b'\"").getResources(1).getProcess();
+        assertThat(run(process.getCommandList())).isEqualTo("0 $a  b INSTANCE v110 MASTER 110");
+        assertThat(run(process.getStopCommandList())).isEqualTo("0 $a  b INSTANCE v110 FAULT 110");
+        Files.createFile(directory.resolve("healthy"));
+        assertThat(run(process.getStopCommandList())).isEqualTo("0 $a  b INSTANCE v110 BACKUP 110");
+        assertThat(run(spec("notify_backup /bin/false").getResources(1).getProcess().getStopCommandList())).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"track_script { s weight 0 reverse }, '', 1", "track_file { f weight 0 }, 0, 0", "track_file { f weight 0 }, -10, 1"})
+    void generatedChecksFollowTheFile(String tracker, String content, String status) throws Exception {
+        var command = spec(tracker).getPlacement().getRequires(0).getExec().getCommandList();
+        assertThat(run(command)).isEqualTo("0");
+        Files.writeString(directory.resolve("healthy"), content);
+        assertThat(run(command)).isEqualTo(status);
+    }
+
+    @Test
+    void passwordsAppearNowhere() throws IOException {
+        for (var form : List.of("auth_pass hunter2", "auth_pass a}hunter2", "auth_pass \"hunter2", "auth_pass;hunter2", "auth_pass=hunter2")) {
+            assertThat(pair("authentication { " + form + " }").toString()).contains("authentication").doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void nodesAreNamedByFileOrElseByDirectory() {
+        assertThat(ImportSource.of(List.of("keepalived-LB1.conf", "keepalived.conf.lb2", "x=y"))).extracting(ImportSource::node).containsExactly("lb1", "lb2", "x");
+        assertThat(ImportSource.of(List.of("a/keepalived.conf", "b/etc/keepalived/keepalived.conf"))).extracting(ImportSource::node).containsExactly("a", "b");
+        assertThatThrownBy(() -> ImportSource.of(List.of("a", "a"))).hasMessageContaining("NODE=FILE");
+    }
+
+    private GroupSpec spec(String settings) throws IOException {
+        return pair(settings).groups().getFirst().getSpec();
+    }
+
+    private KeepalivedImport pair(String settings) throws IOException {
+        return KeepalivedImport.of(List.of("n2=" + file(100, settings), "n1=" + file(110, settings)));
+    }
+
+    private Path file(int priority, String settings) throws IOException {
+        return Files.writeString(directory.resolve(priority + ".conf"), """
+                vrrp_script s { script "test -e healthy";timeout 30 }
+                track_file f { file healthy }
+                vrrp_instance v%d {;priority %d;virtual_ipaddress { 10.0.0.1 };%s;}
+                """.formatted(priority, priority, settings).replace(';', '\n'));
+    }
+
+    /// The exit status and the output.
+    private String run(List<String> command) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+        assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        return (process.exitValue() + " " + new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).strip();
+    }
+}
