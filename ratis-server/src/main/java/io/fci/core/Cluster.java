@@ -62,6 +62,7 @@ import io.fci.core.rules.RemovalRules;
 import io.fci.core.rules.RenameRules;
 import io.fci.core.rules.ReportRules;
 import io.fci.core.rules.RequestRules;
+import io.fci.core.rules.RequirementRules;
 import io.fci.core.rules.ResourceRules;
 import io.fci.core.rules.SpecRules;
 import io.fci.core.rules.TakeoverRules;
@@ -131,6 +132,7 @@ public final class Cluster {
             run(turn, command);
             ProbeRules.settle(before, turn, command);
             WaitingGroups.settle(turn);
+            RequirementRules.settle(before, turn, command);
             DrainRules.settle(turn);
             MembershipRules.settle(turn);
             QuotaRules.enforce(before, turn, command);
@@ -167,6 +169,7 @@ public final class Cluster {
             case ReportConcerns c -> NodeReports.concerns(turn, c);
             case ReportNetworks c -> NodeReports.networks(turn, c);
             case ReportProbes c -> ProbeRules.report(turn, c);
+            case Command.ReportRequirements c -> RequirementRules.report(turn, c);
             case ReportLacks c -> LackRules.report(turn, c);
             case DrainNode c -> DrainRules.drain(turn, c);
             case ResumeNode c -> DrainRules.resume(turn, c);
@@ -240,6 +243,7 @@ public final class Cluster {
             case ReportConcerns c -> Optional.empty();
             case ReportNetworks c -> Optional.empty();
             case ReportProbes c -> Optional.empty();
+            case Command.ReportRequirements c -> Optional.empty();
             case ReportLacks c -> Optional.empty();
             case DrainNode c -> Optional.empty();
             case ResumeNode c -> Optional.empty();

@@ -8,6 +8,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Majority;
+import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Drain;
@@ -17,6 +18,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
@@ -147,8 +149,21 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                 apply(new Command.GuardUp(name, known, node.get().life().last(), node.get().machine().profile(),
                         List.of(),
                         node.get().networks(), node.get().tunnels(), Optional.empty(), 0));
+                passRequirements(state.nodes().get(name));
             }
             apply(new Command.ResumeNode(name, Command.ResumeNode.Back.STAY));
+        }
+
+        /// A node that returns is assumed to be healthy.
+        private void passRequirements(Node node) {
+            for (var group : Placement.inOrder(state)) {
+                var results = new TreeMap<Integer, Optional<RequirementResult.Failure>>();
+                group.spec().nodeRequirements()
+                        .forEach(each -> results.put(group.spec().indexOfCheck(each), Optional.empty()));
+                if (!results.isEmpty() && node.isUp() && node.mayHost(group.spec())) {
+                    apply(Command.ReportRequirements.of(node, group, results));
+                }
+            }
         }
 
         private void failed(GroupName name, ResourceName resource) {

@@ -8,6 +8,8 @@ import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Access;
+import io.fci.core.state.AddressRoute;
+import io.fci.core.state.AddressRouting;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
@@ -17,6 +19,7 @@ import io.fci.core.state.Fencing;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.HealthReport;
@@ -34,6 +37,7 @@ import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Operation;
@@ -46,6 +50,8 @@ import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.Receipt;
 import io.fci.core.state.Requests;
+import io.fci.core.state.RequirementResult;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -184,7 +190,9 @@ public final class CoreRandom {
     }
 
     Command command() {
-        return switch (random.nextInt(38)) {
+        return switch (random.nextInt(39)) {
+            case 38 -> new Command.ReportRequirements(nodeName(), natural(), groupName(), text(), natural(),
+                    named(this::requirementFailure, _ -> number()));
             case 37 -> notificationCommand();
             case 33, 34, 35, 36 -> membershipCommand();
             case 32 -> changeAccess();
@@ -352,7 +360,7 @@ public final class CoreRandom {
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
                 new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural()),
-                probes());
+                probes(), requirementState());
     }
 
     private Command.Terms terms() {
@@ -453,7 +461,40 @@ public final class CoreRandom {
         return new GroupSpec(some(this::nodeName), some(this::nodeName),
                 new GroupSpec.FailoverPolicy(flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural()),
                 some(this::resource), text(), of(Takeover.values()), failback(),
-                new GroupSpec.Apart(some(this::text), flag()), number());
+                new GroupSpec.Apart(some(this::text), flag()), number(), some(this::requirement));
+    }
+
+    private GroupRequirement requirement() {
+        if (random.nextInt(FEW) == 0) {
+            return new GroupRequirement.OnlineGroup(groupName());
+        }
+        var way = check().way();
+        return new NodeRequirement(switch (random.nextInt(7)) {
+            case 0 -> new NodeRequirement.ActiveUnit(text());
+            case 1 -> new NodeRequirement.Link(text());
+            case 2 -> new NodeRequirement.Gateway(text());
+            default -> way instanceof HealthCheck.Exec
+                    ? new NodeRequirement.Program(List.of(text(), text()), maybe(this::text))
+                    : new NodeRequirement.Endpoint(way);
+        }, natural(), natural(), number(), number(), flag());
+    }
+
+    private Optional<RequirementResult.Failure> requirementFailure() {
+        return maybe(() -> new RequirementResult.Failure(text(), text()));
+    }
+
+    private RequirementState requirementState() {
+        var state = RequirementState.NONE;
+        for (var node : some(this::nodeName)) {
+            state = state.withResult(node, number(),
+                    new RequirementResult(requirementFailure(), natural(), moment(), flag()));
+        }
+        return state.withDeferred(maybe(() -> new RequirementState.DeferredStart(natural(), maybe(this::nodeName))));
+    }
+
+    private AddressRouting routing() {
+        return new AddressRouting(some(() -> new AddressRoute(text(), maybe(this::text), maybe(this::text),
+                maybeNatural(), maybeNatural(), flag())), flag());
     }
 
     private Failback failback() {
@@ -485,9 +526,9 @@ public final class CoreRandom {
         return switch (random.nextInt(8)) {
             case 6 -> new ResourceKind.SystemdUnit(text());
             case 0 ->
-                new ResourceKind.IpAddress(text(), number(), maybe(this::text), announce(), flag(), clients(), flag());
+                new ResourceKind.IpAddress(text(), number(), maybe(this::text), announce(), flag(), clients(), flag(), routing());
             case 1 -> new ResourceKind.Ipv6Address(text(), number(), maybe(this::text), announce(), flag(), clients(),
-                    flag());
+                    flag(), routing());
             case 2 -> new ResourceKind.NetworkName(text(), number(), flag(), some(this::text), flag());
             case 3 -> new ResourceKind.Ipv6Tunnel(resourceName(), flag()
                     ? ResourceKind.Ipv6Tunnel.Protocol.ISATAP

@@ -11,6 +11,8 @@ import io.fci.core.state.Node;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.PauseState;
+import io.fci.core.state.RequirementResult;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
@@ -73,7 +75,12 @@ final class WallTimes {
         return new Group(new Group.Meta(g.name(), g.uid(), versions, g.labels(), g.meta().strict()), g.specified(),
                 erased(g.ownership()),
                 Sorted.mapValues(g.resources(), WallTimes::erased), new Group.Administration(g.kept(), holds),
-                g.history(), g.probes());
+                g.history(), g.probes(), new RequirementState(Sorted.mapValues(g.requirements().results(),
+                        results -> Sorted.mapValues(results, WallTimes::erased)), g.deferredStart()));
+    }
+
+    private static RequirementResult erased(RequirementResult r) {
+        return new RequirementResult(r.failure(), r.revision(), erased(r.since()), r.recovered());
     }
 
     private static Hold erased(Hold h) {

@@ -14,6 +14,8 @@ import io.fci.v1.Node;
 import io.fci.v1.NotificationSpec;
 import io.fci.v1.Ocf;
 import io.fci.v1.Process;
+import io.fci.v1.Requirement;
+import io.fci.v1.RequirementStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ public final class Redaction {
 
     private static final Set<Descriptor> WITH_SECRETS = Set.of(Process.getDescriptor(), Ocf.getDescriptor(),
             FileSystem.getDescriptor(), HealthCheck.Exec.getDescriptor(), HealthCheck.Http.getDescriptor(),
-            FencingDevice.getDescriptor(), CustomResource.getDescriptor(), NotificationSpec.getDescriptor());
+            FencingDevice.getDescriptor(), CustomResource.getDescriptor(), NotificationSpec.getDescriptor(),
+            Requirement.Exec.getDescriptor(), RequirementStatus.Result.getDescriptor());
     /// The fields of each type that lead to one with secrets.
     private static final Map<Descriptor, List<FieldDescriptor>> PATHS = new ConcurrentHashMap<>();
 
@@ -66,6 +69,9 @@ public final class Redaction {
                 check.toBuilder().clearCommand().addAllCommand(program(check.getCommandList())).build();
             case HealthCheck.Http check ->
                 check.toBuilder().setPath(check.getPath().replaceFirst("\\?.*", "?" + MARK)).build();
+            case Requirement.Exec check ->
+                check.toBuilder().clearCommand().addAllCommand(program(check.getCommandList())).build();
+            case RequirementStatus.Result result -> result.toBuilder().clearOutput().build();
             case FencingDevice device -> device.toBuilder().putAllParameters(hidden(device.getParametersMap())).build();
             case NotificationSpec spec -> spec.toBuilder().setWebhookUrl(spec.getWebhookUrl().isEmpty() ? "" : MARK)
                     .clearCommand().addAllCommand(program(spec.getCommandList())).build();
@@ -90,6 +96,7 @@ public final class Redaction {
             case CustomResource custom -> custom.getParametersMap().containsValue(MARK);
             case FileSystem mount -> mount.getOptions().contains(MARK);
             case HealthCheck.Exec check -> check.getCommandList().contains(MARK);
+            case Requirement.Exec check -> check.getCommandList().contains(MARK);
             case HealthCheck.Http check -> check.getPath().contains(MARK);
             case FencingDevice device -> device.getParametersMap().containsValue(MARK);
             case NotificationSpec spec -> spec.getWebhookUrl().contains(MARK) || spec.getCommandList().contains(MARK);

@@ -66,7 +66,9 @@ public final class GroupReader {
                 problems.or(Failback.NEVER, () -> FailbackReader.read(field + ".failback", spec.getFailback())),
                 new GroupSpec.Apart(spec.getPlacement().getAntiAffinityKeysList(),
                         spec.getPlacement().getSoftAntiAffinity()),
-                spec.hasPriority() ? spec.getPriority() : GroupSpec.DEFAULT_PRIORITY);
+                spec.hasPriority() ? spec.getPriority() : GroupSpec.DEFAULT_PRIORITY,
+                problems.or(List.of(), () -> RequirementReader.read(problems, field + ".placement.requires",
+                        spec.getPlacement().getRequiresList())));
     }
 
     public SortedMap<String, String> labels(String field, io.fci.v1.Group group) {

@@ -98,6 +98,7 @@ public final class GroupWriter {
         group.former().keySet().forEach(name -> message.addPendingRestart(ApiNames.of(group.name(), name)));
         group.holds().maintenance().map(HoldWriter::write).ifPresent(message::setMaintenance);
         safety(state, group, message);
+        RequirementWriter.status(state, group, message);
         instance(state, group, summary).ifPresent(message::setInstance);
         return message.build();
     }

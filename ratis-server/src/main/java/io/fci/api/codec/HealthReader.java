@@ -48,7 +48,7 @@ final class HealthReader {
             for (int i = 0; i < resource.getChecksCount(); i++) {
                 var check = resource.getChecks(i);
                 var at = field + "[" + i + "]";
-                problems.or(Optional.<HealthCheck>empty(), () -> Optional.of(read(at, check, interval)))
+                problems.or(Optional.<HealthCheck>empty(), () -> Optional.of(timed(at, way(at, check), check, interval)))
                         .ifPresent(read -> {
                             if (checks.contains(read)) {
                                 throw Malformed.field(at, "a check is given twice; keep one");
@@ -60,8 +60,8 @@ final class HealthReader {
         });
     }
 
-    private static HealthCheck read(String field, io.fci.v1.HealthCheck check, long interval) {
-        return new HealthCheck(way(field, check), check.hasInterval()
+    static HealthCheck timed(String field, HealthCheck.Way way, io.fci.v1.HealthCheck check, long interval) {
+        return new HealthCheck(way, check.hasInterval()
                 ? Durations.millis(field + ".interval", "interval of the check", check.getInterval(), LEAST_TIME, DAY)
                 : interval,
                 check.hasTimeout()
@@ -77,7 +77,7 @@ final class HealthReader {
                         : 0);
     }
 
-    private static HealthCheck.Way way(String field, io.fci.v1.HealthCheck check) {
+    static HealthCheck.Way way(String field, io.fci.v1.HealthCheck check) {
         return switch (check.getWayCase()) {
             case TCP ->
                 new HealthCheck.Tcp(port(field + ".tcp", check.getTcp().getPort(), check.getTcp().getAddress()));

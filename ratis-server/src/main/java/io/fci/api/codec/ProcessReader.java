@@ -95,7 +95,7 @@ final class ProcessReader {
         }
     }
 
-    private static Optional<String> user(String field, String user) {
+    static Optional<String> user(String field, String user) {
         if (user.isEmpty()) {
             return Optional.empty();
         }

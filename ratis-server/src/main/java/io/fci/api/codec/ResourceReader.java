@@ -216,11 +216,20 @@ final class ResourceReader {
             throw Malformed.field(field + ".allow_foreign_subnet", "address " + parsed.ip()
                     + " may be outside the nodes' networks, but has no interface; name one");
         }
+        var routing = RoutingReader.read(field, address, parsed.v6());
         return parsed.v6()
                 ? new ResourceKind.Ipv6Address(parsed.ip(), parsed.prefixLength(), iface, announce, check, clients,
-                        address.getAllowForeignSubnet())
+                        address.getAllowForeignSubnet(), routing)
                 : new ResourceKind.IpAddress(parsed.ip(), parsed.prefixLength(), iface, announce, check, clients,
-                        address.getAllowForeignSubnet());
+                        address.getAllowForeignSubnet(), routing);
+    }
+
+    static String interfaceName(String field, String name) {
+        if (!INTERFACE.matcher(name).matches() || name.equals(".") || name.equals("..")) {
+            throw Malformed.field(field, "interface '" + Names.abbreviate(name)
+                    + "' is not valid: give 1 to 127 letters, digits, '.', '_' and '-'");
+        }
+        return name;
     }
 
     private static Optional<String> iface(String field, String name) {

@@ -42,6 +42,13 @@ final class ServiceReader {
         return new ResourceKind.SystemdUnit(unit);
     }
 
+    /// A unit that is only observed may be of any type.
+    static String anyUnit(String field, String given) {
+        return UNIT_TYPE.matcher(given).find() && UNIT.matcher(UNIT_TYPE.matcher(given).replaceFirst(".service")).matches()
+                ? given
+                : unit(field, given).unit();
+    }
+
     static Readiness readiness(String field, Process process) {
         if (process.hasWatchdog() && !process.getSdNotify()) {
             throw Malformed.field(field + ".watchdog",

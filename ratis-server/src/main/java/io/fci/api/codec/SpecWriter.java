@@ -36,6 +36,7 @@ public final class SpecWriter {
         var placement = message.getPlacementBuilder();
         spec.possibleNodes().forEach(node -> placement.addPossibleNodes(ApiNames.of(node)));
         spec.preferredNodes().forEach(node -> placement.addPreferredNodes(ApiNames.of(node)));
+        spec.requires().forEach(requirement -> placement.addRequires(RequirementWriter.write(requirement)));
         var failover = message.getFailoverBuilder().setPeriod(Durations.of(spec.failover().periodMillis()));
         spec.failover().max().ifPresent(failover::setMaxFailovers);
         placement.addAllAntiAffinityKeys(spec.apart().keys()).setSoftAntiAffinity(spec.apart().soft());
@@ -116,6 +117,15 @@ public final class SpecWriter {
         address.iface().ifPresent(message::setInterface);
         message.setResetConnections(address.clients().resets()).setAllowForeignSubnet(address.foreign());
         address.clients().probePort().ifPresent(message::setProbePort);
+        message.setSource(address.routing().source());
+        for (var route : address.routing().routes()) {
+            var written = message.addRoutesBuilder()
+                    .setDestination(route.destination().endsWith("/0") ? RoutingReader.DEFAULT : route.destination())
+                    .setGateway(route.gateway().orElse("")).setInterface(route.iface().orElse(""))
+                    .setSource(route.source());
+            route.metric().ifPresent(metric -> written.setMetric((int) metric));
+            route.table().ifPresent(table -> written.setTable((int) table));
+        }
         return message.build();
     }
 

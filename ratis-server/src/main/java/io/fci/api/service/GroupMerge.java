@@ -26,7 +26,8 @@ final class GroupMerge {
     private static final Map<String, Set<Part>> PARTS = Map.ofEntries(
             Map.entry("labels", Set.of(Part.LABELS)),
             Map.entry("spec", EnumSet.complementOf(EnumSet.of(Part.LABELS))),
-            Map.entry("spec.placement", Set.of(Part.POSSIBLE_NODES, Part.PREFERRED_NODES, Part.APART)),
+            Map.entry("spec.placement", Set.of(Part.POSSIBLE_NODES, Part.PREFERRED_NODES, Part.APART, Part.REQUIRES)),
+            Map.entry("spec.placement.requires", Set.of(Part.REQUIRES)),
             Map.entry("spec.placement.possible_nodes", Set.of(Part.POSSIBLE_NODES)),
             Map.entry("spec.placement.preferred_nodes", Set.of(Part.PREFERRED_NODES)),
             Map.entry("spec.failover", Set.of(Part.FAILOVER)),

@@ -7,6 +7,7 @@ import io.fci.api.codec.MembershipWriter;
 import io.fci.api.codec.NodeWriter;
 import io.fci.api.codec.OperationWriter;
 import io.fci.core.membership.MembershipStatus;
+import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
@@ -86,6 +87,7 @@ final class Differences {
         boolean nodesChanged = !before.nodes().equals(after.nodes());
         var touched = after.groups().changedSince(before.groups());
         var names = new TreeSet<>(nodesChanged ? after.groups().keySet() : touched);
+        StartOrder.affected(before, after, touched).forEach(group -> names.add(group.name()));
         for (var operation : operations) {
             if (operation.about() instanceof Operation.About.OfGroup(var name)) {
                 // A group that was renamed shows an operation about its former name.

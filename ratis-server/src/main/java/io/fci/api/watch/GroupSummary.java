@@ -6,6 +6,7 @@ import io.fci.api.codec.GroupWriter;
 import io.fci.api.codec.Timestamps;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.State;
@@ -47,7 +48,8 @@ public final class GroupSummary {
     }
 
     private static boolean hasRemarks(State state, Group group) {
-        if (group.holds().maintenance().isPresent() || !ProbeResults.all(state, group).isEmpty()) {
+        if (group.holds().maintenance().isPresent() || !ProbeResults.all(state, group).isEmpty()
+                || RequirementResults.anyFailure(state, group)) {
             return true;
         }
         var owner = group.owner().flatMap(owned -> state.node(owned.node()));

@@ -8,6 +8,7 @@ import io.fci.core.state.Holds;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeState;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.proto.journal.StateProto;
@@ -45,6 +46,9 @@ final class GroupCodec {
         if (!group.probes().equals(ProbeState.NONE)) {
             out.setProbes(ProbeCodec.encode(group.probes()));
         }
+        if (!group.requirements().equals(RequirementState.NONE)) {
+            out.setRequirements(RequirementCodec.encode(group.requirements()));
+        }
         if (!group.holds().equals(Holds.NONE)) {
             out.setHolds(HoldCodec.encode(group.holds()));
         }
@@ -76,7 +80,9 @@ final class GroupCodec {
                 at.required("ownership", in.hasOwnership(), in.getOwnership(), GroupCodec::decode),
                 at.map("resources", in.getResourcesList(), GroupCodec::resource, GroupCodec::decode), administration,
                 history,
-                at.optional("probes", in.hasProbes(), in.getProbes(), ProbeCodec::decode).orElse(ProbeState.NONE));
+                at.optional("probes", in.hasProbes(), in.getProbes(), ProbeCodec::decode).orElse(ProbeState.NONE),
+                at.optional("requirements", in.hasRequirements(), in.getRequirements(), RequirementCodec::decode)
+                        .orElse(RequirementState.NONE));
     }
 
     private static Group.Versions decode(StateProto.Versions in, At at) {

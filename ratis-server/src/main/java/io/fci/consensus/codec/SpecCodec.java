@@ -35,6 +35,7 @@ final class SpecCodec {
         var failover = SpecProto.FailoverPolicy.newBuilder().setPeriodMillis(spec.failover().periodMillis());
         spec.failover().max().ifPresent(failover::setMax);
         spec.resources().forEach(r -> out.addResources(encode(r)));
+        spec.requires().forEach(requirement -> out.addRequires(RequirementCodec.encode(requirement)));
         if (!spec.failback().equals(Failback.NEVER)) {
             out.setFailback(PlacementCodec.encode(spec.failback()));
         }
@@ -59,7 +60,8 @@ final class SpecCodec {
                         .orElse(Failback.NEVER),
                 at.optional("apart", in.hasApart(), in.getApart(), PlacementCodec::decode)
                         .orElse(GroupSpec.Apart.NONE),
-                in.hasPriority() ? at.natural("priority", in.getPriority()) : GroupSpec.DEFAULT_PRIORITY);
+                in.hasPriority() ? at.natural("priority", in.getPriority()) : GroupSpec.DEFAULT_PRIORITY,
+                at.list("requires", in.getRequiresList(), RequirementCodec::decode));
     }
 
     static SpecProto.Takeover encode(Takeover takeover) {
@@ -187,6 +189,7 @@ final class SpecCodec {
         address.iface().ifPresent(out::setIface);
         out.setKeepsConnections(!address.clients().resets()).setForeign(address.foreign());
         address.clients().probePort().ifPresent(out::setProbePort);
+        RoutingCodec.encode(address.routing(), out);
         return out.build();
     }
 
@@ -194,14 +197,14 @@ final class SpecCodec {
         at.known(in);
         return new ResourceKind.IpAddress(in.getIp(), at.natural("prefix_length", in.getPrefixLength()),
                 at.optional("iface", in.hasIface(), in.getIface(), At::text), announce(in, at), in.getConflictCheck(),
-                clients(in, at), in.getForeign());
+                clients(in, at), in.getForeign(), RoutingCodec.decode(in, at));
     }
 
     private static ResourceKind decodeV6(SpecProto.Address in, At at) {
         at.known(in);
         return new ResourceKind.Ipv6Address(in.getIp(), at.natural("prefix_length", in.getPrefixLength()),
                 at.optional("iface", in.hasIface(), in.getIface(), At::text), announce(in, at), in.getConflictCheck(),
-                clients(in, at), in.getForeign());
+                clients(in, at), in.getForeign(), RoutingCodec.decode(in, at));
     }
 
     private static ResourceKind.Clients clients(SpecProto.Address in, At at) {

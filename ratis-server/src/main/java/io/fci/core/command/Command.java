@@ -16,6 +16,7 @@ import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
@@ -402,6 +403,28 @@ public sealed interface Command {
         @Override
         public Optional<Feature> needs() {
             return Optional.of(Feature.LACKS);
+        }
+    }
+
+    /// The requirements of a group whose result has changed on a node.
+    ///
+    /// @param uid with `generation`, identifies the specification that the positions refer to
+    /// @param results by position in `requires`; empty for a pass
+    record ReportRequirements(NodeName node, long incarnation, GroupName group, String uid, long generation,
+            SortedMap<Integer, Optional<RequirementResult.Failure>> results) implements Command {
+        public ReportRequirements {
+            results = Sorted.copyOf(results);
+        }
+
+        public static ReportRequirements of(Node node, Group group,
+                SortedMap<Integer, Optional<RequirementResult.Failure>> results) {
+            return new ReportRequirements(node.name(), node.life().last(), group.name(), group.uid(),
+                    group.versions().generation(), results);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.REQUIREMENTS);
         }
     }
 

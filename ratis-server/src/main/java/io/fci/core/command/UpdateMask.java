@@ -13,7 +13,7 @@ import java.util.function.Function;
 public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
     /// The names are stored in the log.
     public enum Part {
-        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS
+        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS, REQUIRES
     }
 
     public UpdateMask {
@@ -27,7 +27,8 @@ public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
                 source.apply(Part.PREFERRED_NODES).preferredNodes(), source.apply(Part.FAILOVER).failover(),
                 source.apply(Part.RESOURCES).resources(), source.apply(Part.DESCRIPTION).description(),
                 source.apply(Part.TAKEOVER).takeover(), source.apply(Part.FAILBACK).failback(),
-                source.apply(Part.APART).apart(), source.apply(Part.PRIORITY).priority());
+                source.apply(Part.APART).apart(), source.apply(Part.PRIORITY).priority(),
+                source.apply(Part.REQUIRES).requires());
     }
 
     public SortedMap<String, String> merge(SortedMap<String, String> stored, SortedMap<String, String> given) {

@@ -8,7 +8,9 @@ import io.fci.core.placement.Finding.Rule;
 import io.fci.core.placement.Majority;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.RetryTarget;
+import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Feature;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /// Why a group is as it is, where it may run, and what happens next by itself. Made of the same verdicts and the same order
@@ -89,6 +92,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static OptionalLong nextIn(State state, Group group, long now) {
+        if (group.deferredStart().isPresent()) {
+            return OptionalLong.of(Math.max(0, StartOrder.deadline(state, group).orElseThrow() - now));
+        }
         var due = LongStream.concat(
                 group.resources().keySet().stream().map(name -> Deadlines.retryAnywhere(state, group, name))
                         .filter(OptionalLong::isPresent).mapToLong(OptionalLong::getAsLong),
@@ -117,7 +123,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                             ? ", because there is nothing to run: it has no resources"
                             : ", because an operator keeps everything offline"
                     : ", as requested" + why);
-            case STARTING -> name + " starts on " + owner(group) + why;
+            case STARTING -> group.deferredStart().isPresent()
+                    ? name + " is about to start: " + Wording.of(StartOrder.awaited(state, group))
+                    : name + " starts on " + owner(group) + why;
             case STOPPING -> name + " stops on " + owner(group) + why;
             case FAILED -> name + " has failed on " + owner(group) + ": " + failures(group);
             case BLOCKED -> blocked(state, group);
@@ -135,6 +143,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             ProbeResults.hold(state, group).map(Wording::of).ifPresentOrElse(clauses::add,
                     () -> ProbeResults.all(state, group).forEach(report -> clauses.add(Wording.of(report.message()))));
         }
+        RequirementResults.warning(state, group).map(Wording::of).ifPresent(clauses::add);
         group.holds().maintenance().ifPresent(hold -> clauses.add("it is in maintenance" + Wording.of(hold.words())));
         group.holds().maintained().forEach((name, hold) -> clauses.add(name + " is in maintenance"
                 + Wording.of(hold.words())));
@@ -181,21 +190,32 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var order = Placement.expected(state, group);
         return switch (group.ownership()) {
             case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
+            case Unowned(var reason) when reason.isPresent()
+                    && (group.spec().startsByItself() || group.deferredStart().isPresent()) -> starts(state, group);
             case Unowned(var reason) -> reason.isEmpty()
                     ? "nothing" + order.stream().findFirst()
                             .map(n -> "; brought online it would start on " + n).orElse("")
-                    : group.spec().startsByItself()
-                            ? "it starts as soon as a node may run it"
-                            : "nothing until an operator brings it online: its priority is 0";
+                    : "nothing until an operator brings it online: its priority is 0";
             case Owned owned -> owned(state, group, owned, order, now);
         };
+    }
+
+    private static String starts(State state, Group group) {
+        return StartOrder.firstNotOnline(state, group.spec())
+                .map(required -> "it starts as soon as " + required + " is online and a node may run it")
+                .orElse(group.deferredStart().isPresent()
+                        ? "it starts on the best node that passes its requirements"
+                        : "it starts as soon as a node may run it");
     }
 
     private static String owned(State state, Group group, Owned owned, List<NodeName> order, long now) {
         return switch (owned.intent()) {
             case Intent.Stop(var next) -> GroupStates.stuck(group).isPresent()
                     ? "it stays where it is until that is stopped or " + owned.node() + " is down"
-                    : "once everything is stopped there" + awaited(state, group, now) + ", " + then(next, order);
+                    : "once everything is stopped there" + awaited(state, group, now) + ", "
+                            + (RequirementResults.awaitsOperator(state, group)
+                                    ? "it waits until an operator brings it online: its priority is 0"
+                                    : then(next, order));
             case Intent.Run() -> ifLost(state, group, owned.node(), order, now);
         };
     }
@@ -264,7 +284,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                     case LEASE -> "";
                     case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
                     case MANUAL -> " once an operator has confirmed that " + owner + " is down";
-                })
+                } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
+                        .collect(Collectors.joining()))
                 .orElse("no node can take over");
     }
 

@@ -20,7 +20,8 @@ public final class Deadlines {
     /// Cluster time in milliseconds at which [io.fci.core.command.Command.TimePassed] has something to do next; empty: never,
     /// as things are.
     public static OptionalLong next(State state) {
-        return all(state).min();
+        return LongStream.concat(all(state), state.groups().withUnmetRequirements()
+                .flatMapToLong(group -> StartOrder.deadline(state, group).stream())).min();
     }
 
     private static LongStream all(State state) {

@@ -6,8 +6,8 @@ import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
-import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState;
+import io.fci.core.state.RequirementResult;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
@@ -42,14 +42,14 @@ public final class Failbacks {
                 .map(Verdict::node)
                 .findFirst()
                 .map(state.nodes()::get)
-                .filter(node -> backSince(node) > group.history().settled().orElse(owned.epoch()))
-                .map(node -> back(node, failback.stableMillis()));
+                .filter(node -> backSince(node, group) > group.history().settled().orElse(owned.epoch()))
+                .map(node -> back(node, group, failback.stableMillis()));
     }
 
     /// It runs well, and nothing else is being done with it: going back is never a reason to interrupt.
     private static boolean settled(State state, Group group) {
         return group.owner().filter(o -> o.intent() instanceof Intent.Run).isPresent()
-                && group.holds().locked().isEmpty()
+                && group.holds().locked().isEmpty() && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
                 && GroupStates.of(state, group) == GroupState.ONLINE
                 && (group.operation().isEmpty()
                         || state.operation(group.operation().getAsLong()).filter(o -> o.isRunning()).isEmpty());
@@ -57,19 +57,24 @@ public final class Failbacks {
 
     /// A node that is lost again and again would take its groups along each time. So each loss after the first doubles the time for which it
     /// has to be back. Whoever resumes it says that it is mended.
-    private static Return back(Node node, long stable) {
+    private static Return back(Node node, Group group, long stable) {
         long since = node.lease().since().clusterTime();
         long opened = node.pauseState() instanceof PauseState.Open open ? open.since() : 0;
         int losses = (int) node.lease().losses().stream().filter(lost -> since - lost < DAY && lost > opened).count();
         long wait = losses < 2 ? stable : Math.max(stable, Math.min(DAY, Math.max(stable, LEAST) << losses - 1));
-        return new Return(node.name(), Math.max(since, opened) + wait, wait == stable ? 0 : losses);
+        long due = Math.max(since, opened) + wait;
+        long passed = RequirementResults.recovery(group, node.name())
+                .map(result -> result.since().clusterTime() + stable).orElse(due);
+        return new Return(node.name(), Math.max(due, passed), wait == stable || passed > due ? 0 : losses);
     }
 
-    /// The revision at which it came back, or was resumed; 0: it takes no groups. Revisions tell what came first: epochs are some, too.
-    public static long backSince(Node node) {
+    /// The revision at which it came back, was resumed, or passed the group's requirements again; 0: it takes no groups.
+    /// Revisions tell what came first: epochs are some, too.
+    public static long backSince(Node node, Group group) {
         return node.life() instanceof Life.Up(var incarnation)
                 && node.pauseState() instanceof PauseState.Open(var opened, var _)
-                        ? Math.max(incarnation, opened)
+                        ? Math.max(Math.max(incarnation, opened),
+RequirementResults.recovery(group, node.name()).map(RequirementResult::revision).orElse(0L))
                         : 0;
     }
 }

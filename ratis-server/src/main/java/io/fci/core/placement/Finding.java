@@ -29,6 +29,12 @@ public record Finding(Rule rule, Message words, String remedy) {
         NO_TUNNEL(true),
         /// It said that it lacks something that the group needs.
         LACKS(true),
+        /// It fails one of the group's requirements.
+        REQUIREMENT_FAILED(true),
+        /// Its present incarnation has not reported a result for one of the group's requirements.
+        REQUIREMENT_UNKNOWN(true),
+        /// A required group is neither online nor about to be.
+        REQUIRED_GROUP(true),
         /// A resource of the group is, or may be, active outside the group on one of its possible owners.
         ACTIVE_OUTSIDE_GROUP(true),
         /// It runs a group that must not run beside this one.

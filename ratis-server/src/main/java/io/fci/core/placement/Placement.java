@@ -6,6 +6,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Next;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,12 +18,15 @@ import java.util.stream.Stream;
 /// Where a group goes, among the nodes that may run it ([Verdicts]). A function of the state alone, so that it can be
 /// explained; each choice is the first of an order that can be shown.
 public final class Placement {
+    public static final Comparator<Group> BY_PRIORITY = Comparator.<Group>comparingInt(g -> -g.spec().priority())
+            .thenComparing(Group::name);
+
     private Placement() {}
 
     /// In the order in which they are placed, and leave, when several have to: by priority, highest first, then by name.
     public static List<Group> inOrder(State state) {
         return state.groups().values().stream()
-                .sorted(Comparator.<Group>comparingInt(g -> -g.spec().priority()).thenComparing(Group::name))
+                .sorted(BY_PRIORITY)
                 .toList();
     }
 
@@ -49,7 +53,8 @@ public final class Placement {
     }
 
     private static List<NodeName> homeFirst(State state, Group group) {
-        var order = new ArrayList<>(group.lastOwner()
+        var order = new ArrayList<>(group.deferredStart().flatMap(RequirementState.DeferredStart::target)
+.or(group::lastOwner)
                 .filter(node -> eligible(state, group.name(), group.spec(), node))
                 .stream()
                 .toList());

@@ -20,6 +20,11 @@ public record Verdict(NodeName node, List<Finding> findings) {
         return findings.stream().anyMatch(f -> f.rule() == Finding.Rule.BESIDE);
     }
 
+    /// Whether the node would be eligible without these rules.
+    boolean isEligibleExcept(Finding.Rule... rules) {
+        return findings.stream().filter(Finding::blocks).map(Finding::rule).allMatch(List.of(rules)::contains);
+    }
+
     public boolean isFirstBlockedBy(Finding.Rule rule) {
         return findings.stream().filter(Finding::blocks).limit(1).anyMatch(finding -> finding.rule() == rule);
     }

@@ -52,6 +52,7 @@ public final class Verdicts {
         activity(state, group).ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
                 MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));
         lacks(state, node, group, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
+        findings.addAll(RequirementResults.findings(state, node, group, spec));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
                 spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other)
                         ? MessageCode.RUNS_APART
@@ -108,6 +109,10 @@ public final class Verdicts {
 
     /// Why nothing starts a group that should be online and that nobody owns.
     public static Message idle(State state, Group group) {
+        var required = StartOrder.firstNotOnline(state, group.spec());
+        if (required.isPresent()) {
+            return StartOrder.notOnline(state, required.get());
+        }
         return !group.spec().startsByItself() && !Placement.next(state, group).isEmpty()
                 ? MessageCode.MANUAL_START_ONLY.of()
                 : MessageCode.NO_ELIGIBLE_NODE.of(obstacles(state, group.name(), group.spec(), List.of()));

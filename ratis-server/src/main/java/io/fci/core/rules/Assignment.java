@@ -70,12 +70,15 @@ final class Assignment {
         var cause = Operations.running(turn, group).map(Operation::cause);
         boolean sent = moved && cause.equals(Optional.of(Cause.REQUESTED));
         boolean failed = moved && cause.equals(Optional.of(Cause.RESOURCE_FAILED)) && group.lastOwner()
-                .flatMap(turn.state()::node).filter(last -> Failbacks.backSince(last) > since.orElse(0)).isPresent();
+                .flatMap(turn.state()::node).filter(last -> Failbacks.backSince(last, group) > since.orElse(0)).isPresent();
         return since.isEmpty() || sent || failed ? turn.revision() : since.getAsLong();
     }
 
     /// Places a group that nobody owns and that is wanted online; if no node may run it, says so and waits.
     static void place(Turn turn, Group group, Optional<NodeName> choice) {
+        if (DeferredStarts.defer(turn, group, choice)) {
+            return;
+        }
         if (choice.isPresent()) {
             assign(turn, group, choice.get());
         } else {
@@ -86,6 +89,9 @@ final class Assignment {
     /// The same of a group that its last owner has just released: what it proved goes along. But not with what is not started there now,
     /// as somebody else may have that address by the time it is; nor with what changed meanwhile, which may be another address.
     static void handOver(Turn turn, Group group, Optional<NodeName> choice) {
+        if (DeferredStarts.defer(turn, group, choice)) {
+            return;
+        }
         if (choice.isPresent()) {
             var absent = Foreign.on(turn.state().nodes().get(choice.get()), group.spec());
             absent.addAll(group.kept());
@@ -107,7 +113,7 @@ final class Assignment {
         }
     }
 
-    private static void block(Turn turn, Group group) {
+    static void block(Turn turn, Group group) {
         var reason = Verdicts.idle(turn.state(), group);
         var blocked = fresh(turn, group).withOwnership(new Unowned(Optional.of(turn.stored(reason))));
         Operations.fail(turn, blocked, reason);
@@ -130,6 +136,9 @@ final class Assignment {
     }
 
     static void delete(Turn turn, Group group) {
+        if (group.deferredStart().isPresent()) {
+            Operations.fail(turn, group, MessageCode.GROUP_DELETED.of(group.name()));
+        }
         Operations.succeed(turn, group);
         turn.remove(group.name());
         turn.event(Severity.INFO, "GROUP_DELETED", group, Optional.empty(), MessageCode.GROUP_DELETED.of(group.name()));

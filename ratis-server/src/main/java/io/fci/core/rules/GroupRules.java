@@ -33,6 +33,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.ProbeState;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
@@ -65,7 +66,7 @@ public final class GroupRules {
         var bare = new Group(new Group.Meta(c.group(), Long.toHexString(turn.revision()), versions, c.labels(),
                 Feature.CONTAINMENT.isIn(turn.state())),
                 new Group.Specified(c.spec(), c.desired(), Sorted.empty()), new Unowned(Optional.empty()),
-                Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE);
+                Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE, RequirementState.NONE);
         var group = Assignment.fresh(turn, bare);
         turn.put(group);
         turn.event(Severity.INFO, "GROUP_CREATED", group, Optional.empty(), MessageCode.GROUP_CREATED.of(c.group()));
@@ -152,6 +153,7 @@ public final class GroupRules {
     public static void delete(Turn turn, Command.DeleteGroup c) {
         var group = find(turn, c.group(), c.generation());
         HoldRules.requireUnlocked(group);
+        RequirementSpecRules.requireNoDependants(turn.state(), group.name());
         if (group.ownership() instanceof Unowned) {
             Assignment.delete(turn, group);
             return;
@@ -320,9 +322,8 @@ public final class GroupRules {
                 stop(turn, begun, new Next.Assign(target, Optional.empty()),
                         MessageCode.THEN_STARTS_ON.of(target.get()));
             }
-            case Unowned(var reason) when reason.isPresent() -> Assignment.assign(turn,
-                    Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty()),
-                    target.get());
+            case Unowned(var reason) when reason.isPresent() -> Assignment.place(turn,
+                    Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty()), target);
             case Unowned(var reason) -> {
                 var moved = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty())
                         .withLastOwner(target.get());

@@ -142,7 +142,7 @@ public final class RecoveryRules {
         }
     }
 
-    private static boolean isBeingDeleted(Group group) {
+    static boolean isBeingDeleted(Group group) {
         return group.waiting().filter(waiting -> waiting.next() instanceof Next.Delete).isPresent()
                 || group.owner().filter(owner -> owner.intent().equals(new Intent.Stop(new Next.Delete()))).isPresent();
     }

@@ -144,7 +144,7 @@ record Redefinition(UpdateEffect effect, boolean mayWait, SortedMap<ResourceName
                 now instanceof ResourceKind.NetworkName next && next.fqdn().equals(name.fqdn());
             case ResourceKind.Address address -> now instanceof ResourceKind.Address next
                     && next.ip().equals(address.ip()) && next.iface().equals(address.iface())
-                    && next.clients().equals(address.clients());
+                    && next.clients().equals(address.clients()) && next.routing().equals(address.routing());
             case ResourceKind.Ipv6Tunnel tunnel -> now.equals(tunnel);
             case ResourceKind.Program program -> now.equals(program);
         };

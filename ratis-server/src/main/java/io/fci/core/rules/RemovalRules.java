@@ -99,9 +99,10 @@ public final class RemovalRules {
         }
     }
 
-    /// Without what the node reported about its prerequisites and probes.
+    /// Without what the node reported about its prerequisites, probes and requirements.
     static Group withoutReports(Group group, NodeName node) {
-        return group.withLacks(node, List.of()).withProbes(group.probes().withResult(node, List.of()));
+        return group.withLacks(node, List.of()).withProbes(group.probes().withResult(node, List.of()))
+                .withRequirements(group.requirements().without(node));
     }
 
     /// A list with nothing left in it would mean every node.

@@ -33,10 +33,15 @@ public final class RenameRules {
                             + group.waiting().orElseThrow().node())),
                     "name", c.group().value());
         }
+        if (group.deferredStart().isPresent()) {
+            throw Refused.because(GROUP_ONLINE, MessageCode.REFUSE_RENAME_ONLINE.of(c.group(), "is starting"), "name",
+                    c.group().value());
+        }
         turn.remove(c.group());
         var renamed = group.named(c.to(), group.versions().next(turn.revision(), turn.wall(), turn.principal()));
         turn.put(renamed);
         comesBackAs(turn, group, renamed);
+        RequirementSpecRules.renamed(turn, c.group(), renamed);
         turn.event(Severity.INFO, "GROUP_RENAMED", renamed, Optional.empty(), MessageCode.GROUP_RENAMED.of(c.group(),
                 c.to()), "former", c.group().value());
     }

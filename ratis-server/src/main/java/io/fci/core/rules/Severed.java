@@ -26,11 +26,16 @@ final class Severed {
 
     static void leave(Turn turn) {
         for (var group : Placement.inOrder(turn.state())) {
-            group.owner().filter(owned -> owned.intent() instanceof Intent.Run).ifPresent(owned -> {
-                leave(turn, turn.group(group.name()), owned);
-                Retries.elsewhere(turn, group.name());
-            });
+            reconsider(turn, group);
         }
+    }
+
+    /// Another node may have become eligible for a group that is cut off or has failed.
+    static void reconsider(Turn turn, Group group) {
+        group.owner().filter(owned -> owned.intent() instanceof Intent.Run).ifPresent(owned -> {
+            leave(turn, turn.group(group.name()), owned);
+            Retries.elsewhere(turn, group.name());
+        });
     }
 
     private static void leave(Turn turn, Group group, Owned owned) {

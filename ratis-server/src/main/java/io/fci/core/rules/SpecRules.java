@@ -63,6 +63,8 @@ public final class SpecRules {
             networks(wrong, state, self, spec);
         }
         TunnelRules.capability(wrong, state, self, spec);
+        RequirementSpecRules.check(wrong, state, self, spec);
+        RoutingRules.check(wrong, state, self, spec);
         return wrong;
     }
 

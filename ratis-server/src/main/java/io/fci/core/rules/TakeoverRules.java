@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.NODE_NOT_DOWN;
 import io.fci.core.command.Command;
 import io.fci.core.explain.Waits;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
@@ -152,9 +153,12 @@ public final class TakeoverRules {
         switch (next) {
             case Next.GoOffline() -> Assignment.goOffline(turn, free);
             case Next.Delete() -> Assignment.delete(turn, free);
+            case Next.Assign _ when RequirementResults.awaitsOperator(turn.state(), group) -> Assignment.block(turn, free);
             case Next.Assign(var target, var avoid) -> {
-                var wanted = target.filter(t -> Placement.eligible(turn.state(), group.name(), group.spec(), t));
-                var choice = wanted.or(() -> best(turn, group, new Next.Assign(target, avoid)));
+                var fallback = RequirementResults.fallback(turn.state(), group);
+                var wanted = target.filter(t -> fallback.equals(target)
+                        || Placement.eligible(turn.state(), group.name(), group.spec(), t));
+                var choice = wanted.or(() -> best(turn, group, new Next.Assign(target, avoid))).or(() -> fallback);
                 if (wanted.isEmpty()) {
                     target.ifPresent(missed -> divert(turn, group, missed, choice));
                 }
@@ -192,7 +196,7 @@ public final class TakeoverRules {
     }
 
     /// Where it was sent takes no groups any more: it goes elsewhere, back to where it came from if there is nothing else.
-    private static void divert(Turn turn, Group group, NodeName missed, Optional<NodeName> choice) {
+    static void divert(Turn turn, Group group, NodeName missed, Optional<NodeName> choice) {
         var why = turn.state().node(missed)
                 .flatMap(n -> Verdicts.of(turn.state(), group.name(), group.spec()).stream()
                         .filter(v -> v.node().equals(missed))

@@ -10,6 +10,7 @@ public final class TimeRules {
 
     public static void passed(Turn turn, Command.TimePassed c) {
         HoldRules.due(turn);
+        DeferredStarts.due(turn);
         Retries.due(turn);
         FailbackRules.due(turn, c.windows());
     }

@@ -1,6 +1,7 @@
 package io.fci.core.rules;
 
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
@@ -32,8 +33,10 @@ public final class WaitingGroups {
     }
 
     static void place(Turn turn, Group group) {
-        if (group.desired() == Desired.ONLINE && group.ownership() instanceof Unowned(var reason)) {
-            var choice = group.spec().startsByItself()
+        if (group.deferredStart().isPresent()) {
+            DeferredStarts.resume(turn, group);
+        } else if (group.desired() == Desired.ONLINE && group.ownership() instanceof Unowned(var reason)) {
+            var choice = group.spec().startsByItself() && StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty()
                     ? Assignment.home(turn, group)
                     : Optional.<NodeName>empty();
             var why = Optional.of(turn.stored(Verdicts.idle(turn.state(), group)));

@@ -84,7 +84,11 @@ public enum Feature {
     /// Nodes are enrolled with their keys and join with tokens, and the voters can change.
     MEMBERSHIP(3),
     /// The state lists notification targets, each with a cursor into the events.
-    NOTIFICATIONS(3);
+    NOTIFICATIONS(3),
+    /// A group may require checks that its node passes, and other groups that are online before it starts.
+    REQUIREMENTS(3),
+    /// An address may have routes, and be the source address of its owner.
+    ADDRESS_ROUTES(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -17,6 +17,8 @@ public record Footprint(long bytes, long values) {
     private static final Footprint GROUP = new Footprint(256, 8);
     private static final Footprint RESOURCE = new Footprint(96, 8);
     private static final Footprint RECORD = new Footprint(40, 2);
+    /// Every result counts with the longest texts, so that a failure on all nodes does not grow the state beyond the quota.
+    private static final Footprint RESULT = new Footprint(40 + 2 * RequirementResult.Failure.MAX_LENGTH, 6);
     private static final int FRAMING_BYTES = 4;
     private static final int HEAP_BYTES_PER_VALUE = 64;
 
@@ -38,13 +40,14 @@ public record Footprint(long bytes, long values) {
         return GROUP.plus(text(spec.description())).plus(entries(labels)).plus(texts(spec.apart().keys()))
                 .plus(sum(spec.possibleNodes(), node -> text(node.value())))
                 .plus(sum(spec.preferredNodes(), node -> text(node.value())))
-                .plus(sum(spec.resources(), Footprint::resource));
+                .plus(sum(spec.resources(), Footprint::resource)).plus(sum(spec.requires(), Footprint::requirement));
     }
 
     /// What a stored group counts against the [Quota].
     public static Footprint of(Group group) {
         return of(group.spec(), group.labels()).plus(sum(group.former().values(), Footprint::resource))
                 .plus(sum(group.lacks().values(), lacks -> sum(lacks, Footprint::lack)))
+                .plus(sum(group.requirements().results().values(), results -> sum(results.values(), _ -> RESULT)))
                 .plus(sum(group.holds().maintained().values(), hold -> optional(hold.reason())))
                 .plus(sum(group.holds().locked().values(), hold -> optional(hold.reason())));
     }
@@ -55,7 +58,8 @@ public record Footprint(long bytes, long values) {
     static boolean isShared(Group one, Group other) {
         return one.spec() == other.spec() && one.labels() == other.labels() && one.holds() == other.holds()
                 && (one.former() == other.former() || one.former().isEmpty() && other.former().isEmpty())
-                && one.lacks() == other.lacks();
+                && one.lacks() == other.lacks() && (one.spec().requires().isEmpty()
+                        || one.requirements().results() == other.requirements().results());
     }
 
     public static Footprint of(Operation operation) {
@@ -78,6 +82,25 @@ public record Footprint(long bytes, long values) {
         };
     }
 
+    private static Footprint requirement(GroupRequirement requirement) {
+        return RECORD.plus(switch (requirement) {
+            case GroupRequirement.OnlineGroup(var group) -> text(group.value());
+            case NodeRequirement check -> switch (check.target()) {
+                case NodeRequirement.Endpoint endpoint -> check(endpoint.asCheck())
+                        .plus(endpoint.way() instanceof HealthCheck.Grpc grpc ? optional(grpc.host()) : ZERO);
+                case NodeRequirement.Program(var command, var user) -> texts(command).plus(optional(user));
+                case NodeRequirement.ActiveUnit(var unit) -> text(unit);
+                case NodeRequirement.Link(var name) -> text(name);
+                case NodeRequirement.Gateway(var ip) -> text(ip);
+            };
+        });
+    }
+
+    /// Includes its entry in the index of [GroupTable].
+    private static Footprint route(AddressRoute route) {
+        return RESOURCE.plus(text(route.destination())).plus(optional(route.gateway())).plus(optional(route.iface()));
+    }
+
     private static Footprint lack(Lack lack) {
         return text(lack.need().name()).plus(text(lack.words()));
     }
@@ -91,7 +114,8 @@ public record Footprint(long bytes, long values) {
 
     private static Footprint kind(ResourceKind kind) {
         return switch (kind) {
-            case ResourceKind.Address address -> text(address.ip()).plus(optional(address.iface()));
+            case ResourceKind.Address address -> text(address.ip()).plus(optional(address.iface()))
+                    .plus(sum(address.routing().routes(), Footprint::route));
             case ResourceKind.Ipv6Tunnel tunnel ->
                 text(tunnel.from().value()).plus(optional(tunnel.prefix())).plus(optional(tunnel.router()));
             // Each name also has an entry in the index of GroupTable.

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /// @param ownership who may run it
 public record Group(Meta meta, Specified specified, Ownership ownership,
         SortedMap<ResourceName, ResourceState> resources,
-        Administration administration, History history, ProbeState probes) {
+        Administration administration, History history, ProbeState probes, RequirementState requirements) {
     public Group {
         resources = Sorted.copyOf(resources);
     }
@@ -203,7 +203,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     /// Where it will be when what is under way is over; empty: nowhere, or wherever it goes best then.
     public Optional<NodeName> destination() {
         return switch (ownership) {
-            case Ownership.Unowned _ -> Optional.empty();
+            case Ownership.Unowned _ -> deferredStart().flatMap(RequirementState.DeferredStart::target);
             case Ownership.Waiting waiting -> target(waiting.next());
             case Ownership.Owned owned ->
                 owned.intent() instanceof Intent.Stop(var next) ? target(next) : Optional.of(owned.node());
@@ -214,12 +214,22 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
         return next instanceof Next.Assign(var target, var _) ? target : Optional.empty();
     }
 
+    public Optional<RequirementState.DeferredStart> deferredStart() {
+        return requirements.deferred();
+    }
+
+    /// Ends a deferred start.
     public Group withOwnership(Ownership next) {
-        return new Group(meta, specified, next, resources, administration, history, probes);
+        return new Group(meta, specified, next, resources, administration, history, probes,
+                requirements.withDeferred(Optional.empty()));
     }
 
     public Group withProbes(ProbeState next) {
-        return new Group(meta, specified, ownership, resources, administration, history, next);
+        return new Group(meta, specified, ownership, resources, administration, history, next, requirements);
+    }
+
+    public Group withRequirements(RequirementState next) {
+        return new Group(meta, specified, ownership, resources, administration, history, probes, next);
     }
 
     public Group withDesired(Desired next) {
@@ -247,7 +257,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
                 still = Sorted.without(still, name);
             }
         }
-        return new Group(meta, specified.withFormer(still), ownership, next, administration, history, probes);
+        return new Group(meta, specified.withFormer(still), ownership, next, administration, history, probes, requirements);
     }
 
     public Group withResource(ResourceName resource, ResourceState next) {
@@ -276,7 +286,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
 
     public Group withSpec(GroupSpec nextSpec, SortedMap<String, String> nextLabels, Versions nextVersions) {
         return with(new Meta(name(), uid(), nextVersions, nextLabels, meta.strict()))
-                .with(specified.withSpec(nextSpec));
+                .with(specified.withSpec(nextSpec)).withRequirements(requirements.afterUpdate(spec(), nextSpec));
     }
 
     public Group touched(long revision) {
@@ -292,18 +302,18 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     private Group with(Meta next) {
-        return new Group(next, specified, ownership, resources, administration, history, probes);
+        return new Group(next, specified, ownership, resources, administration, history, probes, requirements);
     }
 
     private Group with(Specified next) {
-        return new Group(meta, next, ownership, resources, administration, history, probes);
+        return new Group(meta, next, ownership, resources, administration, history, probes, requirements);
     }
 
     private Group with(Administration next) {
-        return new Group(meta, specified, ownership, resources, next, history, probes);
+        return new Group(meta, specified, ownership, resources, next, history, probes, requirements);
     }
 
     private Group with(History next) {
-        return new Group(meta, specified, ownership, resources, administration, next, probes);
+        return new Group(meta, specified, ownership, resources, administration, next, probes, requirements);
     }
 }

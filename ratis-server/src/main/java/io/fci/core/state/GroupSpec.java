@@ -15,9 +15,17 @@ import java.util.stream.Stream;
 /// @param takeover what has to be known of an owner that is out of reach before another node may run the group
 public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
         List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
-        int priority) {
+        int priority, List<GroupRequirement> requires) {
     public static final int DEFAULT_PRIORITY = 500;
     public static final int HIGHEST_PRIORITY = 1_000;
+
+    /// Without requirements.
+    public GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
+            List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
+            int priority) {
+        this(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart, priority,
+                List.of());
+    }
 
     /// It stays where it is after a failover, and may run beside any other group.
     public GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
@@ -36,6 +44,7 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
         possibleNodes = List.copyOf(possibleNodes);
         preferredNodes = List.copyOf(preferredNodes);
         resources = List.copyOf(resources);
+        requires = List.copyOf(requires);
     }
 
     /// How often the group may move by itself because its resources fail. The loss of a node never counts.
@@ -60,12 +69,40 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     public GroupSpec withResources(List<ResourceSpec> next) {
         return new GroupSpec(possibleNodes, preferredNodes, failover, next, description, takeover, failback, apart,
-                priority);
+                priority, requires);
     }
 
     public GroupSpec withNodes(List<NodeName> possible, List<NodeName> preferred) {
         return new GroupSpec(possible, preferred, failover, resources, description, takeover, failback, apart,
-                priority);
+                priority, requires);
+    }
+
+    public GroupSpec withRequires(List<GroupRequirement> next) {
+        return new GroupSpec(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart,
+                priority, next);
+    }
+
+    public List<NodeRequirement> nodeRequirements() {
+        return requires(NodeRequirement.class);
+    }
+
+    public List<GroupName> requiredGroups() {
+        return requires.isEmpty()
+                ? List.of()
+                : requires(GroupRequirement.OnlineGroup.class).stream().map(GroupRequirement.OnlineGroup::group).toList();
+    }
+
+    private <T> List<T> requires(Class<T> kind) {
+        return requires.isEmpty() ? List.of() : requires.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /// The position of the requirement, or else of the first one with the same target; -1 if there is none.
+    public int indexOfCheck(NodeRequirement requirement) {
+        int exact = requires.indexOf(requirement);
+        return exact >= 0
+                ? exact
+                : nodeRequirements().stream().filter(each -> each.target().equals(requirement.target())).findFirst()
+                        .map(requires::indexOf).orElse(-1);
     }
 
     public Optional<ResourceSpec> resource(ResourceName name) {
@@ -96,7 +133,10 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
     public Optional<Feature> needs() {
         var ofChecks = resources.stream().flatMap(resource -> resource.checks().stream())
                 .filter(HealthCheck::hasGrpcHost).map(_ -> Feature.GRPC_CHECK_HOST);
-        return Stream.concat(resources.stream().flatMap(resource -> resource.needs().stream()), ofChecks)
+        var ofRoutes = resources.stream().filter(resource -> resource.kind() instanceof ResourceKind.Address address
+                && !address.routing().equals(AddressRouting.NONE)).map(_ -> Feature.ADDRESS_ROUTES);
+        return Stream.of(resources.stream().flatMap(resource -> resource.needs().stream()), ofChecks, ofRoutes,
+                requires.stream().map(_ -> Feature.REQUIREMENTS)).flatMap(features -> features)
                 .max(Comparator.comparingInt(Feature::level));
     }
 

@@ -22,7 +22,9 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     }
 
     private enum By {
-        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME, FILE_SYSTEM_OR_UNIT
+        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME, FILE_SYSTEM_OR_UNIT,
+        /// For `placement.requires` and routes.
+        REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM
     }
 
     private record Key(By by, String value) implements Comparable<Key> {
@@ -94,7 +96,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         }
         boolean respecified = before.spec() != group.spec() && !before.spec().equals(group.spec())
                 || !before.former().equals(group.former());
-        if (!respecified && before.ownership() == group.ownership() && before.desired() == group.desired()) {
+        if (!respecified && before.ownership() == group.ownership() && before.desired() == group.desired()
+                && before.requirements().equals(group.requirements())) {
             return index;
         }
         return add(drop(index, before, keys(before, respecified)), group, keys(group, respecified));
@@ -130,6 +133,26 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     /// Whether one that is kept apart from others would start if a node had room for it.
     public boolean anyWaitsForRoom() {
         return !ranks(By.WITHOUT_ROOM, "").isEmpty();
+    }
+
+    /// The groups that start only while this one is online.
+    public Stream<Group> requiring(GroupName name) {
+        return find(By.REQUIRED_GROUP, name.value());
+    }
+
+    /// The groups with requirements that wait for a node, or whose owner has reported a failure.
+    public Stream<Group> withUnmetRequirements() {
+        return find(By.UNMET_REQUIREMENTS, "");
+    }
+
+    /// Those of [#withUnmetRequirements] that this anti-affinity key may keep from a node.
+    public Stream<Group> withUnmetRequirementsApartBy(String key) {
+        return find(By.UNMET_REQUIREMENTS, key);
+    }
+
+    /// By one of [AddressRouting#claims], in what is specified or in what still runs.
+    public Stream<Group> withRoutingClaim(String claim) {
+        return find(By.ROUTING_CLAIM, claim);
     }
 
     public Stream<Group> keptApartBy(String key) {
@@ -194,11 +217,19 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         if (waitsForRoom(group)) {
             keys.add(new Key(By.WITHOUT_ROOM, ""));
         }
+        if (hasUnmetRequirements(group)) {
+            keys.add(new Key(By.UNMET_REQUIREMENTS, ""));
+            if (!group.spec().apart().soft()) {
+                group.spec().apart().keys().forEach(key -> keys.add(new Key(By.UNMET_REQUIREMENTS, key)));
+            }
+        }
         if (specified) {
+            group.spec().requiredGroups().forEach(name -> keys.add(new Key(By.REQUIRED_GROUP, name.value())));
             group.spec().apart().keys().forEach(key -> keys.add(new Key(By.APART, key)));
             for (var spec : group.former().isEmpty()
                     ? List.of(group.spec())
                     : List.of(group.spec(), group.inEffect())) {
+                AddressRouting.claims(spec).forEach(claim -> keys.add(new Key(By.ROUTING_CLAIM, claim)));
                 spec.ips().forEach(ip -> keys.add(new Key(By.ADDRESS, address(ip))));
                 if (spec.resources().stream().map(ResourceSpec::kind)
                         .anyMatch(kind -> kind instanceof FileSystem || kind instanceof ResourceKind.SystemdUnit)) {
@@ -210,6 +241,12 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
             }
         }
         return keys;
+    }
+
+    private static boolean hasUnmetRequirements(Group group) {
+        return !group.spec().requires().isEmpty() && group.desired() == Group.Desired.ONLINE
+                && group.owner().filter(owner -> group.requirements().resultsOf(owner.node()).values().stream()
+                        .allMatch(RequirementResult::passing)).isEmpty();
     }
 
     private static boolean waitsForRoom(Group group) {

@@ -17,6 +17,15 @@ import java.util.stream.Stream;
 /// In a template, `{0}` is the first argument. A template that begins with `{*}` lists all arguments, separated by the
 /// rest of the template.
 public enum MessageCode {
+    /// Results of requirements.
+    FAILS_REQUIREMENT, REQUIREMENT_UNKNOWN, REQUIREMENT_FAILED, REQUIREMENT_PASSED,
+    /// Required groups.
+    REQUIRED_GROUP_OFFLINE, REQUIRED_GROUP_MISSING, CANNOT_START_WHILE,
+    /// Deferred starts.
+    START_AWAITS_GROUP, START_AWAITS_RESULTS, GROUP_START_DEFERRED,
+    /// Why a group stays on an owner that fails a requirement.
+    STAYS_IN_MAINTENANCE, STAYS_LOCKED, STAYS_AT_PRIORITY_ZERO, STAYS_WITHOUT_STANDBY,
+
     // Lists and connectives
     SEQUENCE("{*}"), CLAUSES("{*}; "), ITEMS("{*}, "), ALL_OF("{*} and "), DETAIL(": {0}"), BY(" by {0}"), REMARK(
             " ({0})"), NODE_IS("{0} {1}"), RESOURCE_OF("{0} of {1}"), GROUP(

@@ -106,8 +106,10 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
             case ResourceKind.SystemdUnit service -> List.of(new Need(Kind.UNIT, service.unit()),
 new Need(Kind.IDLE_UNIT, service.unit()));
             case ResourceKind.Program program -> of(program.process());
-            case ResourceKind.Address address -> address.iface().filter(name -> !Networks.isNetwork(name))
-                    .map(name -> new Need(Kind.INTERFACE, name)).stream().toList();
+            case ResourceKind.Address address -> Stream
+                    .concat(address.iface().filter(name -> !Networks.isNetwork(name)).stream(),
+                            address.routing().routes().stream().flatMap(route -> route.iface().stream()))
+                    .distinct().map(name -> new Need(Kind.INTERFACE, name)).toList();
             case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> List.of();
         };
     }

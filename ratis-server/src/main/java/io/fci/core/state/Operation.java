@@ -25,7 +25,7 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
     }
 
     public enum Cause {
-        REQUESTED, RESOURCE_FAILED, NODE_LOST, INITIAL_PLACEMENT, CONFIG_CHANGED, NODE_DRAINED, FAILBACK
+        REQUESTED, RESOURCE_FAILED, NODE_LOST, INITIAL_PLACEMENT, CONFIG_CHANGED, NODE_DRAINED, FAILBACK, REQUIREMENT_FAILED
     }
 
     /// Why it began.

@@ -41,6 +41,8 @@ public sealed interface ResourceKind {
 
         /// It may lie in no network of the nodes that may carry it: only with an interface by name.
         boolean foreign();
+
+        AddressRouting routing();
     }
 
     /// How often the network is told that the address moved, and how many milliseconds the first pause is; each is twice as long as
@@ -60,7 +62,12 @@ public sealed interface ResourceKind {
 
     /// An IPv4 address.
     record IpAddress(String ip, int prefixLength, Optional<String> iface, Announce announce, boolean conflictCheck,
-            Clients clients, boolean foreign) implements Address {
+            Clients clients, boolean foreign, AddressRouting routing) implements Address {
+        public IpAddress(String ip, int prefixLength, Optional<String> iface, Announce announce, boolean conflictCheck,
+                Clients clients, boolean foreign) {
+            this(ip, prefixLength, iface, announce, conflictCheck, clients, foreign, AddressRouting.NONE);
+        }
+
         public IpAddress(String ip, int prefixLength, Optional<String> iface, Announce announce, boolean conflictCheck,
                 Clients clients) {
             this(ip, prefixLength, iface, announce, conflictCheck, clients, false);
@@ -79,7 +86,12 @@ public sealed interface ResourceKind {
 
     /// An IPv6 address.
     record Ipv6Address(String ip, int prefixLength, Optional<String> iface, Announce announce, boolean conflictCheck,
-            Clients clients, boolean foreign) implements Address {
+            Clients clients, boolean foreign, AddressRouting routing) implements Address {
+        public Ipv6Address(String ip, int prefixLength, Optional<String> iface, Announce announce, boolean conflictCheck,
+                Clients clients, boolean foreign) {
+            this(ip, prefixLength, iface, announce, conflictCheck, clients, foreign, AddressRouting.NONE);
+        }
+
         public Ipv6Address(String ip, int prefixLength, Optional<String> iface, Announce announce, boolean conflictCheck,
                 Clients clients) {
             this(ip, prefixLength, iface, announce, conflictCheck, clients, false);

@@ -45,6 +45,7 @@ public final class GroupStates {
     public static GroupState of(Group group) {
         return switch (group.ownership()) {
             case Waiting waiting -> GroupState.RECOVERING;
+            case Unowned _ when group.deferredStart().isPresent() -> GroupState.STARTING;
             case Unowned(var reason) -> reason.isPresent() ? GroupState.BLOCKED : GroupState.OFFLINE;
             case Owned owned when stuck(group).isPresent() -> GroupState.BLOCKED;
             case Owned(var node, var incarnation, var epoch, var intent) -> switch (intent) {

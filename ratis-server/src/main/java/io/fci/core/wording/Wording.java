@@ -351,6 +351,20 @@ public final class Wording {
             case REFUSE_NOT_RUNNING -> "resource '{0}' of group '{1}' cannot be {2}: {3}";
             case REFUSE_RENAME_ONLINE -> "group '{0}' {1}; take it offline first, because nodes track running"
                     + " resources by group name";
+            case FAILS_REQUIREMENT -> "fails the requirement {0} ({1})";
+            case REQUIREMENT_UNKNOWN -> "has no result for the requirement {0} yet";
+            case REQUIREMENT_FAILED -> "{0} fails the requirement {1} of group {2}: {3}";
+            case REQUIREMENT_PASSED -> "{0} passes the requirement {1} of group {2} again";
+            case REQUIRED_GROUP_OFFLINE -> "the required group {0} is not online";
+            case REQUIRED_GROUP_MISSING -> "the required group {0} does not exist";
+            case CANNOT_START_WHILE -> "cannot start it while {0}";
+            case START_AWAITS_GROUP -> "the start waits until group {0} is online";
+            case START_AWAITS_RESULTS -> "the start waits for requirement results from {0}";
+            case GROUP_START_DEFERRED -> "group {0} has no owner yet: {1}";
+            case STAYS_IN_MAINTENANCE -> "{0}; the group stays during maintenance";
+            case STAYS_LOCKED -> "{0}; the group stays because it is locked";
+            case STAYS_AT_PRIORITY_ZERO -> "{0}; the group stays because its priority is 0";
+            case STAYS_WITHOUT_STANDBY -> "{0}; the group stays because no other node may run it";
             case REFUSE_CANNOT_DEFER -> "the change alters the resources or dependencies of running group '{0}' and"
                     + " cannot wait for the next start; allow disruption or take it offline first";
             case REFUSE_NODE_AWAITED -> "groups wait for proof that node '{0}' is off; confirm that it is down first";

@@ -10,6 +10,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ProbeState;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -92,7 +93,7 @@ class GroupStateTableTest {
                 new Group.Meta(new GroupName("sql"), "1", new Group.Versions(1, 1, 1, 0, 0, ""), Sorted.empty(), true),
                 new Group.Specified(spec, Group.Desired.ONLINE, Sorted.empty()),
                 new Owned(new NodeName("a"), 2, 4, new Intent.Run()), states,
-                new Group.Administration(kept, Holds.NONE), Group.History.NONE, ProbeState.NONE)
+                new Group.Administration(kept, Holds.NONE), Group.History.NONE, ProbeState.NONE, RequirementState.NONE)
                 .withLastOwner(new NodeName("a"));
     }
 }

@@ -1,0 +1,92 @@
+package io.fci.api.codec;
+
+import io.fci.core.state.GroupRequirement;
+import io.fci.core.state.HealthCheck;
+import io.fci.core.state.Networks;
+import io.fci.core.state.NodeRequirement;
+import io.fci.v1.Requirement;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Reads `placement.requires`, and fills in the defaults.
+final class RequirementReader {
+    private static final int MAX_PASSES = 1_000;
+
+    private RequirementReader() {}
+
+    static List<GroupRequirement> read(Problems problems, String field, List<Requirement> given) {
+        if (given.size() > GroupRequirement.MAX_PER_GROUP) {
+            throw Malformed.field(field,
+                    "the group has " + given.size() + " requirements; the maximum is " + GroupRequirement.MAX_PER_GROUP);
+        }
+        return IntStream.range(0, given.size()).mapToObj(i -> problems.or(Optional.<GroupRequirement>empty(),
+                () -> Optional.of(read(field + "[" + i + "]", given.get(i))))).flatMap(Optional::stream).toList();
+    }
+
+    private static GroupRequirement read(String field, Requirement given) {
+        if (given.hasGroup()) {
+            return group(field, given);
+        }
+        var timing = io.fci.v1.HealthCheck.newBuilder();
+        if (given.hasInterval()) {
+            timing.setInterval(given.getInterval());
+        }
+        if (given.hasTimeout()) {
+            timing.setTimeout(given.getTimeout());
+        }
+        if (given.hasFailures()) {
+            timing.setFailures(given.getFailures());
+        }
+        var check = HealthReader.timed(field, new HealthCheck.Itself(), timing.build(), NodeRequirement.INTERVAL_MILLIS);
+        return new NodeRequirement(target(field, given), check.intervalMillis(), check.timeoutMillis(), check.failures(),
+                given.hasPasses()
+                        ? Numbers.within(field + ".passes", "pass threshold of the check", given.getPasses(), 1, MAX_PASSES)
+                        : NodeRequirement.PASSES,
+                given.getStrict());
+    }
+
+    private static GroupRequirement group(String field, Requirement given) {
+        var name = ApiNames.group(field + ".group.name", given.getGroup().getName());
+        if (!given.getGroup().getAnywhere()) {
+            throw Malformed.field(field + ".group.anywhere", "group '" + name
+                    + "' cannot be required on the same node; set anywhere, or put the resources into one group");
+        }
+        if (!given.toBuilder().clearGroup().build().equals(Requirement.getDefaultInstance())) {
+            throw Malformed.field(field,
+                    "a required group only orders starts; leave out interval, timeout, failures, passes and strict");
+        }
+        return new GroupRequirement.OnlineGroup(name);
+    }
+
+    private static NodeRequirement.Target target(String field, Requirement given) {
+        var check = io.fci.v1.HealthCheck.newBuilder();
+        return switch (given.getKindCase()) {
+            case TCP -> endpoint(field, check.setTcp(given.getTcp()));
+            case HTTP -> endpoint(field, check.setHttp(given.getHttp()));
+            case GRPC -> endpoint(field, check.setGrpc(given.getGrpc()));
+            case EXEC -> new NodeRequirement.Program(
+                    ProcessReader.command(field + ".exec.command", given.getExec().getCommandList()),
+                    ProcessReader.user(field + ".exec.user", given.getExec().getUser()));
+            case UNIT_ACTIVE ->
+                new NodeRequirement.ActiveUnit(ServiceReader.anyUnit(field + ".unit_active", given.getUnitActive()));
+            case LINK -> new NodeRequirement.Link(ResourceReader.interfaceName(field + ".link", given.getLink()));
+            case GATEWAY -> gateway(field + ".gateway", given.getGateway());
+            case GROUP, KIND_NOT_SET -> throw Malformed.field(field,
+                    "a requirement has no type; give tcp, http, grpc, exec, unit_active, link, gateway or group");
+        };
+    }
+
+    private static NodeRequirement.Target endpoint(String field, io.fci.v1.HealthCheck.Builder check) {
+        return new NodeRequirement.Endpoint(HealthReader.way(field, check.build()));
+    }
+
+    private static NodeRequirement.Target gateway(String field, String text) {
+        var ip = RoutingReader.gateway(field, text);
+        if (Networks.contains("fe80::/10", ip)) {
+            throw Malformed.field(field,
+                    "gateway " + ip + " is link-local, so its interface is ambiguous; give its global address");
+        }
+        return new NodeRequirement.Gateway(ip);
+    }
+}

@@ -1,0 +1,163 @@
+package io.fci.consensus.codec;
+
+import static io.fci.consensus.codec.SpecCodec.GROUP;
+import static io.fci.consensus.codec.SpecCodec.NODE;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.GroupRequirement;
+import io.fci.core.state.Moment;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.RequirementResult;
+import io.fci.core.state.RequirementState;
+import io.fci.proto.journal.EntryProto;
+import io.fci.proto.journal.SpecProto;
+import io.fci.proto.journal.StateProto;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// Requirements, the reports about them, and their stored results.
+final class RequirementCodec {
+    private RequirementCodec() {}
+
+    static SpecProto.Requirement encode(GroupRequirement requirement) {
+        var out = SpecProto.Requirement.newBuilder();
+        return switch (requirement) {
+            case GroupRequirement.OnlineGroup(var group) -> out.setOnlineGroup(group.value()).build();
+            case NodeRequirement check -> out.setNode(encodeCheck(check)).build();
+        };
+    }
+
+    static GroupRequirement decode(SpecProto.Requirement in, At at) {
+        at.known(in);
+        return switch (in.getKindCase()) {
+            case ONLINE_GROUP -> new GroupRequirement.OnlineGroup(GROUP.apply(in.getOnlineGroup(), at.in("online_group")));
+            case NODE -> decode(in.getNode(), at.in("node"));
+            case KIND_NOT_SET -> throw at.in("kind").wrong("missing");
+        };
+    }
+
+    private static SpecProto.NodeRequirement encodeCheck(NodeRequirement check) {
+        var out = SpecProto.NodeRequirement.newBuilder().setIntervalMillis(check.intervalMillis())
+                .setTimeoutMillis(check.timeoutMillis()).setFailures(check.failures()).setPasses(check.passes())
+                .setStrict(check.strict());
+        switch (check.target()) {
+            case NodeRequirement.Endpoint endpoint -> out.setEndpoint(HealthCodec.encode(endpoint.asCheck()));
+            case NodeRequirement.Program(var command, var user) -> {
+                var program = out.getProgramBuilder().addAllCommand(command);
+                user.ifPresent(program::setUser);
+            }
+            case NodeRequirement.ActiveUnit(var unit) -> out.setActiveUnit(unit);
+            case NodeRequirement.Link(var name) -> out.setLink(name);
+            case NodeRequirement.Gateway(var ip) -> out.setGateway(ip);
+        }
+        return out.build();
+    }
+
+    private static NodeRequirement decode(SpecProto.NodeRequirement in, At at) {
+        at.known(in);
+        NodeRequirement.Target target = switch (in.getTargetCase()) {
+            case ENDPOINT -> decode(in.getEndpoint(), at.in("endpoint"));
+            case PROGRAM -> decode(in.getProgram(), at.in("program"));
+            case ACTIVE_UNIT -> new NodeRequirement.ActiveUnit(in.getActiveUnit());
+            case LINK -> new NodeRequirement.Link(in.getLink());
+            case GATEWAY -> new NodeRequirement.Gateway(in.getGateway());
+            case TARGET_NOT_SET -> throw at.in("target").wrong("missing");
+        };
+        return new NodeRequirement(target, at.natural("interval_millis", in.getIntervalMillis()),
+                at.natural("timeout_millis", in.getTimeoutMillis()), at.natural("failures", in.getFailures()),
+                at.natural("passes", in.getPasses()), in.getStrict());
+    }
+
+    private static NodeRequirement.Endpoint decode(SpecProto.HealthCheck in, At at) {
+        var check = HealthCodec.decode(in, at);
+        var endpoint = at.made(() -> new NodeRequirement.Endpoint(check.way()));
+        if (!endpoint.asCheck().equals(check)) {
+            throw at.wrong("has its own timing");
+        }
+        return endpoint;
+    }
+
+    private static NodeRequirement.Program decode(SpecProto.NodeRequirement.Program in, At at) {
+        at.known(in);
+        return at.made(() -> new NodeRequirement.Program(in.getCommandList(),
+                at.optional("user", in.hasUser(), in.getUser(), At::text)));
+    }
+
+    static EntryProto.ReportRequirements encode(Command.ReportRequirements c) {
+        var out = EntryProto.ReportRequirements.newBuilder().setNode(c.node().value()).setIncarnation(c.incarnation())
+                .setGroup(c.group().value()).setUid(c.uid()).setGeneration(c.generation());
+        c.results().forEach((index, failure) -> {
+            var result = out.addResultsBuilder().setIndex(index);
+            failure.map(RequirementCodec::encode).ifPresent(result::setFailure);
+        });
+        return out.build();
+    }
+
+    static Command decode(EntryProto.ReportRequirements in, At at) {
+        at.known(in);
+        return new Command.ReportRequirements(NODE.apply(in.getNode(), at.in("node")),
+                at.natural("incarnation", in.getIncarnation()), GROUP.apply(in.getGroup(), at.in("group")), in.getUid(),
+                at.natural("generation", in.getGeneration()), at.map("results", in.getResultsList(),
+                        (result, place) -> place.natural("index", result.getIndex()), RequirementCodec::decode));
+    }
+
+    private static Optional<RequirementResult.Failure> decode(EntryProto.ReportRequirements.Result in, At at) {
+        at.known(in);
+        return at.optional("failure", in.hasFailure(), in.getFailure(), RequirementCodec::decode);
+    }
+
+    static StateProto.RequirementState encode(RequirementState state) {
+        var out = StateProto.RequirementState.newBuilder();
+        state.results().forEach((node, results) -> {
+            var ofNode = out.addNodesBuilder().setNode(node.value());
+            results.forEach((index, result) -> {
+                var each = ofNode.addResultsBuilder().setIndex(index).setRevision(result.revision())
+                        .setSince(result.since().clusterTime()).setSinceWall(result.since().wall())
+                        .setRecovered(result.recovered());
+                result.failure().map(RequirementCodec::encode).ifPresent(each::setFailure);
+            });
+        });
+        state.deferred().ifPresent(start -> {
+            var deferred = out.getDeferredBuilder().setSince(start.since());
+            start.target().map(NodeName::value).ifPresent(deferred::setTarget);
+        });
+        return out.build();
+    }
+
+    static RequirementState decode(StateProto.RequirementState in, At at) {
+        at.known(in);
+        return new RequirementState(at.map("nodes", in.getNodesList(),
+                (each, place) -> NODE.apply(each.getNode(), place.in("node")), RequirementCodec::decode),
+                at.optional("deferred", in.hasDeferred(), in.getDeferred(), RequirementCodec::decode));
+    }
+
+    private static SortedMap<Integer, RequirementResult> decode(StateProto.RequirementState.OfNode in, At at) {
+        at.known(in);
+        return at.map("results", in.getResultsList(), (result, place) -> place.natural("index", result.getIndex()),
+                RequirementCodec::decode);
+    }
+
+    private static RequirementResult decode(StateProto.RequirementState.Result in, At at) {
+        at.known(in);
+        return new RequirementResult(at.optional("failure", in.hasFailure(), in.getFailure(), RequirementCodec::decode),
+                at.natural("revision", in.getRevision()),
+                new Moment(at.natural("since", in.getSince()), at.natural("since_wall", in.getSinceWall())),
+                in.getRecovered());
+    }
+
+    private static RequirementState.DeferredStart decode(StateProto.RequirementState.DeferredStart in, At at) {
+        at.known(in);
+        return new RequirementState.DeferredStart(at.natural("since", in.getSince()),
+                at.optional("target", in.hasTarget(), in.getTarget(), NODE));
+    }
+
+    private static SpecProto.RequirementFailure encode(RequirementResult.Failure failure) {
+        return SpecProto.RequirementFailure.newBuilder().setReason(failure.reason()).setOutput(failure.output()).build();
+    }
+
+    private static RequirementResult.Failure decode(SpecProto.RequirementFailure in, At at) {
+        at.known(in);
+        return new RequirementResult.Failure(in.getReason(), in.getOutput());
+    }
+}

@@ -1,0 +1,134 @@
+package io.fci.core.placement;
+
+import io.fci.core.placement.Finding.Rule;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Life;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.RequirementResult;
+import io.fci.core.state.State;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Evaluates the requirement results of a group: which nodes may start it, and whether its owner may keep it.
+public final class RequirementResults {
+    private RequirementResults() {}
+
+    /// Empty unless the node is up and has reported a result in its present incarnation.
+    public static Optional<RequirementResult> of(State state, Group group, NodeName node, NodeRequirement requirement) {
+        return Optional.ofNullable(group.requirements().resultsOf(node).get(group.spec().indexOfCheck(requirement)))
+                .filter(result -> state.node(node).filter(each -> each.isUp() && each.life().last() < result.revision())
+                        .isPresent());
+    }
+
+    /// Whether a required group is known to be online. While a loss is applied, it may still name the lost owner.
+    public static boolean isOnline(State state, GroupName required) {
+        return state.group(required).filter(group -> GroupStates.of(state, group) == GroupState.ONLINE)
+                .flatMap(Group::owner)
+                .filter(owner -> state.nodes().get(owner.node()).life().equals(new Life.Up(owner.incarnation())))
+                .isPresent();
+    }
+
+    /// A specification that is only being validated has no findings for checks that no node runs yet.
+    static List<Finding> findings(State state, Node node, GroupName name, GroupSpec spec) {
+        if (spec.requires().isEmpty() || !node.isUp() || !spec.mayRunOn(node.name())) {
+            return List.of();
+        }
+        var findings = new ArrayList<Finding>();
+        state.group(name).filter(group -> group.spec().mayRunOn(node.name())).ifPresent(group -> {
+            var checked = spec.nodeRequirements().stream().filter(each -> group.spec().indexOfCheck(each) >= 0).toList();
+            failures(state, group, node.name(), checked.stream())
+                    .forEach(words -> findings.add(new Finding(Rule.REQUIREMENT_FAILED, words, "")));
+            checked.stream().filter(each -> of(state, group, node.name(), each).isEmpty())
+                    .map(each -> MessageCode.REQUIREMENT_UNKNOWN.of(each.description()))
+                    .forEach(words -> findings.add(new Finding(Rule.REQUIREMENT_UNKNOWN, words, "")));
+        });
+        spec.requiredGroups().stream().filter(required -> !StartOrder.isExpected(state, required))
+                .map(required -> MessageCode.CANNOT_START_WHILE.of(StartOrder.notOnline(state, required)))
+                .forEach(words -> findings.add(new Finding(Rule.REQUIRED_GROUP, words, "")));
+        return findings;
+    }
+
+    private static Stream<Message> failures(State state, Group group, NodeName node, Stream<NodeRequirement> among) {
+        return among.flatMap(each -> of(state, group, node, each).flatMap(RequirementResult::failure).stream()
+                .map(failure -> MessageCode.FAILS_REQUIREMENT.of(each.description(), failure.reason())));
+    }
+
+    /// Whether any node that is up fails a requirement.
+    public static boolean anyFailure(State state, Group group) {
+        return group.requirements().results().keySet().stream().anyMatch(
+                node -> failures(state, group, node, group.spec().nodeRequirements().stream()).findAny().isPresent());
+    }
+
+    public static boolean failsStrictly(State state, Group group, NodeName node) {
+        return failures(state, group, node, group.spec().nodeRequirements().stream().filter(NodeRequirement::strict))
+                .findAny().isPresent();
+    }
+
+    /// The requirement that the owner of a running group fails; a strict one if there is one.
+    public static Optional<Message> ownerFailure(State state, Group group) {
+        return group.owner()
+                .filter(owner -> !group.spec().requires().isEmpty() && owner.intent() instanceof Ownership.Intent.Run)
+                .flatMap(owner -> failures(state, group, owner.node(),
+                        group.spec().nodeRequirements().stream().sorted(Comparator.comparing(each -> !each.strict())))
+                        .findFirst().map(words -> MessageCode.NODE_IS.of(owner.node(), words)));
+    }
+
+    /// Why the group stays on an owner that fails a requirement.
+    public static Optional<Message> warning(State state, Group group) {
+        return ownerFailure(state, group).map(failure -> hold(state, group).orElse(group.spec().startsByItself()
+                ? MessageCode.STAYS_WITHOUT_STANDBY
+                : MessageCode.STAYS_AT_PRIORITY_ZERO).of(failure));
+    }
+
+    /// How an operator keeps the group on its owner, even against a strict requirement.
+    public static Optional<MessageCode> hold(State state, Group group) {
+        if (group.holds().maintenance().isPresent()
+                || group.owner().flatMap(owner -> state.node(owner.node())).flatMap(Node::maintenance).isPresent()) {
+            return Optional.of(MessageCode.STAYS_IN_MAINTENANCE);
+        }
+        return group.holds().locked().isEmpty() ? Optional.empty() : Optional.of(MessageCode.STAYS_LOCKED);
+    }
+
+    /// The owner of a stopping group, if it could have kept the group running and may therefore start it again.
+    public static Optional<NodeName> fallback(State state, Group group) {
+        return group.owner().filter(_ -> !group.spec().requires().isEmpty())
+                .flatMap(owner -> state.node(owner.node()).filter(node -> node.life().last() == owner.incarnation()))
+                .filter(node -> !failsStrictly(state, group, node.name())
+                        && Verdicts.of(state, node, group.name(), group.spec())
+                                .isEligibleExcept(Rule.REQUIREMENT_FAILED, Rule.REQUIREMENT_UNKNOWN))
+                .map(Node::name);
+    }
+
+    /// Whether a strict requirement is stopping a group that only an operator may start again.
+    public static boolean awaitsOperator(State state, Group group) {
+        return !group.spec().startsByItself() && group.destination().isEmpty() && group.operation().isPresent()
+                && state.operation(group.operation().getAsLong())
+                        .filter(operation -> operation.cause() == Operation.Cause.REQUIREMENT_FAILED).isPresent();
+    }
+
+    /// The nodes that only need a result to be eligible.
+    public static List<NodeName> unchecked(State state, Group group) {
+        return Verdicts.of(state, group.name(), group.spec()).stream()
+                .filter(verdict -> !verdict.eligible() && verdict.isEligibleExcept(Rule.REQUIREMENT_UNKNOWN))
+                .map(Verdict::node).toList();
+    }
+
+    /// The latest result with which the node came back for this group.
+    static Optional<RequirementResult> recovery(Group group, NodeName node) {
+        return group.requirements().resultsOf(node).values().stream().filter(RequirementResult::recovered)
+                .max(Comparator.comparingLong(RequirementResult::revision));
+    }
+}

@@ -1,0 +1,66 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.State;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/// What the start of a group waits for, and for how long.
+public final class StartOrder {
+    /// Added to the longest timeout. It covers the default failure threshold, and an election.
+    private static final long RESULT_WAIT_MILLIS = 7_000;
+    private static final long GROUP_WAIT_MILLIS = 600_000;
+
+    private StartOrder() {}
+
+    public static Optional<GroupName> firstNotOnline(State state, GroupSpec spec) {
+        return spec.requiredGroups().stream().filter(name -> !RequirementResults.isOnline(state, name)).findFirst();
+    }
+
+    /// Whether a group is online, starting or moving. Its dependants keep their standbys meanwhile, so that a drain
+    /// can move them together.
+    static boolean isExpected(State state, GroupName name) {
+        return state.group(name).filter(group -> group.desired() == Group.Desired.ONLINE).map(GroupStates::of)
+                .filter(List.of(GroupState.ONLINE, GroupState.STARTING, GroupState.STOPPING)::contains).isPresent();
+    }
+
+    public static Message notOnline(State state, GroupName required) {
+        return (state.group(required).isPresent()
+                ? MessageCode.REQUIRED_GROUP_OFFLINE
+                : MessageCode.REQUIRED_GROUP_MISSING).of(required);
+    }
+
+    /// The groups that require one of `changed`, if its availability differs between the two states.
+    public static Stream<Group> affected(State before, State after, List<GroupName> changed) {
+        return changed.stream().filter(name -> after.groups().requiring(name).findAny().isPresent())
+                .filter(name -> before.group(name).isPresent() != after.group(name).isPresent()
+                        || isExpected(before, name) != isExpected(after, name)
+                        || RequirementResults.isOnline(before, name) != RequirementResults.isOnline(after, name))
+                .flatMap(after.groups()::requiring);
+    }
+
+    /// What a deferred start waits for.
+    public static Message awaited(State state, Group group) {
+        return firstNotOnline(state, group.spec()).map(name -> MessageCode.START_AWAITS_GROUP.of(name)).orElseGet(
+                () -> MessageCode.START_AWAITS_RESULTS.of(Verdicts.join(RequirementResults.unchecked(state, group))));
+    }
+
+    /// The cluster time at which a deferred start takes the best node that passes, or else is reported as blocked.
+    public static OptionalLong deadline(State state, Group group) {
+        if (group.deferredStart().isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long timeout = group.spec().nodeRequirements().stream().mapToLong(NodeRequirement::timeoutMillis).max().orElse(0);
+        return OptionalLong.of(group.deferredStart().orElseThrow().since()
+                + (firstNotOnline(state, group.spec()).isPresent() ? GROUP_WAIT_MILLIS : timeout + RESULT_WAIT_MILLIS));
+    }
+}

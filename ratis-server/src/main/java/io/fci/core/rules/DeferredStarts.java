@@ -1,0 +1,90 @@
+package io.fci.core.rules;
+
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.RequirementResults;
+import io.fci.core.placement.StartOrder;
+import io.fci.core.state.Event.Severity;
+import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.RequirementState.DeferredStart;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Starts that wait for first requirement results, or for a required group that is about to be online. The group has no
+/// owner meanwhile, but its operation keeps running, so that the caller sees one start that succeeds.
+final class DeferredStarts {
+    private DeferredStarts() {}
+
+    /// @param choice where the group would start now
+    /// @return whether the start was deferred
+    static boolean defer(Turn turn, Group group, Optional<NodeName> choice) {
+        if (group.spec().requires().isEmpty()) {
+            return false;
+        }
+        boolean waits = choice.isPresent()
+                ? StartOrder.firstNotOnline(turn.state(), group.spec()).isPresent()
+                : mayStart(turn, group) && !RequirementResults.unchecked(turn.state(), group).isEmpty();
+        if (waits) {
+            var why = StartOrder.awaited(turn.state(), group);
+            turn.put(waiting(turn, Assignment.fresh(turn, group), new DeferredStart(turn.now(), choice)));
+            turn.event(Severity.INFO, "GROUP_START_DEFERRED", group, choice,
+                    MessageCode.GROUP_START_DEFERRED.of(group.name(), why));
+        }
+        return waits;
+    }
+
+    /// A group of priority 0 must not use the wait to start after a failure.
+    private static boolean mayStart(Turn turn, Group group) {
+        return group.spec().startsByItself() || group.versions().createRevision() == turn.revision()
+                || Operations.running(turn, group).filter(each -> each.cause() == Operation.Cause.REQUESTED).isPresent();
+    }
+
+    static void due(Turn turn) {
+        turn.state().groups().withUnmetRequirements().filter(group -> group.deferredStart().isPresent())
+                .sorted(Placement.BY_PRIORITY).forEach(group -> resume(turn, group));
+    }
+
+    /// Starts the group, reports it as blocked, or lets it wait on.
+    static void resume(Turn turn, Group group) {
+        var state = turn.state();
+        var start = group.deferredStart().orElseThrow();
+        var target = start.target().filter(node -> Placement.eligible(state, group.name(), group.spec(), node));
+        var choice = target.or(() -> Assignment.home(turn, group));
+        if (target.isEmpty()) {
+            start.target().ifPresent(missed -> TakeoverRules.divert(turn, group, missed, choice));
+        }
+        boolean ordered = StartOrder.firstNotOnline(state, group.spec()).isEmpty();
+        boolean waits = (choice.isPresent() && !ordered) || (target.isEmpty() && awaitsBetterNode(turn, group, choice));
+        if (waits && turn.now() < StartOrder.deadline(state, group).orElseThrow()) {
+            var next = waiting(turn, group, new DeferredStart(start.since(), target));
+            if (!next.equals(group)) {
+                turn.put(next);
+            }
+        } else if (ordered && choice.isPresent()) {
+            Assignment.assign(turn, group, choice.get());
+        } else {
+            Assignment.block(turn, group);
+        }
+    }
+
+    /// Nodes of equal rank count too, or the fastest node would get every new group. An outage never waits for them.
+    private static boolean awaitsBetterNode(Turn turn, Group group, Optional<NodeName> choice) {
+        boolean outage = Operations.running(turn, group).filter(each -> each.outage().from().isEmpty()).isEmpty();
+        return RequirementResults.unchecked(turn.state(), group).stream()
+                .anyMatch(node -> choice.isEmpty() || (!outage && rank(group, node) <= rank(group, choice.get())));
+    }
+
+    private static int rank(Group group, NodeName node) {
+        int index = Stream.concat(group.lastOwner().stream(), group.spec().preferredNodes().stream()).toList()
+                .indexOf(node);
+        return index < 0 ? Integer.MAX_VALUE : index;
+    }
+
+    private static Group waiting(Turn turn, Group group, DeferredStart start) {
+        return group.withOwnership(new Ownership.Unowned(Optional.of(StartOrder.awaited(turn.state(), group))))
+                .withRequirements(group.requirements().withDeferred(Optional.of(start)));
+    }
+}
