@@ -1,6 +1,7 @@
 package io.fci.guard.host;
 
 import io.fci.guard.linux.LocalAddresses;
+import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,6 +45,10 @@ final class AddressFiles {
     /// The routes that depend on the addresses are recorded beside them, for the same readers.
     RouteKeeper keepRoutes(LocalAddresses here) throws IOException {
         return new RouteKeeper(here, directory.resolveSibling("routes"), log);
+    }
+
+    GroupRoutes groupRoutes(RouteNetlink netlink) throws IOException {
+        return new GroupRoutes(netlink, directory.resolveSibling("group-routes"), log);
     }
 
     void add(InetAddress address, String link) {

@@ -2,11 +2,13 @@ package io.fci.guard.host;
 
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest.Tickle.Peer;
+import io.fci.guard.protocol.RouteSet;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// The addresses that guards put on this machine, and the networks that they are in.
 public interface Addresses extends HostAddresses {
@@ -33,6 +35,16 @@ public interface Addresses extends HostAddresses {
     /// Where this machine sees an address: on the wire, which it waits for up to `millis`, and in what it remembers. Disturbs
     /// nobody who probes for it at the same time.
     HandsAnswer.Seen look(Target target, InetAddress address, int millis) throws IOException;
+
+    /// Adds the routes of an address, or brings them up to date. They are removed before the address. If the first call
+    /// fails, it leaves no route.
+    ///
+    /// @param check made before each route is added
+    /// @return false if a route had been lost and was restored
+    boolean setRoutes(Target target, RouteSet routes, Check check) throws IOException, RefusedException;
+
+    /// Reports each address that has routes whenever the routing tables change.
+    void onRouteChange(Consumer<InetAddress> listener);
 
     /// Tells everyone on the link that it is here.
     void announce(Target target, InetAddress address) throws IOException;

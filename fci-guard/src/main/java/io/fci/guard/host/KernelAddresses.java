@@ -9,12 +9,14 @@ import io.fci.guard.linux.TcpSockets;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest.Tickle.Peer;
+import io.fci.guard.protocol.RouteSet;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Addresses over rtnetlink. Which interface one goes to, who has it, and who is told of it are jobs of their own.
@@ -24,6 +26,7 @@ final class KernelAddresses implements Addresses {
     private final Optional<GateTables> gate;
     private final AddressFiles files;
     private final RouteKeeper routes;
+    private final GroupRoutes groupRoutes;
     private final AddressMonitor monitor;
     private final AddressSearch search;
     private final Announcements announcements = new Announcements();
@@ -36,6 +39,7 @@ final class KernelAddresses implements Addresses {
         this.here = new LocalAddresses(netlink);
         this.gate = gate;
         this.files = files;
+        this.groupRoutes = files.groupRoutes(netlink);
         this.routes = files.keepRoutes(here);
         this.monitor = new AddressMonitor(netlink);
         this.search = new AddressSearch(netlink, here);
@@ -124,6 +128,16 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
+    public boolean setRoutes(Target target, RouteSet wanted, Check check) throws IOException, RefusedException {
+        return groupRoutes.set(target, wanted, check);
+    }
+
+    @Override
+    public void onRouteChange(Consumer<InetAddress> listener) {
+        groupRoutes.onChange(listener);
+    }
+
+    @Override
     public void announce(Target target, InetAddress address) throws IOException {
         announcements.announce(link(target), address);
     }
@@ -158,6 +172,15 @@ final class KernelAddresses implements Addresses {
 
     @Override
     public void remove(InetAddress address) throws IOException {
+        try {
+            groupRoutes.remove(address);
+        } finally {
+            // A route that cannot be deleted must not keep the address here.
+            removeAddress(address);
+        }
+    }
+
+    private void removeAddress(InetAddress address) throws IOException {
         routes.release(address::equals);
         take(address);
         routes.removed(address::equals);
@@ -186,6 +209,14 @@ final class KernelAddresses implements Addresses {
 
     @Override
     public void removeMarked() throws IOException {
+        try {
+            groupRoutes.removeAll();
+        } finally {
+            removeMarkedAddresses();
+        }
+    }
+
+    private void removeMarkedAddresses() throws IOException {
         routes.release(_ -> true);
         for (var local : netlink.addresses()) {
             if (local.marked()) {

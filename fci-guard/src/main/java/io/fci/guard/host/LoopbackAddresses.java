@@ -3,12 +3,14 @@ package io.fci.guard.host;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest.Tickle.Peer;
+import io.fci.guard.protocol.RouteSet;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /// Addresses of the demonstration on one machine: every address of 127/8 is there anyway, so adding one only takes note.
 final class LoopbackAddresses implements Addresses {
@@ -52,6 +54,17 @@ final class LoopbackAddresses implements Addresses {
     @Override
     public void keep(Target target, InetAddress address, int seconds) {
         // It is everywhere anyway.
+    }
+
+    @Override
+    public boolean setRoutes(Target target, RouteSet wanted, Check check) throws RefusedException {
+        throw new RefusedException(HandsReason.NOT_LOOPBACK,
+ "this node runs the loopback demonstration, which cannot add routes");
+    }
+
+    @Override
+    public void onRouteChange(Consumer<InetAddress> listener) {
+        // No address has routes.
     }
 
     @Override

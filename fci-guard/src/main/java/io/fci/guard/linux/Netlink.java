@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -20,6 +21,10 @@ final class Netlink implements AutoCloseable {
     private static final int DONE = 3;
     private static final int REQUEST_DUMP = 1 | 0x300;
     private static final int DUMP_INTERRUPTED = 0x10;
+    private static final int SOL_NETLINK = 270;
+    private static final int NETLINK_CAP_ACK = 10;
+    private static final int NETLINK_EXT_ACK = 11;
+    private static final int NLM_F_ACK_TLVS = 0x200;
     private static final int ANSWER_MILLIS = 1_000;
 
     private final Descriptor socket;
@@ -46,6 +51,19 @@ final class Netlink implements AutoCloseable {
         name.set(JAVA_SHORT, 0, (short) AF_NETLINK);
         name.set(JAVA_INT, 8, groups);
         Sockets.bind(socket, name);
+    }
+
+    /// Makes the kernel return its explanation with an error, in place of a copy of the request.
+    void explainErrors() throws SystemCallException {
+        var on = arena.allocateFrom(JAVA_INT, 1);
+        Sockets.option(socket, SOL_NETLINK, NETLINK_CAP_ACK, on);
+        Sockets.option(socket, SOL_NETLINK, NETLINK_EXT_ACK, on);
+    }
+
+    private String explanation() {
+        return (reading.getShort(6) & NLM_F_ACK_TLVS) == 0
+                ? ""
+                : find(reading, 0, 36, 1).map(text -> new String(text, StandardCharsets.UTF_8).trim()).orElse("");
     }
 
     /// Begins a message; its body is written to what is answered.
@@ -75,7 +93,7 @@ final class Netlink implements AutoCloseable {
             if (length >= 20 && reading.getInt(8) == sequence && reading.getShort(4) == ERROR) {
                 int error = -reading.getInt(16);
                 if (error != 0) {
-                    throw new SystemCallException(doing, error);
+                    throw new SystemCallException(doing, error, explanation());
                 }
                 return;
             }

@@ -219,11 +219,11 @@ public final class RouteNetlink implements AutoCloseable {
         netlink.acknowledged("a route from " + address.getHostAddress() + " to its neighbours");
     }
 
-    private static byte[] number(int value) {
+    static byte[] number(int value) {
         return ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(value).array();
     }
 
-    private static byte[] masked(byte[] address, int prefix) {
+    static byte[] masked(byte[] address, int prefix) {
         var masked = address.clone();
         for (int bit = prefix; bit < masked.length * 8; bit++) {
             masked[bit / 8] &= (byte) ~(0x80 >> bit % 8);

@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 /// The IPv4 routes of all tables. For one thread at a time, except [#awaitChange].
 public final class RoutingTables {
     static final int RTM_NEWROUTE = 24;
-    private static final int RTM_DELROUTE = 25;
-    private static final int RTM_GETROUTE = 26;
-    private static final int NETLINK_ROUTE = 0;
+    static final int RTM_DELROUTE = 25;
+    static final int RTM_GETROUTE = 26;
+    static final int NETLINK_ROUTE = 0;
     private static final int RTMGRP_IPV4_ROUTE = 0x40;
     private static final int NLM_F_REPLACE = 0x100;
     private static final int NLM_F_CREATE = 0x400;

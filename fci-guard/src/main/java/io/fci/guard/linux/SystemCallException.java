@@ -12,6 +12,7 @@ public final class SystemCallException extends IOException {
     static final int EAGAIN = 11;
     public static final int EEXIST = 17;
     public static final int ENODEV = 19;
+    public static final int EINVAL = 22;
     public static final int EOPNOTSUPP = 95;
     public static final int EADDRNOTAVAIL = 99;
     public static final int ENETDOWN = 100;
@@ -22,7 +23,12 @@ public final class SystemCallException extends IOException {
     private final int errno;
 
     SystemCallException(String call, int errno) {
-        super(call + ": " + Libc.describe(errno));
+        this(call, errno, "");
+    }
+
+    /// @param detail the kernel's explanation, or empty
+    SystemCallException(String call, int errno, String detail) {
+        super(call + ": " + Libc.describe(errno) + (detail.isEmpty() ? "" : " (" + detail + ")"));
         this.errno = errno;
     }
 

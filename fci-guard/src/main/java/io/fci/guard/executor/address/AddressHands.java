@@ -10,6 +10,7 @@ import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.RouteSet;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -55,6 +56,19 @@ public final class AddressHands {
             place(open, request.resource(), address, target, check);
         }
         announce(open, address, new Series(request.announceCount(), request.announceIntervalMillis()), check);
+    }
+
+    /// Refused with NO_INTERFACE while the address's own interface is down.
+    ///
+    /// @return false if a route had been lost and was restored
+    public boolean setRoutes(Ledger.Open open, String resource, RouteSet routes, Check check)
+            throws IOException, RefusedException {
+        var put = open.addresses().get(routes.address());
+        if (put == null || !present(open, resource, routes.address())) {
+            throw new RefusedException(HandsReason.NOT_RUNNING,
+                    "address " + routes.address().getHostAddress() + " was removed before its routes were added");
+        }
+        return addresses.setRoutes(put.target(), routes, check);
     }
 
     /// Refused when somebody has the address, this node included.

@@ -33,6 +33,7 @@ public final class AddressWatch {
 
     /// On a thread of its own, for as long as this process lives.
     public void start() {
+        addresses.onRouteChange(this::tell);
         Thread.ofPlatform().daemon().name("addresses").start(() -> {
             while (true) {
                 try {
