@@ -22,6 +22,11 @@ public interface Surroundings {
 
     default void unfollowClients(InetAddress address) {}
 
+    /// The hosts whose traffic the routes of a group must not change. Does not block.
+    default List<InetAddress> clusterHosts() {
+        return List.of();
+    }
+
     /// Why clients cannot reach the address on this node although its link is up; empty if nothing suggests that.
     default Optional<String> isolation(ResourceKind.Address address) {
         return Optional.empty();
