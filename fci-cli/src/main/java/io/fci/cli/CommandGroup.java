@@ -1,17 +1,21 @@
 package io.fci.cli;
 
+import io.fci.cli.command.ApplyCommand;
 import io.fci.cli.command.BackupCommand;
 import io.fci.cli.command.ClearCommand;
 import io.fci.cli.command.CompletionCommand;
 import io.fci.cli.command.CreateCommand;
 import io.fci.cli.command.DashboardCommand;
 import io.fci.cli.command.DeleteCommand;
+import io.fci.cli.command.DiffCommand;
 import io.fci.cli.command.DrainCommand;
 import io.fci.cli.command.ExplainCommand;
+import io.fci.cli.command.ExportCommand;
 import io.fci.cli.command.GetCommand;
 import io.fci.cli.command.HelpCommand;
 import io.fci.cli.command.HistoryCommand;
 import io.fci.cli.command.HostsCommand;
+import io.fci.cli.command.ImportCommand;
 import io.fci.cli.command.InitCommand;
 import io.fci.cli.command.JoinCommand;
 import io.fci.cli.command.LockCommand;
@@ -30,6 +34,7 @@ import io.fci.cli.command.ReportCommand;
 import io.fci.cli.command.ResourceCommand;
 import io.fci.cli.command.ResumeCommand;
 import io.fci.cli.command.RolesCommand;
+import io.fci.cli.command.SchemaCommand;
 import io.fci.cli.command.SimulateCommand;
 import io.fci.cli.command.StatusCommand;
 import io.fci.cli.command.TokenCommand;
@@ -63,16 +68,16 @@ enum CommandGroup {
                     ExplainCommand.class, HistoryCommand.class,
                     LogsCommand.class, SimulateCommand.class, NetworkCommand.class);
             case DEFINE -> List.of(CreateCommand.class, ValidateGroupCommand.class, UpdateCommand.class,
-                    RenameCommand.class, DeleteCommand.class);
+                    RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class, ExportCommand.class);
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,
-                    NotifyCommand.class);
+                    NotifyCommand.class, ImportCommand.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
             case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, ValidateCommand.class,
                     BackupCommand.class,
                     RecoverCommand.class);
-            case OTHER -> List.of(ReportCommand.class, HostsCommand.class, HelpCommand.class, CompletionCommand.class,
+            case OTHER -> List.of(ReportCommand.class, HostsCommand.class, SchemaCommand.class, HelpCommand.class, CompletionCommand.class,
                     VersionCommand.class);
         };
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The command itself: what there is to do, and how every failure ends.
 @Command(name = "fci", description = "Manage an FCI high-availability cluster.", synopsisSubcommandLabel = "COMMAND", mixinStandardHelpOptions = true, versionProvider = VersionCommand.class, footer = {
-        "  fci status", "  fci create web --ip 10.77.0.50/24 --unit nginx"})
+        "  fci create web --ip 10.77.0.50/24 --unit nginx"})
 public final class Fci implements Runnable {
     /// Options whose value is a command line.
     private static final Set<String> COMMANDS_OF_OTHERS = Set.of("--process", "--check", "--stop-command");

@@ -41,12 +41,12 @@ final class HelpLayout {
     }
 
     private static String exitCodesInTwoColumns() {
-        var cells = Stream.of(ExitCode.values()).map(code -> "  " + code.number() + "  " + code.meaning()).toList();
+        var cells = Stream.of(ExitCode.values()).map(code -> "%3d  %s".formatted(code.number(), code.meaning())).toList();
         int rows = Math.ceilDiv(cells.size(), 2);
         var text = new StringBuilder();
         for (int row = 0; row < rows; row++) {
             var right = row + rows < cells.size() ? cells.get(row + rows) : "";
-            text.append("%-39s%s%n".formatted(cells.get(row), right));
+            text.append("%-39s%s".formatted(cells.get(row), right).stripTrailing()).append(System.lineSeparator());
         }
         return text.toString();
     }

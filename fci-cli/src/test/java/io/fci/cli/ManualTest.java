@@ -70,7 +70,8 @@ class ManualTest {
     @Test
     void everyFieldOfAGroupIsOnAPage() throws IOException {
         var pages = Files.readString(Manual.DOCS.resolve("resources.md"))
-                + Files.readString(Manual.DOCS.resolve("placement.md"));
+                + Files.readString(Manual.DOCS.resolve("placement.md"))
+                + Files.readString(Manual.DOCS.resolve("requirements.md"));
         var fields = new HashSet<String>();
         collect(fields, GroupSpec.getDescriptor(), new HashSet<>());
         assertThat(fields).contains("possible_nodes", "announce_interval").allSatisfy(field -> assertThat(pages)

@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
@@ -28,6 +29,7 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /// Parses YAML or JSON with anchors and merge keys, within limits that protect the stack and the heap.
 public final class BoundedYaml extends Composer {
+    static final Path STANDARD_INPUT = Path.of("-");
     /// Indentation, escapes and the status make the JSON of a group several times larger than the group.
     private static final int MAX_BYTES = 4 << 20;
     private static final int MAX_DEPTH = 32;
@@ -40,12 +42,12 @@ public final class BoundedYaml extends Composer {
         super(settings, new ParserImpl(settings, new StreamReader(settings, text)));
     }
 
-    /// Reads UTF-8, or the encoding that a byte-order mark selects.
+    /// Reads UTF-8, or the encoding that a byte-order mark selects. The name `-` means standard input.
     ///
     /// @throws IllegalArgumentException with a message that follows the file name
     public static String text(Path file) {
         // The size of a pipe is not known in advance.
-        try (var in = Files.newInputStream(file)) {
+        try (var in = file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(file)) {
             var bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
                 throw new IllegalArgumentException("is too large: it has more than " + MAX_BYTES + " bytes");
@@ -64,11 +66,31 @@ public final class BoundedYaml extends Composer {
 
     /// @throws IllegalArgumentException with a message that follows the file name
     public static Optional<Node> parse(String text) {
+        return withShortErrors(() -> of(text).getSingleNode());
+    }
+
+    /// Like [#parse], for each document that is not empty. The limit on values applies to each.
+    static void parseEach(String text, Consumer<Node> document) {
+        var yaml = withShortErrors(() -> of(text));
+        while (withShortErrors(yaml::hasNext)) {
+            yaml.nodes = 0;
+            var root = withShortErrors(yaml::next);
+            if (!(root instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
+                document.accept(root);
+            }
+        }
+    }
+
+    private static BoundedYaml of(String text) {
         // One buffer for the whole text: with a small one, scanning a long value takes quadratic time.
         var settings = LoadSettings.builder().setBufferSize(text.length() + 2).setCodePointLimit(MAX_BYTES)
                 .setMaxAliasesForCollections(MAX_NODES).build();
+        return new BoundedYaml(settings, text);
+    }
+
+    private static <T> T withShortErrors(Supplier<T> parsing) {
         try {
-            return new BoundedYaml(settings, text).getSingleNode();
+            return parsing.get();
         } catch (MarkedYamlEngineException e) {
             var line = e.getProblemMark().map(mark -> "line " + (mark.getLine() + 1) + ": ").orElse("");
             var context = e.getContext() == null || e.getContext().isEmpty() ? "" : e.getContext() + ", ";

@@ -96,7 +96,7 @@ final class GroupDefaults {
         return result.build();
     }
 
-    private static boolean isNested(FieldDescriptor field) {
+    static boolean isNested(FieldDescriptor field) {
         return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()
                 && field.getMessageType().getFullName().startsWith("fci.");
     }

@@ -43,7 +43,7 @@ public final class GroupFile {
         }
     }
 
-    private static Group.Builder group(Optional<Node> root) {
+    static Group.Builder group(Optional<Node> root) {
         if (!(root.orElse(null) instanceof MappingNode mapping)) {
             throw new IllegalArgumentException("is not a group: it holds no fields");
         }
@@ -58,7 +58,7 @@ public final class GroupFile {
         return group;
     }
 
-    private static String falseSpace(String text) {
+    static String falseSpace(String text) {
         var lines = text.lines().iterator();
         for (int number = 1; lines.hasNext(); number++) {
             var line = lines.next();

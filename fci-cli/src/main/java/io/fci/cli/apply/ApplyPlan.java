@@ -1,0 +1,88 @@
+package io.fci.cli.apply;
+
+import io.fci.cli.file.GroupFiles.Definition;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.ShortNames;
+import io.fci.client.DeniedException;
+import io.fci.client.FciException;
+import io.fci.client.Groups;
+import io.fci.client.UnavailableException;
+import io.fci.v1.Group;
+import io.fci.v1.GroupSpec.DesiredState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+
+/// The validated changes from the cluster's groups to those of files.
+///
+/// @param steps in the order of execution; empty if there are problems
+/// @param unchanged the groups of the files that need no change
+/// @param leftOffline the offline groups whose files have no desired state
+record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> leftOffline, List<Problem> problems) {
+    private static final int CONCURRENT_DRY_RUNS = 8;
+
+    /// @param takesFrom the groups that must release an address or a name first
+    /// @param follows the groups whose operations should end first
+    record Step(PlannedChange change, Set<String> takesFrom, Set<String> follows) {}
+
+    record Problem(String group, ExitCode code, String message) {}
+
+    private record Rehearsed(Optional<PlannedChange> change, List<Problem> problems) {}
+
+    /// Changes nothing.
+    ///
+    /// @param prune selects the groups to delete unless the files define them
+    static ApplyPlan of(Groups groups, Map<String, Definition> files, Optional<String> prune) {
+        var stored = byName(groups.list());
+        // The client refuses the answer of a node that ignored the selector.
+        var selected = byName(prune.map(groups::list).orElse(List.of()));
+        // A deletion must carry the etag of the version whose labels matched.
+        stored.putAll(selected);
+        var managed = new TreeSet<>(files.keySet());
+        managed.addAll(selected.keySet());
+        var rehearsal = new ChangeRehearsal(groups, stored, managed);
+        var results = managed.stream().gather(Gatherers.mapConcurrent(CONCURRENT_DRY_RUNS, name -> rehearse(name,
+                () -> files.containsKey(name)
+                        ? rehearsal.define(files.get(name).group())
+                        : rehearsal.delete(stored.get(name)))))
+                .toList();
+        var problems = new ArrayList<>(results.stream().flatMap(result -> result.problems().stream()).toList());
+        if (!problems.isEmpty()) {
+            return new ApplyPlan(List.of(), List.of(), List.of(), problems);
+        }
+        var changes = results.stream().flatMap(result -> result.change().stream()).toList();
+        var all = new TreeMap<String, PlannedChange>();
+        stored.forEach((name, group) -> all.put(name, PlannedChange.unchanged(group)));
+        changes.forEach(change -> all.put(change.name(), change));
+        var steps = new ChangeOrder(all, problems).steps();
+        var leftOffline = files.keySet().stream()
+                .filter(name -> all.get(name).after().getSpec().getDesiredState() == DesiredState.DESIRED_STATE_OFFLINE
+                        && files.get(name).group().getSpec().getDesiredState() != DesiredState.DESIRED_STATE_OFFLINE)
+                .toList();
+        return new ApplyPlan(steps, changes.stream().filter(change -> !change.isChange()).toList(), leftOffline, problems);
+    }
+
+    private static Rehearsed rehearse(String name, Supplier<PlannedChange> dryRun) {
+        try {
+            return new Rehearsed(Optional.of(dryRun.get()), List.of());
+        } catch (UnavailableException | DeniedException e) {
+            // Every other group would fail in the same way.
+            throw e;
+        } catch (FciException | IllegalArgumentException e) {
+            var code = e instanceof FciException refusal ? ExitCode.of(refusal) : ExitCode.USAGE;
+            return new Rehearsed(Optional.empty(), List.of(new Problem(name, code, e.getMessage())));
+        }
+    }
+
+    private static Map<String, Group> byName(List<Group> groups) {
+        var byName = new TreeMap<String, Group>();
+        groups.forEach(group -> byName.put(ShortNames.of(group.getName()), group));
+        return byName;
+    }
+}

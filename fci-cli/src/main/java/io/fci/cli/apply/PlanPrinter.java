@@ -1,0 +1,141 @@
+package io.fci.cli.apply;
+
+import com.google.gson.GsonBuilder;
+import io.fci.cli.apply.PlannedChange.Action;
+import io.fci.cli.apply.PlannedChange.Effect;
+import io.fci.cli.file.BoundedYaml;
+import io.fci.cli.file.GroupFiles.Definition;
+import io.fci.cli.file.GroupYaml;
+import io.fci.cli.output.Output.Format;
+import io.fci.cli.output.Terminal;
+import io.fci.cli.output.Words;
+import io.fci.v1.GroupStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Prints a plan and its outcome.
+public final class PlanPrinter {
+    private final Terminal terminal;
+    private final Format format;
+    private final boolean showSecrets;
+    private final Set<String> applied = new HashSet<>();
+
+    private record JsonChange(String group, Action action, Effect effect, boolean disruptive,
+            List<FieldDifferences.Difference> fields, boolean applied) {}
+
+    private record JsonError(String group, String message) {}
+
+    private record JsonPlan(List<JsonChange> changes, List<String> unchanged, List<String> warnings,
+            List<JsonError> errors) {}
+
+    public PlanPrinter(Terminal terminal, Format format, boolean showSecrets) {
+        this.terminal = terminal;
+        this.format = format;
+        this.showSecrets = showSecrets;
+    }
+
+    void plan(ApplyPlan plan) {
+        if (format == Format.NAME) {
+            changes(plan).forEach(change -> terminal.line(change.name()));
+        } else if (format == Format.TABLE) {
+            plan.steps().forEach(this::step);
+            long created = changes(plan).filter(change -> change.action() == Action.CREATE).count();
+            long deleted = changes(plan).filter(change -> change.action() == Action.DELETE).count();
+            terminal.line("Plan: " + created + " to create, " + (plan.steps().size() - created - deleted)
+                    + " to change, " + deleted + " to delete, " + plan.unchanged().size() + " unchanged.");
+        }
+        warnings(plan).forEach(warning -> terminal.note("warning: " + warning));
+    }
+
+    private void step(ApplyPlan.Step step) {
+        var change = step.change();
+        var verbs = Stream.of(change.action().name(), change.effect().name()).filter(verb -> !verb.equals("NONE"))
+                .collect(Collectors.joining(", ")).toLowerCase(Locale.ROOT).replace('_', ' ');
+        terminal.line(switch (change.action()) {
+            case CREATE -> "+ ";
+            case DELETE -> "- ";
+            case UPDATE, NONE -> "~ ";
+        } + change.name() + ": " + verbs + (change.disrupts() ? " (disruptive)" : ""));
+        for (var field : FieldDifferences.of(change, showSecrets)) {
+            var sign = field.before() == null ? "+" : field.after() == null ? "-" : "~";
+            terminal.line("    " + sign + " " + field.path() + ": " + Stream.of(field.before(), field.after())
+                    .filter(Objects::nonNull).map(GroupYaml::inline).collect(Collectors.joining(" -> ")));
+        }
+        step.takesFrom().forEach(other -> terminal.line("    takes an address or a name from " + other));
+        if (change.disrupts() && !change.stops()) {
+            terminal.line("    " + change.disruption());
+        }
+    }
+
+    void committed(String group) {
+        applied.add(group);
+        if (format == Format.TABLE) {
+            terminal.line(terminal.mark(true) + group + " applied");
+        }
+    }
+
+    void outcome(ApplyPlan plan, List<ApplyPlan.Problem> problems, Map<String, Definition> files) {
+        if (format == Format.JSON) {
+            terminal.line(new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(new JsonPlan(
+                    changes(plan).map(this::json).toList(), plan.unchanged().stream().map(PlannedChange::name).toList(),
+                    warnings(plan),
+                    problems.stream().map(problem -> new JsonError(problem.group(), problem.message())).toList())));
+        }
+        for (var problem : problems) {
+            var file = files.get(problem.group());
+            terminal.error(BoundedYaml.excerpt(problem.group()) + (file == null ? "" : " (" + file.origin() + ")")
+                    + ": " + problem.message());
+        }
+    }
+
+    void refused() {
+        terminal.note("Nothing was changed.");
+    }
+
+    void stopped(ApplyPlan plan) {
+        terminal.note("Stopped after " + applied.size() + " of " + plan.steps().size()
+                + " changes. Correct the cause, then apply again.");
+    }
+
+    private JsonChange json(PlannedChange change) {
+        return new JsonChange(change.name(), change.action(), change.effect(), change.disrupts(),
+                FieldDifferences.of(change, showSecrets), applied.contains(change.name()));
+    }
+
+    private static Stream<PlannedChange> changes(ApplyPlan plan) {
+        return plan.steps().stream().map(ApplyPlan.Step::change);
+    }
+
+    private static List<String> warnings(ApplyPlan plan) {
+        var warnings = new ArrayList<String>();
+        for (var group : plan.unchanged()) {
+            var status = group.before().getStatus();
+            if (status.getState() == GroupStatus.State.STATE_FAILED
+                    || status.getState() == GroupStatus.State.STATE_BLOCKED) {
+                warnings.add(group.name() + " matches its file but is " + Words.of(status.getState())
+                        + "; see 'fci explain " + group.name() + "'");
+            } else if (status.getPendingRestartCount() > 0) {
+                warnings.add(group.name() + " matches its file but has a deferred change that waits for a restart");
+            }
+        }
+        plan.leftOffline().forEach(name -> warnings.add(name + " stays offline because its file has no desired_state;"
+                + " 'fci online " + name + "' starts it"));
+        changes(plan).filter(PlanPrinter::addsCheckToOwner).forEach(change -> warnings.add(change.name()
+                + " will move if its owner fails a new requirement, or stop if a strict one fails on all nodes"));
+        return warnings;
+    }
+
+    private static boolean addsCheckToOwner(PlannedChange change) {
+        var known = change.before().getSpec().getPlacement().getRequiresList();
+        return ChangeRehearsal.mayRun(change.before()) && !change.stops()
+                && change.after().getSpec().getPlacement().getRequiresList().stream()
+                        .anyMatch(requirement -> !requirement.hasGroup() && !known.contains(requirement));
+    }
+}

@@ -1,0 +1,37 @@
+package io.fci.cli.apply;
+
+import io.fci.cli.output.ShortNames;
+import io.fci.v1.Group;
+
+/// What applying does to one group.
+///
+/// @param before as stored, with status and etag; the empty message for a new group
+/// @param after as it will be stored, with its desired state; the empty message for a deleted group
+/// @param disruption how clients are affected; empty if they are not
+record PlannedChange(String name, Action action, Effect effect, String disruption, Group before, Group after) {
+    /// The change to the specification and labels.
+    enum Action {
+        CREATE, UPDATE, DELETE, NONE
+    }
+
+    /// The change to what runs.
+    enum Effect {
+        START, STOP, RESTART, MOVE, REMOVE_RESOURCES, NONE
+    }
+
+    static PlannedChange unchanged(Group stored) {
+        return new PlannedChange(ShortNames.of(stored.getName()), Action.NONE, Effect.NONE, "", stored, stored);
+    }
+
+    boolean isChange() {
+        return action != Action.NONE || effect != Effect.NONE;
+    }
+
+    boolean disrupts() {
+        return !disruption.isEmpty();
+    }
+
+    boolean stops() {
+        return action == Action.DELETE || effect == Effect.STOP;
+    }
+}

@@ -1,0 +1,45 @@
+package io.fci.cli.command;
+
+import io.fci.cli.apply.GroupApplier;
+import io.fci.cli.option.DurationConverter;
+import io.fci.cli.output.Terminal;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `fci apply`.
+@Command(name = "apply", mixinStandardHelpOptions = true, description = {
+        "Make the cluster match group files.",
+"Validates all groups and prints a plan before it changes anything. An interrupted run can be repeated."}, footer = {
+        "  fci apply -f groups/",
+"  fci apply -f groups/ --prune -l team=orders --allow-disruption"})
+public final class ApplyCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin
+    private PlanOptions plan;
+
+    @Option(names = "--allow-disruption", description = "Restart, move or stop running groups if the plan requires it.")
+    private boolean allowDisruption;
+
+    @Option(names = "--dry-run", description = "Validate and print the plan without changing anything.")
+    private boolean dryRun;
+
+    @Option(names = "--no-wait", description = "Wait only for operations that a later change depends on. Groups may then restart at the same time.")
+    private boolean noWait;
+
+    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class, description = "How long to wait for each operation. Default: ${DEFAULT-VALUE}.")
+    private Duration timeout;
+
+    ApplyCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        var settings = new GroupApplier.Settings(allowDisruption, dryRun, !noWait, timeout);
+        return plan.run(terminal, applier -> applier.apply(settings));
+    }
+}

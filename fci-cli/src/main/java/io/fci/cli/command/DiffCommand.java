@@ -1,0 +1,28 @@
+package io.fci.cli.command;
+
+import io.fci.cli.apply.GroupApplier;
+import io.fci.cli.output.Terminal;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `fci diff`.
+@Command(name = "diff", mixinStandardHelpOptions = true, description = {
+        "Show what fci apply would change.",
+"Exits with 0 if the cluster matches the files, and with 10 if it differs."}, footer = {
+        "  fci diff -f groups/"})
+public final class DiffCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin
+    private PlanOptions plan;
+
+    DiffCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        return plan.run(terminal, GroupApplier::diff);
+    }
+}

@@ -1,0 +1,49 @@
+package io.fci.cli.command;
+
+import io.fci.cli.apply.GroupApplier;
+import io.fci.cli.apply.PlanPrinter;
+import io.fci.cli.file.GroupFiles;
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.Output;
+import io.fci.cli.output.Terminal;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options that `fci apply` and `fci diff` share.
+final class PlanOptions {
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Mixin
+    private Output output;
+
+    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE|DIR|-", description = "Group file, directory of group files, or - for standard input. Repeatable.")
+    private List<Path> paths;
+
+    @Option(names = "--prune", description = "Delete the groups that match --selector and are not in the files.")
+    private boolean prune;
+
+    @Option(names = {"-l", "--selector"}, paramLabel = "SELECTOR", description = "Labels of the groups that --prune may delete, such as team=orders.")
+    private String selector = "";
+
+    @Option(names = "--show-secrets", description = "Show arguments, environment values, agent parameters and mount options in the plan.")
+    private boolean showSecrets;
+
+    int run(Terminal terminal, Function<GroupApplier, ExitCode> action) {
+        if (prune == selector.isBlank()) {
+            throw new IllegalArgumentException(prune
+                    ? "--prune needs a label selector, such as -l team=orders"
+                    : "--selector limits what --prune deletes, and does not filter the files; pass both or neither");
+        }
+        var files = GroupFiles.read(paths);
+        try (var client = connection.open()) {
+            return action.apply(new GroupApplier(client.groups(), files, prune ? Optional.of(selector) : Optional.empty(),
+                    new PlanPrinter(terminal, output.format(), showSecrets))).number();
+        }
+    }
+}

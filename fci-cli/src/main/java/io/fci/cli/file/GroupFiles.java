@@ -1,0 +1,104 @@
+package io.fci.cli.file;
+
+import io.fci.v1.Group;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+
+/// Reads any number of groups from files, directories and standard input.
+public final class GroupFiles {
+    /// Both are a cluster's quota. With aliases, small files could otherwise fill the heap.
+    private static final int MAX_GROUPS = 10_000;
+    private static final int MAX_TOTAL_BYTES = 32 << 20;
+    private static final int MAX_ERRORS = 100;
+    private static final Pattern FILE_NAME = Pattern.compile("(?i).*(?<!\\.schema)\\.(ya?ml|json)");
+
+    private final SortedMap<String, Definition> groups = new TreeMap<>();
+    private final List<String> errors = new ArrayList<>();
+    private long bytes;
+
+    /// @param group with a short name, and without meta and status
+    /// @param origin the file and line, for messages
+    public record Definition(Group group, String origin) {}
+
+    private GroupFiles() {}
+
+    /// A file or directory without groups is an error: it is often the output of a failed program, and would make
+    /// pruning delete what it should have contained.
+    ///
+    /// @return the groups by name
+    /// @throws IllegalArgumentException with one line for each faulty file
+    public static SortedMap<String, Definition> read(List<Path> paths) {
+        var files = new GroupFiles();
+        paths.stream().flatMap(path -> expand(path).stream()).distinct()
+                .takeWhile(_ -> files.errors.size() < MAX_ERRORS).forEach(files::readFile);
+        if (!files.errors.isEmpty()) {
+            throw new IllegalArgumentException(String.join("\n", files.errors));
+        }
+        return files.groups;
+    }
+
+    private static List<Path> expand(Path path) {
+        if (path.toString().isEmpty()) {
+            throw new IllegalArgumentException("the file name is empty; write . for the current directory");
+        }
+        if (path.equals(BoundedYaml.STANDARD_INPUT) || !Files.isDirectory(path)) {
+            return List.of(path);
+        }
+        try (var tree = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
+            var found = tree.filter(file -> !("/" + path.relativize(file)).contains("/."))
+                    .filter(file -> FILE_NAME.matcher(file.toString()).matches() && !Files.isDirectory(file))
+                    .sorted().toList();
+            if (found.isEmpty()) {
+                throw new IllegalArgumentException(path + " has no .yaml, .yml or .json files");
+            }
+            return found;
+        } catch (IOException | UncheckedIOException e) {
+            throw new IllegalArgumentException(path + " cannot be read completely: " + e.getMessage(), e);
+        }
+    }
+
+    private void readFile(Path file) {
+        var name = file.equals(BoundedYaml.STANDARD_INPUT) ? "standard input" : file.toString();
+        var text = "";
+        try {
+            int before = groups.size();
+            text = BoundedYaml.text(file);
+            BoundedYaml.parseEach(text, document -> add(name, document));
+            if (groups.size() == before) {
+                errors.add(name + " defines no group");
+            }
+        } catch (IllegalArgumentException e) {
+            errors.add(name + " " + e.getMessage() + GroupFile.falseSpace(text));
+        }
+    }
+
+    private void add(String file, Node document) {
+        int line = document.getStartMark().orElseThrow().getLine() + 1;
+        var read = document instanceof MappingNode ? GroupFile.group(Optional.of(document)) : Group.newBuilder();
+        var group = read.clearMeta().clearStatus().setName(read.getName().replaceFirst("^groups/", "")).build();
+        if (group.getName().isEmpty() || !group.hasSpec()) {
+            throw new IllegalArgumentException("is not a group: line " + line + ": a document needs a name and a spec");
+        }
+        bytes += group.getSerializedSize();
+        if (bytes > MAX_TOTAL_BYTES || groups.size() >= MAX_GROUPS) {
+            throw new IllegalArgumentException("exceeds the limit of " + MAX_GROUPS + " groups or " + MAX_TOTAL_BYTES
+                    + " bytes for all files together");
+        }
+        var earlier = groups.putIfAbsent(group.getName(), new Definition(group, file + ":" + line));
+        if (earlier != null) {
+            throw new IllegalArgumentException("defines group '" + BoundedYaml.excerpt(group.getName())
+                    + "' again in line " + line + "; it is also at " + earlier.origin());
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.fci.cli.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fci.cli.Fci;
+import io.fci.cli.option.ShellWords;
+import io.fci.cli.output.Terminal;
+import io.fci.v1.Group;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GroupFilesTest {
+    @TempDir
+    private Path directory;
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    @Test
+    void readsAllDocumentsBelowADirectory() throws IOException {
+        var file = write("a.yaml", "---\n# none\n---\n{name: a, spec: {}}\n---\n{name: groups/b, spec: {}}\n---\n");
+        write("more/c.JSON", "{\"name\": \"c\", \"spec\": {}}");
+        for (var ignored : List.of("README.md", ".git/x.yml", "a.yaml~", "group.schema.json")) {
+            write(ignored, "[");
+        }
+        var groups = GroupFiles.read(List.of(directory, file));
+        assertThat(groups).containsOnlyKeys("a", "b", "c");
+        assertThat(groups.get("b").origin()).isEqualTo(file + ":6");
+    }
+
+    @Test
+    void namesEveryFaultyFile() throws IOException {
+        assertThatThrownBy(() -> GroupFiles.read(List.of(directory))).hasMessageContaining("has no .yaml");
+        write("a.yaml", "{name: a, spec: {}}\n---\n{name: groups/a, spec: {}}");
+        write("b.yaml", "# empty\n");
+        write("c.yaml", "name: c\n");
+        write("d.yaml", "{name: d, spec: {}}\n---\n[");
+        Files.createSymbolicLink(directory.resolve("e.yaml"), directory.resolve("gone"));
+        assertThatThrownBy(() -> GroupFiles.read(List.of(directory))).hasMessageContainingAll("'a' again in line 3",
+                "b.yaml defines no group", "needs a name and a spec", "d.yaml is not YAML: line 3", "e.yaml cannot");
+    }
+
+    @Test
+    void everyTextSurvivesWritingAndReading() throws IOException {
+        var parts = List.of("", "a", " ", "-", ":", "#", ",", "null", "<<", "~", "'", "\"", "\\", "\n", "\r", "\t", "1",
+                "]", "{", "*", "$", "\u0085", "\u2028", "\ufeff", "\u007f", "\ud83d\ude00", "\udb40\udc01", "${A}");
+        for (var first : parts) {
+            var group = Group.newBuilder().setName("a");
+            var process = group.getSpecBuilder().addResourcesBuilder().getProcessBuilder().addStopCommand(first);
+            parts.forEach(second -> process.addCommand(first + second).putEnvironment(first + second, second + first));
+            assertThat(GroupFile.read(write("a.yaml", GroupYaml.write(group.build())))).isEqualTo(group.build());
+        }
+    }
+
+    @Test
+    void pruningNeedsASelectorAndTheReverse() {
+        for (var options : List.of("--prune", "--prune -l ' '", "-l team=a")) {
+            var text = new StringWriter();
+            assertThat(Fci.execute(new Terminal(new PrintWriter(text), new PrintWriter(text), false),
+                    ShellWords.split("apply -f missing.yaml " + options).toArray(String[]::new))).isEqualTo(2);
+            assertThat(text.toString()).contains("--prune", "selector");
+        }
+    }
+}

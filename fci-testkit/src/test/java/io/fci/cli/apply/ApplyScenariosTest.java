@@ -1,0 +1,172 @@
+package io.fci.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.fci.api.access.Redaction;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.Output.Format;
+import io.fci.core.state.Access.Role;
+import io.fci.v1.Group;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("thorough")
+class ApplyScenariosTest {
+    private static final String OFFLINE = "desired_state: DESIRED_STATE_OFFLINE";
+    private static final String SERVICE = """
+            name: db
+            spec:
+              resources:
+                - id: server
+                  process: {command: [/bin/db, --login=hunter2], environment: {PASSWORD: hunter2, URL: hunter2}}
+                  checks: [{http: {port: 80, path: "/up?key=hunter2"}}]
+            """;
+
+    private ApplyFixture fci;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        fci = new ApplyFixture(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        fci.close();
+    }
+
+    private static String group(String name, int host, String... fields) {
+        return "---\nname: " + name + "\nlabels: {managed: x}\nspec:\n  resources: [{id: ip, ip_address: {address: "
+                + "'2001:db8::" + host + "/64'}}]\n  " + String.join("\n  ", fields) + "\n";
+    }
+
+    private static String requires(String group) {
+        return "placement: {requires: [{group: {name: " + group + ", anywhere: true}}]}";
+    }
+
+    private String apply(String yaml) {
+        return fci.apply(yaml, true, ExitCode.OK);
+    }
+
+    @Test
+    void reportsEveryInvalidGroupBeforeCreatingAny() {
+        assertThat(fci.changesNothing(group("a", 1) + group("b", 2, "priority: 5000")
+                + group("c", 3, "placement: {possible_nodes: [n9]}"), true, ExitCode.USAGE))
+                .contains("groups.yaml:8", "5000", "n9");
+    }
+
+    @Test
+    void findsConflictsAmongTheFiles() {
+        assertThat(fci.changesNothing(group("a", 1) + group("b", 1).replace("db8::", "DB8:0::"), true,
+                ExitCode.CONFLICT)).contains("also in group 'a'");
+        assertThat(fci.changesNothing(group("a", 1, requires("b")) + group("b", 2, requires("a")), true,
+                ExitCode.USAGE)).contains("a -> b -> a");
+        fci.changesNothing(group("a", 1, requires("typo")), true, ExitCode.NOT_FOUND);
+    }
+
+    @Test
+    void passesAddressesOnButRefusesASwap() {
+        apply(group("b", 1) + group("c", 2) + group("d", 3));
+        fci.changesNothing(group("b", 2) + group("c", 1), true, ExitCode.CONFLICT);
+        fci.changesNothing(group("b", 9) + group("a", 1).replace("/64'", "/64', conflict_check: false"), true,
+                ExitCode.CONFLICT);
+        assertThat(apply(group("a", 1) + group("b", 2) + group("c", 3)))
+                .containsSubsequence("d applied", "c applied", "b applied", "a applied");
+    }
+
+    @Test
+    void followsRequiredGroups() {
+        assertThat(apply(group("a", 1, requires("b")) + group("b", 2))).containsSubsequence("b applied", "a applied");
+        fci.changesNothing(group("a", 1, requires("b")), true, ExitCode.PRECONDITION);
+        assertThat(apply(group("a", 1) + group("b", 2, requires("a")))).containsSubsequence("a applied", "b applied");
+        assertThat(apply(group("c", 3))).containsSubsequence("c applied", "b applied", "a applied");
+    }
+
+    @Test
+    void updatesAWaitingGroupBeforeItsRequiredGroupStarts() {
+        apply(group("a", 1, OFFLINE));
+        fci.groups.create(fci.read(group("b", 2, requires("a"))).get("b").group());
+        assertThat(fci.apply(group("a", 1, "desired_state: DESIRED_STATE_ONLINE") + group("b", 3, requires("a")), false,
+                ExitCode.OK)).containsSubsequence("b applied", "a applied");
+    }
+
+    @Test
+    void prunesOnlySelectedGroups() {
+        apply(group("a", 1) + SERVICE);
+        fci.changesNothing(group("b", 2), false, ExitCode.PRECONDITION);
+        apply(group("b", 2));
+        assertThat(fci.stored()).extracting(Group::getName).containsExactly("groups/b", "groups/db");
+    }
+
+    @Test
+    void keepsAConcurrentChange() {
+        apply(group("a", 1));
+        var update = fci.applier(group("a", 1, "priority: 7"), Format.TABLE);
+        var prune = fci.applier(SERVICE, Format.TABLE);
+        fci.groups.update("a", group -> group.toBuilder().clearLabels().build());
+        assertThat(update.apply(ApplyFixture.settings(true))).isEqualTo(ExitCode.CONFLICT);
+        assertThat(prune.apply(ApplyFixture.settings(true))).isEqualTo(ExitCode.CONFLICT);
+        assertThat(fci.groups.get("a").getLabelsMap()).isEmpty();
+    }
+
+    @Test
+    void doesNotStartAGroupThatAnOperatorStopped() {
+        apply(group("a", 1));
+        fci.groups.offline("a").await(ApplyFixture.TIMEOUT);
+        assertThat(fci.changesNothing(group("a", 1), true, ExitCode.OK)).contains("a stays offline");
+    }
+
+    @Test
+    void aLockBlocksOnlyRealChanges() {
+        apply(group("a", 1));
+        fci.cluster.client().holds().lock("groups/a/resources/ip", request -> request.setOn(true));
+        fci.changesNothing(group("a", 1).replace("db8::", "DB8:0::"), false, ExitCode.OK);
+        fci.changesNothing(group("a", 1, "priority: 7"), true, ExitCode.PRECONDITION);
+    }
+
+    @Test
+    void diffAndDryRunOnlyPrintThePlan() {
+        apply(group("a", 1));
+        var changed = group("a", 1, "priority: 7");
+        assertThat(fci.applier(changed, Format.JSON).diff()).isEqualTo(ExitCode.DIFFERENT);
+        assertThat(JsonParser.parseString(fci.output())).isEqualTo(JsonParser.parseString("""
+                {changes: [{group: a, action: UPDATE, effect: NONE, disruptive: false, applied: false,
+                  fields: [{path: spec.priority, before: 500, after: 7}]}], unchanged: [], warnings: [], errors: []}"""));
+        fci.applier(changed, Format.TABLE).apply(new GroupApplier.Settings(true, true, true, ApplyFixture.TIMEOUT));
+        assertThat(fci.output()).contains("~ spec.priority: 500 -> 7");
+        assertThat(fci.applier(group("a", 1), Format.TABLE).diff()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void plansShowNoSecrets() {
+        assertThat(apply(SERVICE)).contains("PASSWORD").doesNotContain("hunter");
+        for (var format : List.of(Format.TABLE, Format.JSON)) {
+            fci.applier(SERVICE.replace("hunter2", "hunter3"), format).diff();
+            assertThat(fci.output()).contains("process.environment.URL", "process.command").doesNotContain("hunter");
+        }
+    }
+
+    @Test
+    void exportLosesNoSecret() {
+        apply(SERVICE);
+        var hidden = fci.export(fci.stored(), true, ExitCode.OK);
+        assertThat(hidden).contains("(secret db/server/PASSWORD)");
+        fci.changesNothing(hidden, false, ExitCode.OK);
+        var viewed = (Group) Redaction.forRole(Role.VIEWER, fci.groups.get("db"));
+        assertThat(fci.export(List.of(viewed), false, ExitCode.DENIED)).isEmpty();
+    }
+
+    @Test
+    void copesWithAThousandGroups() {
+        var yaml = IntStream.rangeClosed(1, 1_000).mapToObj(i -> group("g" + i, i)).collect(Collectors.joining());
+        assertThat(apply(yaml)).contains("1000 to create");
+        assertThat(apply(fci.export(fci.stored(), false, ExitCode.OK))).contains("1000 unchanged");
+    }
+}
