@@ -132,8 +132,8 @@ public final class Cluster {
             run(turn, command);
             ProbeRules.settle(before, turn, command);
             WaitingGroups.settle(turn);
-            RequirementRules.settle(before, turn, command);
             DrainRules.settle(turn);
+            RequirementRules.settle(before, turn, command);
             MembershipRules.settle(turn);
             QuotaRules.enforce(before, turn, command);
             return accepted(before, turn, command);
@@ -309,6 +309,19 @@ public final class Cluster {
     /// Why the quota has no room for a new or updated group; empty if it has.
     public static Optional<Refusal> overQuota(State state, GroupName name, GroupSpec spec, Map<String, String> labels) {
         return QuotaRules.objection(state, name, spec, labels);
+    }
+
+    /// The state for a dry run that disregards these groups. The command's own group stays.
+    public static State withoutOthers(State state, Command command, List<GroupName> ignored) {
+        var groups = state.groups();
+        for (var name : ignored) {
+            if (!groupOf(command).equals(Optional.of(name))) {
+                groups = groups.without(name);
+            }
+        }
+        return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
+                groups, state.operations(), state.requests(), state.events(), state.access(), state.membership(),
+                state.notifications());
     }
 
     /// What the command would be answered now, changing nothing. For dry runs.

@@ -97,6 +97,7 @@ public final class Invariants {
         require(broken, group.versions().modRevision() <= state.revision(),
                 "group " + name + " changed at a revision that is not reached");
         instance(broken, group);
+        RequirementInvariants.check(broken, state, group);
         var specified = new TreeSet<>(group.spec().resources().stream().map(ResourceSpec::name).toList());
         require(broken, specified.equals(group.resources().keySet()),
                 "group " + name + " keeps states of " + group.resources().keySet() + " but specifies " + specified);

@@ -70,6 +70,8 @@ final class Successions {
                 "group " + name + " appeared with a uid that is not of revision " + after.revision());
         var owned = same.flatMap(Group::owner);
         is.owner().ifPresent(now -> owner(broken, after, name, owned, now));
+        is.owner().filter(now -> now.epoch() > before.revision())
+                .ifPresent(now -> RequirementInvariants.checkStart(broken, before, after, is, now));
         same.ifPresent(was -> {
             require(broken, is.versions().generation() - was.versions().generation() <= 1
                     && is.versions().generation() >= was.versions().generation(),

@@ -24,8 +24,10 @@ import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
@@ -82,6 +84,8 @@ final class Stage {
             case "up-in" -> upIn(line.word(), line.words());
             case "connected" -> submit(request, connected(line.word(), line.words()));
             case "lacks" -> submit(request, lacks(line.word(), group(line.word()), line.words()));
+            case "passes" -> checked(line.word(), line.words(), Optional.empty());
+            case "fails" -> checked(line.word(), line.words(), Optional.of(RequirementResult.Failure.of("no carrier", "")));
             case "probing" -> line.words().forEach(node -> submit(Optional.empty(),
                     new Command.ReportProbes(new NodeName(node), last(node), Optional.empty())));
             case "probed" -> probed(line.word(), line.words());
@@ -254,6 +258,12 @@ final class Stage {
 
     private Command connected(String node, List<String> networks) {
         return new Command.ReportNetworks(new NodeName(node), last(node), networks);
+    }
+
+    /// passes web a b, or: fails web a. It is about the group's first requirement.
+    private void checked(String group, List<String> nodes, Optional<RequirementResult.Failure> failure) {
+        nodes.forEach(node -> submit(Optional.empty(), Command.ReportRequirements.of(
+                state.node(new NodeName(node)).orElseThrow(), group(group), Sorted.with(Sorted.empty(), 0, failure))));
     }
 
     /// probed sql a b=disk:ACTIVE: node a finds nothing, and node b finds that disk is active.

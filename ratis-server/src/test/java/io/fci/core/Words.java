@@ -3,9 +3,12 @@ package io.fci.core;
 import io.fci.core.state.Failback;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.FileSystem;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.GroupSpec.Apart;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
@@ -102,9 +105,10 @@ final class Words {
         };
     }
 
-    /// [takeover fence|manual] [owners a b] [preferred a] [failovers 1] [failback now] [apart KEY [soft]] [priority N] resources ip=10.77.0.50/24 name=sql.fci.test<-ip app<-name
+    /// [requires eth1] [takeover fence|manual] [owners a b] [preferred a] [failovers 1] [failback now] [apart KEY [soft]] [priority N] resources ip=10.77.0.50/24 name=sql.fci.test<-ip app<-name
     /// [policy app restarts 2] ...
     static GroupSpec spec(Line line) {
+        var requires = line.next("requires") ? requirements(line.word()) : List.<GroupRequirement>of();
         var takeover = line.next("takeover") ? takeover(line.word()) : Takeover.LEASE;
         var owners = list(line, "owners");
         var preferred = list(line, "preferred");
@@ -128,7 +132,15 @@ final class Words {
         }
         return new GroupSpec(owners, preferred,
                 new GroupSpec.FailoverPolicy(max, GroupSpec.FailoverPolicy.DEFAULT.periodMillis()),
-                order.stream().map(resources::get).toList(), "", takeover, failback, apart, priority);
+                order.stream().map(resources::get).toList(), "", takeover, failback, apart, priority, requires);
+    }
+
+    /// eth1,eth2!,group:db: a link, a link that is required strictly, and a group.
+    static List<GroupRequirement> requirements(String word) {
+        return Arrays.stream(word.split(",", -1)).<GroupRequirement>map(each -> each.startsWith("group:")
+                ? new GroupRequirement.OnlineGroup(new GroupName(each.substring("group:".length())))
+                : new NodeRequirement(new NodeRequirement.Link(each.replace("!", "")), 1_000, 3_000, 3, 2,
+                        each.endsWith("!"))).toList();
     }
 
     /// "now", "after 5min", or a window: "22:00-04:00" of UTC; the scenario says when it is open.

@@ -61,6 +61,9 @@ public final class DaemonTwin {
             if (outcome.isPresent()) {
                 life.ready();
                 fencer.ready();
+                if (world.requirements) {
+                    new RequirementTwin(world, this).check();
+                }
             } else {
                 alive.after("main", 200 * Timeline.MILLI, this::barrier);
             }

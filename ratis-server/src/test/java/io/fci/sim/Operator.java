@@ -166,6 +166,10 @@ public final class Operator {
     }
 
     private GroupSpec spec(int i) {
+        return baseSpec(i).withRequires(world.requirements ? RequirementTwin.of(groups, i) : List.of());
+    }
+
+    private GroupSpec baseSpec(int i) {
         if (world.services && i != 2) {
             return spec(services(i));
         }

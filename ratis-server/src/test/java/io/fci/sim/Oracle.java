@@ -5,6 +5,7 @@ import io.fci.core.Invariants;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
+import io.fci.core.placement.StartOrder;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -230,7 +231,8 @@ public final class Oracle {
             return Optional.of("the cluster was not initialised");
         }
         return membership.unsettled(state)
-                .or(() -> state.groups().values().stream().flatMap(group -> unrest(group, apart).stream()).findFirst());
+                .or(() -> state.groups().values().stream().flatMap(group -> RequirementTwin.unsettled(state, group, apart)
+.or(() -> unrest(group, apart)).stream()).findFirst());
     }
 
     private Optional<String> unrest(Group group, Optional<NodeName> apart) {
@@ -242,6 +244,11 @@ public final class Oracle {
                     ? Optional.empty()
                     : Optional.of("group " + group.name() + " is wanted offline and is " + shown + owners(group));
         }
+        // The required group is judged by itself, and may be wanted offline.
+        if (group.ownership() instanceof Ownership.Unowned
+                && StartOrder.firstNotOnline(world.log.newest(), group.spec()).isPresent()) {
+            return Optional.empty();
+        }
         // Its budget is used up: it stays failed, in sight, until an operator comes.
         if (shown == GroupStates.GroupState.FAILED) {
             return Optional.empty();
@@ -249,7 +256,7 @@ public final class Oracle {
         // That it runs elsewhere may be on its way to the log for as long as a proposal goes unanswered.
         boolean said = shown == GroupStates.GroupState.ONLINE || shown == GroupStates.GroupState.PARTIAL
                 || apart.isPresent() && shown == GroupStates.GroupState.STARTING;
-        boolean there = said
+        boolean there = said && group.owner().isPresent()
                 && !group.owner().map(Ownership.Owned::node).equals(apart)
                 && runs(world.host(group.owner().orElseThrow().node()), group.name(), group.owner());
         return there

@@ -3,15 +3,19 @@ package io.fci.sim;
 import io.fci.core.state.MembershipState;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
 
-/// `[--seed N | --minutes M] [--membership] [--nodes N] [--break RULE]... | --break all | --list-rules`: runs seeds until one
+/// `[--seed N | --minutes M] [--membership | --requirements] [--nodes N] [--break RULE]... | --break all | --list-rules`: runs seeds until one
 /// fails or the time is over;
 /// with `--break all` once for each rule, and none may stay unseen.
 public final class Sim {
+    private static final Map<String, LongPredicate> FILTERS = Map.of("--membership", World::changesMembers,
+            "--requirements", World::hasRequirements);
+
     private Sim() {}
 
     public static void main(String[] args) {
@@ -29,8 +33,8 @@ public final class Sim {
                 }
                 return;
             }
-            if (args[i].equals("--membership")) {
-                selected = World::changesMembers;
+            if (FILTERS.containsKey(args[i])) {
+                selected = FILTERS.get(args[i]);
                 continue;
             }
             if (i + 1 == args.length) {
@@ -105,7 +109,7 @@ public final class Sim {
 
     private static void usage(String why) {
         System.err.println("sim: " + why
-                + "\nusage: sim [--seed N | --minutes M] [--membership] [--nodes N] [--break RULE]..."
+                + "\nusage: sim [--seed N | --minutes M] [--membership | --requirements] [--nodes N] [--break RULE]..."
                 + " | --break all | --list-rules");
         System.exit(2);
     }

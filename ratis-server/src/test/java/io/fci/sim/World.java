@@ -1,6 +1,8 @@
 package io.fci.sim;
 
+import io.fci.core.Beginning;
 import io.fci.core.command.Command.ClusterInit;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.guard.protocol.Profile;
@@ -24,6 +26,8 @@ public final class World {
     static final int SERVICES_EVERY = 6;
     /// No seed that was kept before has this remainder.
     private static final int MEMBERSHIP_REMAINDER = 2;
+    private static final int REQUIREMENTS_EVERY = 12;
+    private static final int REQUIREMENTS_REMAINDER = 11;
     private static final int PORTS = 7_919;
     private static final int STEERING = 104_729;
     private static final int CHECKS = 424;
@@ -38,6 +42,8 @@ public final class World {
     /// Whether groups have file systems, OCF agents, units and one-shots, and nodes shut down gracefully. The lease
     /// does not cover such resources, so these clusters are fenced.
     public final boolean services;
+    /// Whether groups have `placement.requires`.
+    final boolean requirements;
     /// In one of six runs the processes have health checks; empty: in this one they have none.
     private final Optional<Dice> answers;
     /// Before the power switches there are devices that close the ports of machines and leave them running.
@@ -82,6 +88,7 @@ public final class World {
         this.extras = new Dice(seed * 31 + EXTRAS);
         this.shape = shape;
         this.services = shape.isEmpty() && hasServices(seed);
+        this.requirements = shape.isEmpty() && hasRequirements(seed);
         this.outfit = shape.isPresent() || changesMembers(seed)
                 ? Outfit.MEMBERSHIP
                 : services ? Outfit.FENCED : Outfit.of(extras);
@@ -163,6 +170,11 @@ public final class World {
                 && guardKey.map(host.guardKey::equals).orElse(host.identity.founder())).findFirst().orElseThrow();
     }
 
+    static boolean hasRequirements(long seed) {
+        return seed >= FIRST_WITH_SERVICES && seed % REQUIREMENTS_EVERY == REQUIREMENTS_REMAINDER
+                && Feature.REQUIREMENTS.isIn(Beginning.STATE);
+    }
+
     static boolean hasServices(long seed) {
         return seed >= FIRST_WITH_SERVICES && seed % SERVICES_EVERY == 0;
     }
@@ -220,6 +232,11 @@ public final class World {
     /// What a process answers to a health check.
     boolean isWell() {
         return !fragile || !answers.orElseThrow().oneIn(4);
+    }
+
+    /// The next result of a required link, which tends to stay as it was.
+    boolean linkFails(boolean failed) {
+        return fragile && (failed ? !extras.oneIn(10) : extras.oneIn(25));
     }
 
     boolean failsToStart() {

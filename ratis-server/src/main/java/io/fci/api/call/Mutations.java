@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,6 +31,8 @@ import java.util.regex.Pattern;
 /// What all changes have in common: request ids, dry runs, and the way from an outcome to an answer.
 public final class Mutations {
     private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final String IGNORE_GROUPS = "ignore_groups";
+    private static final int MAX_IGNORED_GROUPS = 1_000;
 
     private final Consensus consensus;
     private final Supplier<String> principal;
@@ -52,9 +55,11 @@ public final class Mutations {
     public final class Attempt {
         private final Optional<Proposal.Request> request;
         private final boolean dryRun;
+        private final List<GroupName> ignored;
 
-        private Attempt(Optional<Proposal.Request> request, boolean dryRun) {
+        private Attempt(Optional<Proposal.Request> request, boolean dryRun, List<GroupName> ignored) {
             this.request = request;
+            this.ignored = ignored;
             this.dryRun = dryRun;
         }
 
@@ -63,7 +68,7 @@ public final class Mutations {
             var proposal = new Proposal(request, principal.get(), command, target.filter(this::needsProposing));
             if (dryRun) {
                 var state = consensus.barrier();
-                var applied = Cluster.rehearse(state, proposal, System.currentTimeMillis());
+                var applied = Cluster.rehearse(Cluster.withoutOthers(state, command, ignored), proposal, System.currentTimeMillis());
                 return new Done(state.revision(), applied.state(), accepted(applied.outcomes().getFirst()),
                         Optional.of(command), true);
             }
@@ -97,7 +102,8 @@ public final class Mutations {
     /// @param request as it was sent; has the fields `request_id` and `validate_only`
     public Done run(Message request, Function<Attempt, Done> work) {
         var identity = identity(request, (String) field(request, "request_id"));
-        var attempt = new Attempt(identity, (Boolean) field(request, "validate_only"));
+        boolean dryRun = (Boolean) field(request, "validate_only");
+        var attempt = new Attempt(identity, dryRun, ignoredGroups(request, dryRun));
         if (identity.isEmpty()) {
             return work.apply(attempt);
         }
@@ -112,6 +118,16 @@ public final class Mutations {
                 return remembered(consensus.barrier(), identity.get()).orElseThrow(() -> e);
             }
         });
+    }
+
+    private static List<GroupName> ignoredGroups(Message request, boolean dryRun) {
+        var field = request.getDescriptorForType().findFieldByName(IGNORE_GROUPS);
+        List<?> names = field == null ? List.of() : (List<?>) request.getField(field);
+        if (names.size() > (dryRun ? MAX_IGNORED_GROUPS : 0)) {
+            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, IGNORE_GROUPS
+                    + " needs validate_only, and takes at most " + MAX_IGNORED_GROUPS + " groups", "field", IGNORE_GROUPS);
+        }
+        return names.stream().map(name -> ApiNames.group(IGNORE_GROUPS, (String) name)).toList();
     }
 
     private static Object field(Message request, String name) {

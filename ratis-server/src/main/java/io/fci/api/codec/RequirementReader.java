@@ -28,6 +28,7 @@ final class RequirementReader {
         if (given.hasGroup()) {
             return group(field, given);
         }
+        // The timing has the limits and defaults of a health check.
         var timing = io.fci.v1.HealthCheck.newBuilder();
         if (given.hasInterval()) {
             timing.setInterval(given.getInterval());

@@ -10,6 +10,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.RequirementState.DeferredStart;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -39,7 +40,8 @@ final class DeferredStarts {
     /// A group of priority 0 must not use the wait to start after a failure.
     private static boolean mayStart(Turn turn, Group group) {
         return group.spec().startsByItself() || group.versions().createRevision() == turn.revision()
-                || Operations.running(turn, group).filter(each -> each.cause() == Operation.Cause.REQUESTED).isPresent();
+                || Operations.running(turn, group).map(Operation::cause)
+.filter(List.of(Operation.Cause.REQUESTED, Operation.Cause.CONFIG_CHANGED)::contains).isPresent();
     }
 
     static void due(Turn turn) {

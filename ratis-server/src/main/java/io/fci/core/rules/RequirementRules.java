@@ -9,6 +9,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
 import io.fci.core.state.Message;
@@ -74,8 +75,15 @@ public final class RequirementRules {
     /// Runs after every command, because many commands can end a hold or make a node eligible. One decision can cause
     /// the next, along a chain of required groups.
     public static void settle(State before, Turn turn, Command command) {
+        if (!turn.changed() || !Feature.REQUIREMENTS.isIn(before)) {
+            return;
+        }
+        // A running group had no standby while its required group was away.
+        StartOrder.affected(before, turn.state(), turn.state().groups().changedSince(before.groups()))
+                .filter(group -> StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty())
+                .forEach(group -> Severed.reconsider(turn, turn.group(group.name())));
         var seen = before;
-        while (turn.changed() && turn.state().groups().withUnmetRequirements().findAny().isPresent()) {
+        while ( turn.state().groups().withUnmetRequirements().findAny().isPresent()) {
             var affected = affected(seen, turn.state());
             seen = turn.state();
             for (var group : affected) {

@@ -55,7 +55,7 @@ final class RequirementSpecRules {
         var cycle = names(path.reversed(), " -> ");
         return Optional.of(Refused.because(DEPENDENCY_CYCLE,
                 "the required groups form a cycle: " + cycle + "; remove one of these requirements", "field", FIELD,
-                "cycle", cycle));
+                "cycle", cycle, "group", path.get(1).value()));
     }
 
     /// Without the required group, its dependants could not fail over.
@@ -64,7 +64,7 @@ final class RequirementSpecRules {
                 .limit(MAX_NAMES + 1).map(Group::name).toList();
         if (!dependants.isEmpty()) {
             throw Refused.because(WOULD_DISRUPT, "group '" + name + "' is required by " + names(dependants, ", ")
-                    + "; first delete those groups, or remove their requirement", "group", name.value());
+                    + "; first delete those groups, or remove their requirement", "group", dependants.getFirst().value());
         }
     }
 
