@@ -12,6 +12,7 @@ import io.fci.transport.guard.HandsRefused.Reason;
 import io.fci.transport.guard.MainProcess;
 import io.fci.transport.guard.Peer;
 import io.fci.transport.guard.Remaining;
+import io.fci.transport.guard.RouteRequest;
 import io.fci.transport.guard.Said;
 import io.fci.transport.guard.Seen;
 import io.fci.transport.guard.Tunnel;
@@ -251,6 +252,11 @@ final class SimulatedMachine implements Hands {
 
     @Override
     public void removeAddress(GroupClaim claim, String resource, InetAddress address, boolean reset) {}
+
+    @Override
+    public boolean setRoutes(GroupClaim claim, String resource, RouteRequest routes) {
+        return true;
+    }
 
     @Override
     public void confirmAddress(GroupClaim claim, String resource, InetAddress address) {}

@@ -32,6 +32,7 @@ import io.fci.guard.lease.Acceptor;
 import io.fci.http.HttpService;
 import io.fci.metrics.MetricSources;
 import io.fci.metrics.MetricsExporter;
+import io.fci.network.ClusterHosts;
 import io.fci.network.Interfaces;
 import io.fci.network.Near;
 import io.fci.network.Settling;
@@ -147,7 +148,8 @@ public final class FciServer implements AutoCloseable {
                     shared.network());
             var neighbours = new Neighbours(shared.guard(),
                     new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
-                    new Remembered(), shared.networks());
+                    new Remembered(), shared.networks(),
+                    new ClusterHosts(shared.network().directory(), shared.journal()::state));
             var api = serveApi(shared, news, neighbours);
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);

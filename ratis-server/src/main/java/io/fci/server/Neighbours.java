@@ -4,6 +4,7 @@ import io.fci.api.validation.AddressProbe;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Networks;
 import io.fci.core.state.ResourceKind;
+import io.fci.network.ClusterHosts;
 import io.fci.network.arp.MemberMachines;
 import io.fci.network.connections.ClientNetworks;
 import io.fci.network.connections.Remembered;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
-        ClientNetworks networks) implements AddressProbe, Surroundings {
+        ClientNetworks networks, ClusterHosts hosts) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override
@@ -60,6 +61,11 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
     @Override
     public void unfollowClients(InetAddress address) {
         clients.unfollow(address);
+    }
+
+    @Override
+    public List<InetAddress> clusterHosts() {
+        return hosts.addresses();
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class DaemonChange {
             case HandsRequest.Kill kill -> Optional.of(kill.resource());
             case HandsRequest.Undo undo -> Optional.of(undo.resource());
             case HandsRequest.RemoveAddress remove -> Optional.of(remove.resource());
-            case HandsRequest.Open _,HandsRequest.Close _,HandsRequest.Spawn _,HandsRequest.Examine _,HandsRequest.Listen _,HandsRequest.Hide _,HandsRequest.AddAddress _,HandsRequest.CheckAddress _,HandsRequest.Fence _,HandsRequest.ConfirmAddress _,HandsRequest.Announce _,HandsRequest.Tickle _,HandsRequest.OpenTunnel _ ->
+            case HandsRequest.Open _,HandsRequest.Close _,HandsRequest.Spawn _,HandsRequest.Examine _,HandsRequest.Listen _,HandsRequest.Hide _,HandsRequest.AddAddress _,HandsRequest.SetRoutes _,HandsRequest.CheckAddress _,HandsRequest.Fence _,HandsRequest.ConfirmAddress _,HandsRequest.Announce _,HandsRequest.Tickle _,HandsRequest.OpenTunnel _ ->
                 Optional.<String>empty();
         };
         stopped.ifPresent(

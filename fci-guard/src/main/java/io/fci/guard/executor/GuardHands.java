@@ -384,6 +384,8 @@ public final class GuardHands {
                 addressHands.add(open, add, check);
                 reply.accept(new HandsAnswer.Done());
             });
+            case HandsRequest.SetRoutes set -> within(of, commands, open -> reply.accept(
+                    new HandsAnswer.Checked(addressHands.setRoutes(open, set.resource(), set.routes(), check))));
             case HandsRequest.RemoveAddress remove -> within(of, commands, open -> {
                 addressHands.remove(open, remove, check);
                 reply.accept(new HandsAnswer.Done());

@@ -55,6 +55,7 @@ public final class GuardCodec {
             case HandsRequest.AddAddress r -> claim(out.tag(6), r.claim()).text(r.resource())
                     .bytes(r.address().getAddress()).i32(r.prefix()).text(r.interfaceName()).flag(r.probe())
                     .i32(r.announceCount()).i32(r.announceIntervalMillis());
+            case HandsRequest.SetRoutes r -> r.routes().write(claim(out.tag(88), r.claim()).text(r.resource()));
             case HandsRequest.RemoveAddress r ->
                 claim(out.tag(7), r.claim()).text(r.resource()).bytes(r.address().getAddress()).flag(r.reset());
             case HandsRequest.CheckAddress r ->
@@ -100,6 +101,7 @@ public final class GuardCodec {
                     in.flag(), in.i32(), in.i32());
             case 7 -> new HandsRequest.RemoveAddress(claim(in), in.text(), address(in), in.flag());
             case 8 -> new HandsRequest.CheckAddress(claim(in), in.text(), address(in));
+            case 88 -> new HandsRequest.SetRoutes(claim(in), in.text(), RouteSet.read(in));
             case 90 -> new HandsRequest.ConfirmAddress(claim(in), in.text(), address(in));
             case 92 -> new HandsRequest.Tickle(claim(in), in.text(), address(in),
                     in.list(each -> new HandsRequest.Tickle.Peer(each.i32(), address(each), each.i32())));

@@ -280,6 +280,14 @@ public sealed interface HandsRequest {
         }
     }
 
+    /// Adds the routes of an address of the resource, or brings them up to date. They go with the address. The answer
+    /// is `Checked`: false if a route had been lost and was restored.
+    record SetRoutes(Claim claim, String resource, RouteSet routes) implements Claimed {
+        public SetRoutes {
+            NameShape.check("resource", resource);
+        }
+    }
+
     /// Removes an address. With `reset` it ends the TCP connections to it right before, whoever serves them, so that both sides see
     /// a reset: afterwards none would reach the clients.
     record RemoveAddress(Claim claim, String resource, InetAddress address, boolean reset) implements Claimed {

@@ -167,6 +167,7 @@ class WirePropertyTest {
                 Combinators.combine(claims(), names()).as(HandsRequest.Fence::new),
                 Combinators.combine(claims(), names(), addresses(), Arbitraries.of(true, false))
                         .as(HandsRequest.RemoveAddress::new),
+                Combinators.combine(claims(), names(), routeSets()).as(HandsRequest.SetRoutes::new),
                 Combinators.combine(claims(), names(), addresses()).as(HandsRequest.CheckAddress::new),
                 Combinators.combine(claims(), names(), addresses()).as(HandsRequest.ConfirmAddress::new),
                 Combinators.combine(claims(), names(), addresses()).as(HandsRequest.Announce::new),
@@ -177,6 +178,15 @@ class WirePropertyTest {
                                 address, remote.getAddress().length == address.getAddress().length
                                         ? List.of(new HandsRequest.Tickle.Peer(port, remote, other))
                                         : List.of())));
+    }
+
+    private Arbitrary<RouteSet> routeSets() {
+        var flags = Arbitraries.of(true, false);
+        return addresses().flatMap(address -> Combinators.combine(Arbitraries.just(address),
+                Combinators.combine(Arbitraries.just(address), Arbitraries.integers().between(0, 32),
+                        Arbitraries.just(address).optional(), names().optional(), Arbitraries.integers(),
+                        Arbitraries.integers(), flags).as(RouteSet.Item::new).list().ofMaxSize(3),
+                flags, addresses().list().ofMaxSize(3)).as(RouteSet::new));
     }
 
     private Arbitrary<HandsRequest.Beginning> beginnings() {

@@ -9,6 +9,7 @@ import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.MainProcess;
 import io.fci.transport.guard.Peer;
 import io.fci.transport.guard.Remaining;
+import io.fci.transport.guard.RouteRequest;
 import io.fci.transport.guard.Said;
 import io.fci.transport.guard.Seen;
 import io.fci.transport.guard.Tunnel;
@@ -117,6 +118,11 @@ final class NoMachine implements Hands {
 
     @Override
     public void fence(GroupClaim claim, String resource) {}
+
+    @Override
+    public boolean setRoutes(GroupClaim claim, String resource, RouteRequest routes) {
+        return true;
+    }
 
     @Override
     public void confirmAddress(GroupClaim claim, String resource, InetAddress address) {}

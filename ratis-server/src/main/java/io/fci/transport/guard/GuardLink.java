@@ -348,7 +348,16 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public boolean hasAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.CheckAddress(wire(claim), resource, address))) {
+        return present(call(() -> new HandsRequest.CheckAddress(wire(claim), resource, address)));
+    }
+
+    @Override
+    public boolean setRoutes(GroupClaim claim, String resource, RouteRequest routes) throws HandsRefused {
+        return present(call(() -> new HandsRequest.SetRoutes(wire(claim), resource, routes.wire())));
+    }
+
+    private boolean present(HandsAnswer answer) throws HandsRefused {
+        return switch (answer) {
             case HandsAnswer.Checked checked -> checked.present();
             case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
                 throw mismatch();

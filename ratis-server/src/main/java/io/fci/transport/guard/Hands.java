@@ -95,6 +95,12 @@ public interface Hands {
     /// which nobody reaches it, such as one without a carrier.
     boolean hasAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused;
 
+    /// Adds the routes of an address of this resource, or brings them up to date. They go with the address. Refused
+    /// with NO_INTERFACE while the address's own interface is down.
+    ///
+    /// @return false if a route had been lost and was restored
+    boolean setRoutes(GroupClaim claim, String resource, RouteRequest routes) throws HandsRefused;
+
     /// The whole node is to fence itself, because something of the resource is there although it was killed. The guard looks
     /// itself, and never answers when it does. Refused with NOT_RUNNING when nothing is left, and with NOT_STOPPED when
     /// the node is not configured to do more than kill.

@@ -583,6 +583,13 @@ public final class FakeHands implements Hands {
     }
 
     @Override
+    public synchronized boolean setRoutes(GroupClaim claim, String resource, RouteRequest routes) throws HandsRefused {
+        checkOpen(claim);
+        took("routes", claim, resource);
+        return true;
+    }
+
+    @Override
     public synchronized void confirmAddress(GroupClaim claim, String resource, InetAddress address)
             throws HandsRefused {
         checkOpen(claim);
