@@ -97,6 +97,24 @@ tests:
               summary: The loss of one more voter would stop all groups.
               runbook: docs/troubleshooting.md#fciquorumatrisk
 
+  - name: a failing owner raises an alert only if the group stays there
+    interval: 1m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x10}
+      - {series: 'fci_state_stale{job="fci", instance="b"}', values: 1x10}
+      - {series: 'fci_group_requirement_owner_failing{job="fci", instance="a", group="web"}', values: 0 1 0 1 1 0x5}
+      - {series: 'fci_group_requirement_owner_failing{job="fci", instance="b", group="web"}', values: 0x10}
+    alert_rule_test:
+      - {alertname: FciRequirementFailed, eval_time: 2m}
+      - alertname: FciRequirementFailed
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: critical, group: web}
+            exp_annotations:
+              summary: Group web stays on a node that fails one of its requirements.
+              runbook: docs/troubleshooting.md#fcirequirementfailed
+      - {alertname: FciRequirementFailed, eval_time: 5m}
+
   - name: a stale copy raises nothing
     interval: 1m
     input_series:

@@ -88,6 +88,14 @@ groups:
           summary: "No node could take over group {{ $labels.group }}."
           runbook: docs/troubleshooting.md#fcinostandby
 
+      - alert: FciRequirementFailed
+        expr: min by (job, cluster, group) (fci_group_requirement_owner_failing and on (job, instance) fci_state_stale == 0) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Group {{ $labels.group }} stays on a node that fails one of its requirements."
+          runbook: docs/troubleshooting.md#fcirequirementfailed
+
       - alert: FciResourceFailed
         expr: min by (job, cluster, group) (fci_group_failed_resources and on (job, instance) fci_state_stale == 0) > 0
         for: 5m

@@ -132,6 +132,20 @@ class UnitsIT {
     }
 
     @Test
+    @Tag("full")
+    void anAddressFollowsAnActiveUnit() {
+        run("n2", "systemctl start idle@proxy");
+        run("n1", "fci create proxy --ip 10.77.0.53/24 --requires unit:idle@proxy");
+        assertThat(machines.owner("n1", "proxy")).isEqualTo("n2");
+
+        run("n3", "systemctl start idle@proxy");
+        run("n2", "systemctl stop idle@proxy");
+
+        eventually("the address is on n3", LIMIT, () -> run("n3", "ip address"), all -> all.contains("10.77.0.53/"));
+        assertThat(run("n1", "fci status proxy")).containsPattern("n2 +failing .*inactive");
+    }
+
+    @Test
     void plannedStopsUseNoRestartBudget() {
         create("app", "n1", "- {id: unit, systemd_unit: {unit: app-alias}, policy: {max_restarts: 0}}");
         run("n1", """

@@ -4,9 +4,12 @@ import io.fci.client.FciClient;
 import io.fci.client.resolver.FciChannels;
 import io.fci.core.command.Command;
 import io.fci.core.explain.Explain;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
@@ -55,6 +58,7 @@ public final class TestCluster implements AutoCloseable {
     private final SharedLog log = new SharedLog();
     private final Instances instances = new Instances();
     private final ResponseDropper dropper = new ResponseDropper();
+    private final SimulatedRequirements requirements = new SimulatedRequirements();
     private final AtomicReference<Throwable> firstError = new AtomicReference<>();
     private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -73,7 +77,7 @@ public final class TestCluster implements AutoCloseable {
             throw new UncheckedIOException("cannot create a temporary directory for the lease files", e);
         }
         members = new Members(settings.nodes, settings.zone,
-                new ClusterContext(log, instances, dropper, directory, timeout, this::recordError));
+                new ClusterContext(log, instances, dropper, directory, timeout, requirements, this::recordError));
         client = clientBuilder().build();
     }
 
@@ -312,6 +316,43 @@ public final class TestCluster implements AutoCloseable {
             throw new IllegalStateException("no resource is running, because the cluster has no quorum");
         }
         log.commit(new Command.ActOnResource(found.name(), name, Command.ActOnResource.Act.FAIL));
+    }
+
+    /// Makes a requirement fail on a node, for all groups that have it, until [#restoreRequirement]. Its interval and
+    /// thresholds apply. If the node is up, the cluster knows of the failure when this returns.
+    ///
+    /// @param requirement as the group's status describes it, such as `tcp:8080` or `unit:haproxy.service`
+    public void failRequirement(String node, String requirement) {
+        requireOpen();
+        var known = log.state().groups().values().stream().flatMap(group -> group.spec().nodeRequirements().stream())
+                .map(NodeRequirement::description).distinct().toList();
+        if (!known.contains(requirement)) {
+            throw new IllegalArgumentException("no group requires '" + requirement + "'; the checks are " + known);
+        }
+        requirements.fail(nodeName(node), requirement);
+        awaitResult(nodeName(node), requirement, false);
+    }
+
+    /// Undoes [#failRequirement]. If the node is up, it passes again when this returns.
+    public void restoreRequirement(String node, String requirement) {
+        requireOpen();
+        requirements.restore(nodeName(node), requirement);
+        awaitResult(nodeName(node), requirement, true);
+    }
+
+    private void awaitResult(NodeName node, String description, boolean passing) {
+        if (log.leader().isEmpty() || log.state().node(node).filter(Node::isUp).isEmpty()) {
+            return;
+        }
+        for (var group : log.state().groups().values()) {
+            for (var requirement : group.spec().nodeRequirements()) {
+                if (requirement.description().equals(description) && group.spec().mayRunOn(node)) {
+                    await(group.name().value(), (passing ? "passing " : "failing ") + description + " on " + node,
+                            found -> RequirementResults.of(log.state(), found, node, requirement)
+                                    .filter(result -> result.passing() == passing).isPresent());
+                }
+            }
+        }
     }
 
     /// Closes the instances, the nodes, [#client] and the channels of [#channel]. Further calls do nothing.

@@ -6,6 +6,7 @@ import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.state.NodeName;
 import io.fci.node.Monitor;
+import io.fci.node.requirement.RequirementLoop;
 import io.fci.resource.logs.Printed;
 import io.fci.time.SystemClock;
 import io.fci.transport.guard.GroupClaim;
@@ -26,6 +27,7 @@ final class TestNode {
     private final NodeApi api;
     private final Monitor monitor;
     private final Timekeeper timekeeper;
+    private final RequirementLoop requirements;
     private volatile boolean running = true;
 
     TestNode(NodeConfig config, ClusterContext shared) {
@@ -39,6 +41,9 @@ final class TestNode {
         monitor = new Monitor(config.node(), new HarmlessSpecs(journal), machine, _ -> List.of(), printed, clock,
                 shared.errors());
         timekeeper = new Timekeeper(journal, clock);
+        requirements = new RequirementLoop(config.node(), journal, shared.requirements().checkerOf(config.node()),
+                clock, shared.errors());
+        requirements.start();
     }
 
     private void exited(GroupClaim claim, String resource, Remaining.Main process) {
@@ -103,6 +108,7 @@ final class TestNode {
             machine.expireLease();
             api.abort();
             monitor.close();
+            requirements.close();
         }
     }
 }

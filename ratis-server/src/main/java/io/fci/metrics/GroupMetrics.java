@@ -4,7 +4,9 @@ import static io.fci.metrics.MetricWriter.flag;
 import static io.fci.metrics.MetricWriter.labelValue;
 
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.Group;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
@@ -61,6 +63,13 @@ final class GroupMetrics {
         writeUnlessZero(out, "fci_group_maintenance", "1 if the group or one of its resources is in maintenance.", rows,
                 row -> flag(row.group().holds().maintenance().isPresent()
                         || !row.group().holds().maintained().isEmpty()));
+        var checked = wanted.stream().filter(row -> !row.group().spec().nodeRequirements().isEmpty()).toList();
+        out.gauges("fci_group_requirement_failing_nodes", "Nodes that fail a requirement of the group.", checked,
+                Row::labels,
+                row -> state.nodes().keySet().stream().filter(node -> fails(state, row.group(), node)).count());
+        out.gauges("fci_group_requirement_owner_failing", "1 if the group's owner fails one of its requirements.",
+                checked, Row::labels,
+                row -> flag(row.group().owner().filter(owner -> fails(state, row.group(), owner.node())).isPresent()));
         return out.toBytes();
     }
 
@@ -71,6 +80,12 @@ final class GroupMetrics {
             case OFFLINE -> row.group().owner().isPresent();
             case FAILED, STARTING, STOPPING, BLOCKED, RECOVERING -> false;
         };
+    }
+
+    private static boolean fails(State state, Group group, NodeName node) {
+        return group.spec().nodeRequirements().stream()
+                .flatMap(requirement -> RequirementResults.of(state, group, node, requirement).stream())
+                .anyMatch(result -> !result.passing());
     }
 
     private static boolean hasFailed(ResourceState resource) {

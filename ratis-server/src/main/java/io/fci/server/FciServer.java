@@ -57,6 +57,8 @@ import io.fci.node.preflight.NeedsService;
 import io.fci.node.preflight.Stock;
 import io.fci.node.preflight.Survey;
 import io.fci.node.probe.ProbeLoop;
+import io.fci.node.requirement.MachineChecker;
+import io.fci.node.requirement.RequirementLoop;
 import io.fci.notify.DeliveryTiming;
 import io.fci.notify.Notification;
 import io.fci.notify.NotificationLoop;
@@ -319,6 +321,14 @@ public final class FciServer implements AutoCloseable {
                 ending::because));
     }
 
+    private Optional<RequirementLoop> checkRequirements(Shared shared) {
+        if (config.witness()) {
+            return Optional.empty();
+        }
+        var checker = keep(new MachineChecker(config.node(), new GuardProbes(shared.guard())));
+        return Optional.of(keep(new RequirementLoop(config.node(), shared.journal(), checker, clock, ending::because)));
+    }
+
     private LeadershipTransfer transfer(Shared shared, Losses losses) {
         return new LeadershipTransfer(config.node(), shared.journal(), shared.journal(), losses::unheard, clock,
                 shared.journal().patience());
@@ -339,8 +349,10 @@ public final class FciServer implements AutoCloseable {
         var notifications = keep(new NotificationLoop(
                 new Notification.Origin(config.clusterId().toString(), config.clusterName(), config.node()),
                 shared.journal(), clock, DeliveryTiming.DEFAULT));
+        var requirements = checkRequirements(shared);
         keep(new FirstBarrier(shared.journal(), () -> catchUp(shared.journal()), () -> {
             begin.run();
+            requirements.ifPresent(RequirementLoop::start);
             awaitUp(shared.journal());
             whenUp.run();
             notifications.start();

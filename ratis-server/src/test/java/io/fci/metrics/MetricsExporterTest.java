@@ -14,7 +14,9 @@ import io.fci.core.state.Event;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.NotificationTarget;
+import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
 import io.fci.guard.protocol.LeaseHealth;
@@ -28,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -157,6 +160,30 @@ class MetricsExporterTest {
         assertThat(scrape()).contains("fci_notification_failing{target=\"pager\"} 1.0",
                 "fci_notification_dropped_events_total{target=\"pager\"} 1.0")
                 .noneMatch(line -> line.contains("hunter2"));
+    }
+
+    @Test
+    void countsFailingNodesOnlyForGroupsWithRequirements() {
+        var web = new GroupName("web");
+        decide(new Command.CreateGroup(web, journal.state().groups().get(SQL).spec()
+                .withRequires(List.of(new NodeRequirement(new NodeRequirement.Link("eth1"), 1_000, 1_000, 1, 1, false))),
+                new TreeMap<>(), Group.Desired.ONLINE));
+        reportRequirement(web, "n1", false);
+        reportRequirement(web, "n3", false);
+        reportRequirement(web, "n2", true);
+        assertThat(scrape()).filteredOn(line -> line.startsWith("fci_group_requirement")).containsExactly(
+                "fci_group_requirement_failing_nodes{group=\"web\"} 2.0",
+                "fci_group_requirement_owner_failing{group=\"web\"} 0.0");
+
+        reportRequirement(web, "n2", false);
+
+        assertThat(scrape()).contains("fci_group_requirement_owner_failing{group=\"web\"} 1.0");
+    }
+
+    private void reportRequirement(GroupName group, String node, boolean passes) {
+        var failure = Optional.of(RequirementResult.Failure.of("no carrier", "")).filter(_ -> !passes);
+        decide(Command.ReportRequirements.of(journal.state().node(new NodeName(node)).orElseThrow(),
+                journal.state().groups().get(group), new TreeMap<>(Map.of(0, failure))));
     }
 
     @Test

@@ -194,6 +194,22 @@ class DashboardIT {
     }
 
     @Test
+    @Order(3)
+    @Tag("full")
+    void aGroupShowsItsRequirementsForEachNode() {
+        logIn("--tls-dir", addUser("rita", "viewer"));
+        lab.fci("create", "proxy", "--ip=10.77.0.53/24", "--requires=group:orders", "--requires-strict",
+                "--requires=exec:/bin/sh -c 'test $FCI_NODE != n2'").orFail();
+
+        browser.go("/groups/proxy");
+
+        browser.await("#requirements", "group:orders", "must be online", "exec:/bin/sh", "strict");
+        browser.await("[data-result=n1]", "Passing");
+        browser.await("[data-result=n2]", "Failing", "exited with status 1");
+        lab.fci("delete", "proxy", "--force").orFail();
+    }
+
+    @Test
     @Order(4)
     void aFailoverAppearsLiveAndTheGroupCanBeMovedBack() {
         logIn();

@@ -12,6 +12,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -56,10 +57,9 @@ final class GrpcProbe {
             return HealthProbes.silent(timeoutMillis);
         }
         var cause = e.getCause();
-        return code + (cause == null
-                ? e.getStatus().getDescription() == null
-                        ? ""
-                        : ", " + HealthAnswer.line(discreet.apply(e.getStatus().getDescription()))
-                : ", " + HealthProbes.why(cause));
+        var detail = cause == null
+                ? Optional.ofNullable(e.getStatus().getDescription()).map(discreet).map(HealthAnswer::line).orElse("")
+                : HealthProbes.why(cause);
+        return code + (detail.isEmpty() ? "" : ", " + detail);
     }
 }
