@@ -62,7 +62,7 @@ declare namespace Api {
     ended?: string;
     health?: { ok?: boolean; message?: string };
   }
-  interface RequirementResult { node?: string; state: string; message?: string; since?: string }
+  interface RequirementResult { node?: string; state: string; message?: string; output?: string; since?: string }
   interface Group {
     name: string;
     /** Only in a summary from /overview, which lacks the resources and most of the last change: its revision. */

@@ -3,12 +3,12 @@ import { html } from "../html.js";
 import { Age, Card, Icon, ObjectLink, stateLook } from "./basics.js";
 
 /** @param {{result: Api.RequirementResult}} props */
-function NodeResult({ result: { node = "", state, message, since } }) {
+function NodeResult({ result: { node = "", state, message, output, since } }) {
   const { tone, text } = stateLook(state);
   return html`<div class="result" data-result=${shortName(node)}>
     <${Icon} tone=${tone} /><${ObjectLink} name=${node} />
     <span>
-      ${capitalize(text)}${message && `: ${message}`}
+      ${capitalize(text)}${message && `: ${message}`}${output && `: ${output}`}
       ${since && html`<span class="muted"> · changed <${Age} time=${since} /></span>`}
     </span>
   </div>`;

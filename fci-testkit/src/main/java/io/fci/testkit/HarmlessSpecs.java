@@ -52,9 +52,9 @@ final class HarmlessSpecs implements Journal {
         var kind = switch (resource.kind()) {
             case ResourceKind.Program program -> plain(program.process());
             case ResourceKind.IpAddress ip -> new ResourceKind.IpAddress(ip.ip(), ip.prefixLength(), ip.iface(),
-                    ip.announce(), ip.conflictCheck(), withoutProbePort(ip), ip.foreign());
+                    ip.announce(), ip.conflictCheck(), withoutProbePort(ip), ip.foreign(), ip.routing());
             case ResourceKind.Ipv6Address ip -> new ResourceKind.Ipv6Address(ip.ip(), ip.prefixLength(), ip.iface(),
-                    ip.announce(), ip.conflictCheck(), withoutProbePort(ip), ip.foreign());
+                    ip.announce(), ip.conflictCheck(), withoutProbePort(ip), ip.foreign(), ip.routing());
             case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> resource.kind();
         };
         return new ResourceSpec(resource.name(), resource.dependsOn(), resource.policy(), kind, List.of(),

@@ -63,7 +63,8 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             for (var result : requirement.getResultsList()) {
                 table.row(requirement.getDescription() + (requirement.getStrict() ? " (strict)" : ""),
                         ShortNames.of(result.getNode()), Words.of(result.getState()),
-                        result.hasSince() ? Tables.since(result.getSince()) : "", result.getMessage());
+                        result.hasSince() ? Tables.since(result.getSince()) : "",
+                        result.getMessage() + (result.getOutput().isEmpty() ? "" : ": " + result.getOutput()));
             }
         }
         var lines = new ArrayList<>(table.lines());
@@ -222,13 +223,14 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                             .map(s -> "; " + s.getText() + ": " + s.getCommand())
                             .collect(Collectors.joining()));
             case STATE_STARTING, STATE_STOPPING -> Optional.of(name + " is " + Words.of(status.getState())
-                    + " on " + ShortNames.of(status.getOwner()) + because(status) + awaited(status)
+                    + (status.getOwner().isEmpty() ? "" : " on " + ShortNames.of(status.getOwner()))
+                    + because(status) + awaited(status)
                     + (status.getProbeWait().isEmpty() ? "" : "; " + status.getProbeWait()));
             case STATE_ONLINE, STATE_PARTIALLY_ONLINE -> status.hasFailure()
                     ? Optional.of(name + " is online, but " + status.getFailure().getMessage())
                     : ended(status).isPresent()
                             ? Optional.of(name + " is in maintenance, and " + ended(status).get())
-                            : status.getStandbyNodesCount() > 0 || noneToSpare()
+                            : status.getStandbyNodesCount() > 0 || noneToSpare() || !status.getRequirementWarning().isEmpty()
                                     ? Optional.empty()
                                     : Optional.of(name + " is online, but " + whyNoStandby(status));
             case STATE_OFFLINE, STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
