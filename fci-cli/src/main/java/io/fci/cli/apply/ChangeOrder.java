@@ -91,24 +91,24 @@ final class ChangeOrder {
                 }
             } else if (other.action() == Action.DELETE) {
                 problem(name, ExitCode.PRECONDITION, "it requires group '" + required + "', which would be pruned");
-            } else if (added.isEmpty() && (other.stops() || isUpdatedWhileWaiting(change))) {
-                edges(shouldFollow, required).add(name);
-            } else {
+            } else if (added.contains(required) || !precedes(change, other)) {
                 edges(shouldFollow, name).add(required);
             }
         }
-        for (var required : GroupRelations.required(change.before())) {
-            if (groups.containsKey(required) && groups.get(required).action() == Action.DELETE) {
+        GroupRelations.required(change.before()).stream().filter(groups::containsKey).forEach(required -> {
+            if (groups.get(required).action() == Action.DELETE) {
                 edges(mustFollow, required).add(name);
+            }
+            if (precedes(change, groups.get(required))) {
                 edges(shouldFollow, required).add(name);
             }
-        }
+        });
     }
 
-    /// If its required group started first, it would start too, and the update would become a restart.
-    private static boolean isUpdatedWhileWaiting(PlannedChange change) {
-        return change.action() == Action.UPDATE && change.effect() == Effect.NONE
-                && !ChangeRehearsal.mayRun(change.before());
+    /// A waiting dependant would start as soon as its required group does, which would make its change disruptive.
+    private static boolean precedes(PlannedChange dependant, PlannedChange required) {
+        return required.stops() || (dependant.isChange() && dependant.effect() != Effect.START
+                && !ChangeRehearsal.mayRun(dependant.before()));
     }
 
     /// A topological order that drops preferences where it must. Otherwise harmless changes come first and deletions
