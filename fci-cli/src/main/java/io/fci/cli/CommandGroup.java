@@ -68,7 +68,8 @@ enum CommandGroup {
                     ExplainCommand.class, HistoryCommand.class,
                     LogsCommand.class, SimulateCommand.class, NetworkCommand.class);
             case DEFINE -> List.of(CreateCommand.class, ValidateGroupCommand.class, UpdateCommand.class,
-                    RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class, ExportCommand.class);
+                    RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class,
+                    ExportCommand.class);
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,
@@ -77,7 +78,8 @@ enum CommandGroup {
             case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, ValidateCommand.class,
                     BackupCommand.class,
                     RecoverCommand.class);
-            case OTHER -> List.of(ReportCommand.class, HostsCommand.class, SchemaCommand.class, HelpCommand.class, CompletionCommand.class,
+            case OTHER -> List.of(ReportCommand.class, HostsCommand.class, SchemaCommand.class, HelpCommand.class,
+                    CompletionCommand.class,
                     VersionCommand.class);
         };
     }

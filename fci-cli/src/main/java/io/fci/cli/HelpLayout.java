@@ -41,7 +41,8 @@ final class HelpLayout {
     }
 
     private static String exitCodesInTwoColumns() {
-        var cells = Stream.of(ExitCode.values()).map(code -> "%3d  %s".formatted(code.number(), code.meaning())).toList();
+        var cells = Stream.of(ExitCode.values()).map(code -> "%3d  %s".formatted(code.number(), code.meaning()))
+                .toList();
         int rows = Math.ceilDiv(cells.size(), 2);
         var text = new StringBuilder();
         for (int row = 0; row < rows; row++) {

@@ -111,7 +111,8 @@ class ExamplesTest {
 
     /// Some show only resources, as they stand in such a file.
     @ParameterizedTest
-    @ValueSource(strings = {"resources.md", "networking.md", "guide-postgresql.md", "guide-container.md", "group-files.md"})
+    @ValueSource(strings = {"resources.md", "networking.md", "guide-postgresql.md", "guide-container.md",
+            "group-files.md"})
     void everyGroupFileIsOne(String page, @TempDir Path directory) throws IOException {
         var examples = Manual.examples(page, "yaml");
         assertThat(examples).isNotEmpty();

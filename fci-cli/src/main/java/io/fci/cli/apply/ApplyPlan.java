@@ -65,7 +65,8 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
                 .filter(name -> all.get(name).after().getSpec().getDesiredState() == DesiredState.DESIRED_STATE_OFFLINE
                         && files.get(name).group().getSpec().getDesiredState() != DesiredState.DESIRED_STATE_OFFLINE)
                 .toList();
-        return new ApplyPlan(steps, changes.stream().filter(change -> !change.isChange()).toList(), leftOffline, problems);
+        return new ApplyPlan(steps, changes.stream().filter(change -> !change.isChange()).toList(), leftOffline,
+                problems);
     }
 
     private static Rehearsed rehearse(String name, Supplier<PlannedChange> dryRun) {

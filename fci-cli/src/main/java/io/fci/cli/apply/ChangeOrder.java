@@ -43,9 +43,12 @@ final class ChangeOrder {
         var order = sorted(mustFollow, shouldFollow, cycle -> problem(cycle.getFirst(), ExitCode.CONFLICT,
                 "each of these groups must change before the other: " + String.join(" -> ", cycle)
                         + "; release the address or name in one run, and assign it in a second"));
-        return !problems.isEmpty() ? List.of() : order.stream().filter(name -> groups.get(name).isChange())
-                .map(name -> new ApplyPlan.Step(groups.get(name), edges(takesFrom, name), edges(shouldFollow, name)))
-                .toList();
+        return !problems.isEmpty()
+                ? List.of()
+                : order.stream().filter(name -> groups.get(name).isChange())
+                        .map(name -> new ApplyPlan.Step(groups.get(name), edges(takesFrom, name),
+                                edges(shouldFollow, name)))
+                        .toList();
     }
 
     private void claims() {

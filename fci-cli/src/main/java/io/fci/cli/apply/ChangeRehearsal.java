@@ -79,7 +79,8 @@ final class ChangeRehearsal {
     static Optional<OperationHandle> deleteIfPresent(Groups groups, Group group,
             Consumer<DeleteGroupRequest.Builder> settings) {
         try {
-            return groups.delete(group.getName(), settings.andThen(request -> request.setEtag(group.getMeta().getEtag())));
+            return groups.delete(group.getName(),
+                    settings.andThen(request -> request.setEtag(group.getMeta().getEtag())));
         } catch (NotFoundException alreadyDeleted) {
             return Optional.empty();
         }

@@ -26,7 +26,8 @@ final class SensitiveFields {
         return switch (value) {
             case Map<?, ?> map when !field.equals("labels") -> {
                 var shown = new LinkedHashMap<Object, Object>();
-                map.forEach((key, each) -> shown.put(key, hidden(isSensitiveMap(field) ? field : key.toString(), each)));
+                map.forEach(
+                        (key, each) -> shown.put(key, hidden(isSensitiveMap(field) ? field : key.toString(), each)));
                 yield shown;
             }
             case List<?> words when field.endsWith("command") && words.size() > 1 -> List.of(words.getFirst(), HIDDEN);

@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
 /// `fci apply`.
 @Command(name = "apply", mixinStandardHelpOptions = true, description = {
         "Make the cluster match group files.",
-"Validates all groups and prints a plan before it changes anything. An interrupted run can be repeated."}, footer = {
-        "  fci apply -f groups/",
-"  fci apply -f groups/ --prune -l team=orders --allow-disruption"})
+        "Validates all groups and prints a plan before it changes anything. An interrupted run can be repeated."}, footer = {
+                "  fci apply -f groups/",
+                "  fci apply -f groups/ --prune -l team=orders --allow-disruption"})
 public final class ApplyCommand implements Callable<Integer> {
     private final Terminal terminal;
 

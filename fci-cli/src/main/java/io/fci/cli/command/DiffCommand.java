@@ -9,8 +9,8 @@ import picocli.CommandLine.Mixin;
 /// `fci diff`.
 @Command(name = "diff", mixinStandardHelpOptions = true, description = {
         "Show what fci apply would change.",
-"Exits with 0 if the cluster matches the files, and with 10 if it differs."}, footer = {
-        "  fci diff -f groups/"})
+        "Exits with 0 if the cluster matches the files, and with 10 if it differs."}, footer = {
+                "  fci diff -f groups/"})
 public final class DiffCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 /// `fci export`.
 @Command(name = "export", mixinStandardHelpOptions = true, description = {
         "Print groups as YAML for fci apply, without defaults or status."}, footer = {
-        "  fci export orders > orders.yaml",
-"  fci export -l team=orders --hide-secrets"})
+                "  fci export orders > orders.yaml",
+                "  fci export -l team=orders --hide-secrets"})
 public final class ExportCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -22,13 +22,15 @@ final class PlanOptions {
     @Mixin
     private Output output;
 
-    @Option(names = {"-f", "--file"}, required = true, paramLabel = "FILE|DIR|-", description = "Group file, directory of group files, or - for standard input. Repeatable.")
+    @Option(names = {"-f",
+            "--file"}, required = true, paramLabel = "FILE|DIR|-", description = "Group file, directory of group files, or - for standard input. Repeatable.")
     private List<Path> paths;
 
     @Option(names = "--prune", description = "Delete the groups that match --selector and are not in the files.")
     private boolean prune;
 
-    @Option(names = {"-l", "--selector"}, paramLabel = "SELECTOR", description = "Labels of the groups that --prune may delete, such as team=orders.")
+    @Option(names = {"-l",
+            "--selector"}, paramLabel = "SELECTOR", description = "Labels of the groups that --prune may delete, such as team=orders.")
     private String selector = "";
 
     @Option(names = "--show-secrets", description = "Show arguments, environment values, agent parameters and mount options in the plan.")
@@ -42,8 +44,10 @@ final class PlanOptions {
         }
         var files = GroupFiles.read(paths);
         try (var client = connection.open()) {
-            return action.apply(new GroupApplier(client.groups(), files, prune ? Optional.of(selector) : Optional.empty(),
-                    new PlanPrinter(terminal, output.format(), showSecrets))).number();
+            return action
+                    .apply(new GroupApplier(client.groups(), files, prune ? Optional.of(selector) : Optional.empty(),
+                            new PlanPrinter(terminal, output.format(), showSecrets)))
+                    .number();
         }
     }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 /// `fci schema`.
 @Command(name = "schema", mixinStandardHelpOptions = true, description = {
         "Print the JSON Schema of group files, for editors."}, footer = {
-        "  fci schema > group.schema.json"})
+                "  fci schema > group.schema.json"})
 public final class SchemaCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -18,7 +18,8 @@ public enum ExitCode {
             "Not found"), CONFLICT(4, "Conflict: exists, changed or busy"), PRECONDITION(5,
                     "Not possible in the current state"), UNAVAILABLE(6, "No node reachable, or no quorum"), DENIED(7,
                             "Permission denied"), WAIT_TIMED_OUT(8,
-                                    "Timed out; the operation continues"), OPERATION_FAILED(9, "The operation failed"), DIFFERENT(10, "fci diff found differences");
+                                    "Timed out; the operation continues"), OPERATION_FAILED(9,
+                                            "The operation failed"), DIFFERENT(10, "fci diff found differences");
 
     private final int number;
     private final String meaning;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GroupSchemaTest {
-    private static final List<String> VALUES = List.of("null", "true", "\"TRUE\"", "\"yes\"", "77", "\"77\"", "-1", "1.5",
+    private static final List<String> VALUES = List.of("null", "true", "\"TRUE\"", "\"yes\"", "77", "\"77\"", "-1",
+            "1.5",
             "5000000000", "\"2m\"", "\"0.5s\"", "\"1.5m\"", "\"MODE_NEVER\"", "[]", "[\"a\"]", "[77]", "[null]",
             "{\"unknown\": \"a\"}");
 

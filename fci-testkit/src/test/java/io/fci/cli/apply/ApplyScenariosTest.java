@@ -136,9 +136,10 @@ class ApplyScenariosTest {
         apply(group("a", 1));
         var changed = group("a", 1, "priority: 7");
         assertThat(fci.applier(changed, Format.JSON).diff()).isEqualTo(ExitCode.DIFFERENT);
-        assertThat(JsonParser.parseString(fci.output())).isEqualTo(JsonParser.parseString("""
-                {changes: [{group: a, action: UPDATE, effect: NONE, disruptive: false, applied: false,
-                  fields: [{path: spec.priority, before: 500, after: 7}]}], unchanged: [], warnings: [], errors: []}"""));
+        assertThat(JsonParser.parseString(fci.output())).isEqualTo(JsonParser.parseString(
+                """
+                        {changes: [{group: a, action: UPDATE, effect: NONE, disruptive: false, applied: false,
+                          fields: [{path: spec.priority, before: 500, after: 7}]}], unchanged: [], warnings: [], errors: []}"""));
         fci.applier(changed, Format.TABLE).apply(new GroupApplier.Settings(true, true, true, ApplyFixture.TIMEOUT));
         assertThat(fci.output()).contains("~ spec.priority: 500 -> 7");
         assertThat(fci.applier(group("a", 1), Format.TABLE).diff()).isEqualTo(ExitCode.OK);

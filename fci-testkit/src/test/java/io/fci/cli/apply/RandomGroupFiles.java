@@ -19,7 +19,8 @@ final class RandomGroupFiles {
 
     String next() {
         position = 0;
-        var yaml = new StringBuilder("{name: base, spec: {resources: [{id: u, systemd_unit: {unit: base.service}}]}}\n");
+        var yaml = new StringBuilder(
+                "{name: base, spec: {resources: [{id: u, systemd_unit: {unit: base.service}}]}}\n");
         for (int i = 1; i <= GROUPS; i++) {
             var group = group().replace("#", Integer.toString(i));
             yaml.append(pick(group, group, group, ""));
@@ -47,10 +48,12 @@ final class RandomGroupFiles {
                 + "address: " + pick("192.0.2.1#/24", "192.0.2.2#/24") + "}}, "
                 + optional("{id: name, depends_on: [{any_of: [ip]}], network_name: {fqdn: g#.fci.test, ttl: 5s}}",
                         "{id: name, dependency_expression: '[ip]', networkName: {fqdn: G#.FCI.test}}")
-                + "{id: app, " + optional("policy: {retry_period: 0s, max_restarts: 0}", "policy: {shallow_interval: 2s}")
+                + "{id: app, "
+                + optional("policy: {retry_period: 0s, max_restarts: 0}", "policy: {shallow_interval: 2s}")
                 + optional("checks: [{tcp: {port: 80}, interval: 5s}]", "checks: [{http: {port: 80}}]")
                 + "process: {" + optional("stop_signal: SIGTERM", "nice: 0", "memory_max: 2048M")
-                + optional("environment: {TOKEN: \"a\\nb\", EMPTY: ''}") + "command: [/bin/app, " + pick("~", "007") + "]}}";
+                + optional("environment: {TOKEN: \"a\\nb\", EMPTY: ''}") + "command: [/bin/app, " + pick("~", "007")
+                + "]}}";
     }
 
     private String optional(String... fields) {
