@@ -166,7 +166,8 @@ class ApplyScenariosTest {
 
     @Test
     void copesWithAThousandGroups() {
-        var yaml = IntStream.rangeClosed(1, 1_000).mapToObj(i -> group("g" + i, i)).collect(Collectors.joining());
+        var yaml = IntStream.rangeClosed(1, 1_000).mapToObj(i -> group("g" + i, i, i % 20 == 0 ? "" : OFFLINE))
+                .collect(Collectors.joining());
         assertThat(apply(yaml)).contains("1000 to create");
         assertThat(apply(fci.export(fci.stored(), false, ExitCode.OK))).contains("1000 unchanged");
     }
