@@ -152,8 +152,10 @@ class ApplyPropertiesTest {
                     - id: disk
                       file_system: {device: /dev/sdz, directory: /srv/all, type: ext4, options: ro}
                     - id: agent
+                      depends_on: [{any_of: [name]}]
                       ocf: {agent: "heartbeat:Dummy"}
                     - id: app
+                      depends_on: [{any_of: [name]}]
                       process:
                         command: [/bin/app]
                       checks:

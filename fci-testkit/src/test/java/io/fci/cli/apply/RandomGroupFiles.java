@@ -42,13 +42,14 @@ final class RandomGroupFiles {
     }
 
     private String resources() {
+        var name = optional("{id: name, depends_on: [{any_of: [ip]}], network_name: {fqdn: g#.fci.test, ttl: 5s}}",
+                "{id: name, dependency_expression: '[ip]', networkName: {fqdn: G#.FCI.test}}");
         return "{id: ip, ip_address: {" + optional("announce_count: 5", "conflict_check: false")
                 + optional("routes: [{destination: 198.51.100.#, table: 254}]",
                         "routes: [{destination: default, gateway: 192.0.2.254, table: 10#, metric: 5}]")
                 + "address: " + pick("192.0.2.1#/24", "192.0.2.2#/24") + "}}, "
-                + optional("{id: name, depends_on: [{any_of: [ip]}], network_name: {fqdn: g#.fci.test, ttl: 5s}}",
-                        "{id: name, dependency_expression: '[ip]', networkName: {fqdn: G#.FCI.test}}")
-                + "{id: app, "
+                + optional("{id: ip6, ip_address: {address: '2001:DB8::#/64'}}")
+                + name + "{id: app, " + (name.isEmpty() ? "" : "depends_on: [{any_of: [name]}], ")
                 + optional("policy: {retry_period: 0s, max_restarts: 0}", "policy: {shallow_interval: 2s}")
                 + optional("checks: [{tcp: {port: 80}, interval: 5s}]", "checks: [{http: {port: 80}}]")
                 + "process: {" + optional("stop_signal: SIGTERM", "nice: 0", "memory_max: 2048M")
