@@ -22,7 +22,7 @@ final class Mentioned {
     private static Stream<NodeName> in(Group group) {
         var lists = Stream.concat(group.spec().possibleNodes().stream(), group.spec().preferredNodes().stream());
         return Stream.of(lists, group.lastOwner().stream(), group.lacks().keySet().stream(), in(group.ownership()),
- group.requirements().results().keySet().stream(), group.destination().stream())
+                group.requirements().results().keySet().stream(), group.destination().stream())
                 .flatMap(s -> s);
     }
 

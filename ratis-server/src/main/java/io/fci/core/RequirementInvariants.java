@@ -24,7 +24,8 @@ final class RequirementInvariants {
         var name = group.name();
         var requires = group.spec().requires();
         group.requirements().results().forEach((node, results) -> require(broken, group.spec().mayRunOn(node)
-                && results.keySet().stream().allMatch(i -> i < requires.size() && requires.get(i) instanceof NodeRequirement),
+                && results.keySet().stream()
+                        .allMatch(i -> i < requires.size() && requires.get(i) instanceof NodeRequirement),
                 "group " + name + " has a result of " + node + " for a check that does not run there"));
         boolean waits = group.ownership() instanceof Ownership.Unowned && group.desired() == Group.Desired.ONLINE;
         require(broken, waits || group.deferredStart().isEmpty(),
@@ -44,7 +45,8 @@ final class RequirementInvariants {
     /// For a group that has just been assigned.
     static void checkStart(List<String> broken, State before, State after, Group group, Ownership.Owned owner) {
         boolean stays = before.group(group.name()).flatMap(Group::owner)
-                .filter(last -> last.node().equals(owner.node()) && last.incarnation() == owner.incarnation()).isPresent();
+                .filter(last -> last.node().equals(owner.node()) && last.incarnation() == owner.incarnation())
+                .isPresent();
         require(broken, stays
                 ? withResult(group, owner, false).noneMatch(NodeRequirement::strict)
                 : withResult(group, owner, true).count() == group.spec().nodeRequirements().size(),

@@ -122,7 +122,8 @@ final class Successions {
     /// What there is of it where it runs. The rest of a name is for resolvers, and the rest of an address for its next start.
     private static List<Object> onTheMachine(ResourceKind kind) {
         return switch (kind) {
-            case ResourceKind.Address address -> List.of(address.ip(), address.iface(), address.clients(), address.routing());
+            case ResourceKind.Address address ->
+                List.of(address.ip(), address.iface(), address.clients(), address.routing());
             case ResourceKind.NetworkName name -> List.of(name.fqdn());
             case ResourceKind.Ipv6Tunnel tunnel -> List.of(tunnel);
             case ResourceKind.Program program -> List.of(program);

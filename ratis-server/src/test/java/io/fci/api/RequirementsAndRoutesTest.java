@@ -58,7 +58,8 @@ class RequirementsAndRoutesTest {
                 .forEach((given, why) -> refused(group("a", "requires {" + given + "}", ""), why));
         Map.of("''", "not valid", "'::/0'", "own family", "'default' gateway: 'fe80::1'", "own family",
                 "'192.0.2.1/24'", "write 192.0.2.0/24", "'default' table: 255", "reserved", "'010.0.0.0/8'",
-                "leading zero").forEach((given, why) -> refused(group("a", "", "routes {destination: " + given + "}"), why));
+                "leading zero")
+                .forEach((given, why) -> refused(group("a", "", "routes {destination: " + given + "}"), why));
         refused(group("a", "", ROUTE + " routes {destination: '0.0.0.0/0' table: 254 metric: 0}"), "twice");
     }
 
@@ -101,7 +102,8 @@ class RequirementsAndRoutesTest {
         calls.node.decide(Command.ReportRequirements.of(owner, stored(),
                 Sorted.with(Sorted.empty(), 0, Optional.of(RequirementResult.Failure.of("exit 1", "secret2")))));
         var shown = calls.get("a");
-        assertThat(shown.getStatus().getRequirementWarning()).startsWith("n1 fails the requirement exec:/bin/x (exit 1)");
+        assertThat(shown.getStatus().getRequirementWarning())
+                .startsWith("n1 fails the requirement exec:/bin/x (exit 1)");
         assertThat(shown.toString()).contains("secret1", "secret2").doesNotContain("routes");
         assertThat(Redaction.forRole(Access.Role.OPERATOR, shown).toString()).doesNotContain("secret");
         assertThat(calls.node.journal.state().events().toString()).contains("exit 1").doesNotContain("secret");

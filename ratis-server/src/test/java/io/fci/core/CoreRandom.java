@@ -526,7 +526,8 @@ public final class CoreRandom {
         return switch (random.nextInt(8)) {
             case 6 -> new ResourceKind.SystemdUnit(text());
             case 0 ->
-                new ResourceKind.IpAddress(text(), number(), maybe(this::text), announce(), flag(), clients(), flag(), routing());
+                new ResourceKind.IpAddress(text(), number(), maybe(this::text), announce(), flag(), clients(), flag(),
+                        routing());
             case 1 -> new ResourceKind.Ipv6Address(text(), number(), maybe(this::text), announce(), flag(), clients(),
                     flag(), routing());
             case 2 -> new ResourceKind.NetworkName(text(), number(), flag(), some(this::text), flag());

@@ -96,7 +96,7 @@ class OwnershipPropertyTest {
             case Command.ReportConcerns c -> false;
             case Command.ReportNetworks c -> false;
             case Command.ReportLacks c -> false;
-case Command.ReportRequirements c -> false;
+            case Command.ReportRequirements c -> false;
             case Command.ReportProbes c -> false;
             case Command.ConfigureFencing c -> false;
             case Command.FenceNode c -> false;
@@ -212,7 +212,7 @@ case Command.ReportRequirements c -> false;
                         case Command.ReportConcerns c -> false;
                         case Command.ReportNetworks c -> false;
                         case Command.ReportLacks c -> false;
-case Command.ReportRequirements c -> false;
+                        case Command.ReportRequirements c -> false;
                         case Command.ReportProbes c -> false;
                         case Command.ConfigureFencing c -> false;
                         case Command.FenceNode c -> false;

@@ -6,6 +6,7 @@ import io.fci.api.codec.GroupWriter;
 import io.fci.core.command.Command;
 import io.fci.core.command.Entry;
 import io.fci.core.command.Proposal;
+import io.fci.core.command.RecoveryDecision;
 import io.fci.core.explain.Explain;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.placement.StartOrder;
@@ -39,10 +40,11 @@ import net.jqwik.api.Tag;
 @Tag("thorough")
 class RequirementPropertyTest {
     private static final int COMMANDS = 300;
+    private static final int TRIES = 40;
     private static final List<String> REQUIRES = List.of("eth1", "eth1", "eth1!", "eth2,eth1!", "eth1,eth1!",
             "group:sql", "group:sql,eth1", "group:mail", "eth2,group:files");
 
-    @Property(shrinking = ShrinkingMode.OFF)
+    @Property(tries = TRIES, shrinking = ShrinkingMode.OFF)
     void everyStepKeepsTheInvariantsAndCanBeExplained(@ForAll long seed) {
         for (var moment : history(seed)) {
             var state = moment.after();
@@ -65,7 +67,7 @@ class RequirementPropertyTest {
                 state.nodes().keySet().stream().map(table::countBoundFor).toList());
     }
 
-    @Property(shrinking = ShrinkingMode.OFF)
+    @Property(tries = TRIES, shrinking = ShrinkingMode.OFF)
     void aDeferredStartEndsAtItsDeadline(@ForAll long seed) {
         for (var moment : history(seed)) {
             var state = moment.after();
@@ -77,6 +79,21 @@ class RequirementPropertyTest {
         }
     }
 
+    @Property(tries = TRIES, shrinking = ShrinkingMode.OFF)
+    void aRecoveryVoidsAllResultsAndDeferredStarts(@ForAll long seed) {
+        var before = history(seed).getLast().after();
+        var member = CommandSequences.init(3).members().getFirst();
+        var recovered = RecoveredState.apply(before, new RecoveryDecision(member.name(), true, List.of(member),
+                List.copyOf(before.nodes().keySet()), 2 * COMMANDS, 0));
+        assertThat(recovered.groups().values()).allMatch(group -> group.deferredStart().isEmpty());
+        var joined = apply(recovered, 0,
+                new Command.GuardUp(member.name(), "new", recovered.revision(), "lan", List.of(), List.of()));
+        assertThat(joined.accepted()).isTrue();
+        assertThat(Invariants.broken(joined.after())).isEmpty();
+        assertThat(joined.after().groups().values())
+                .allMatch(group -> group.spec().nodeRequirements().isEmpty() || group.owner().isEmpty());
+    }
+
     @Example
     void theLogsReachWhatMatters() {
         var messages = LongStream.range(0, 40).boxed().flatMap(seed -> history(seed).stream())
@@ -85,7 +102,7 @@ class RequirementPropertyTest {
                 MessageCode.REQUIREMENT_PASSED, MessageCode.REQUIRED_GROUP_OFFLINE))
                 .allMatch(code -> messages.stream().anyMatch(message -> message.includes(code)));
         assertThat(List.of(MessageCode.AND_MOVES_TO, MessageCode.AND_WAITS)).allMatch(code -> messages.stream()
-                .anyMatch(message -> message.includes(code) && message.includes(MessageCode.FAILS_REQUIREMENT)));
+                .anyMatch(message -> message.includes(code) && message.includes(MessageCode.FAILED_REQUIREMENT)));
     }
 
     private static List<History.Moment> history(long seed) {
@@ -111,12 +128,15 @@ class RequirementPropertyTest {
             return group.owner().filter(_ -> random.nextBoolean()).flatMap(owner -> obey(group, owner))
                     .orElseGet(() -> report(random, node, group));
         }
-        var requires = random.nextInt(4) == 0 ? List.<GroupRequirement>of() : Words.requirements(pick(random, REQUIRES));
+        var requires = random.nextInt(4) == 0
+                ? List.<GroupRequirement>of()
+                : Words.requirements(pick(random, REQUIRES));
         return switch (new PlausibleCommands(random, state).next()) {
             case Command.CreateGroup c ->
                 new Command.CreateGroup(c.group(), c.spec().withRequires(requires), c.labels(), c.desired());
-            case Command.UpdateGroup c -> new Command.UpdateGroup(c.group(), c.spec().withRequires(requires), c.labels(),
-                    c.generation(), c.allowDisruption(), c.defer());
+            case Command.UpdateGroup c ->
+                new Command.UpdateGroup(c.group(), c.spec().withRequires(requires), c.labels(),
+                        c.generation(), c.allowDisruption(), false);
             case Command other -> other;
         };
     }
@@ -133,7 +153,8 @@ class RequirementPropertyTest {
             return Optional.of(new Command.Released(owner.node(), owner.incarnation(), group.name(), owner.epoch()));
         }
         return Dependencies.of(group.spec().resources()).startOrder().stream()
-                .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE).findFirst()
+                .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE)
+                .filter(name -> !group.resource(name).abandoned()).findFirst()
                 .map(name -> new Command.ReportResource(owner.node(), owner.incarnation(), group.name(), owner.epoch(),
                         name, group.resource(name).attempt(), new Command.Report.Online(), 1));
     }

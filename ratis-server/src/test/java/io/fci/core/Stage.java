@@ -85,7 +85,8 @@ final class Stage {
             case "connected" -> submit(request, connected(line.word(), line.words()));
             case "lacks" -> submit(request, lacks(line.word(), group(line.word()), line.words()));
             case "passes" -> checked(line.word(), line.words(), Optional.empty());
-            case "fails" -> checked(line.word(), line.words(), Optional.of(RequirementResult.Failure.of("no carrier", "")));
+            case "fails" ->
+                checked(line.word(), line.words(), Optional.of(RequirementResult.Failure.of("no carrier", "")));
             case "probing" -> line.words().forEach(node -> submit(Optional.empty(),
                     new Command.ReportProbes(new NodeName(node), last(node), Optional.empty())));
             case "probed" -> probed(line.word(), line.words());

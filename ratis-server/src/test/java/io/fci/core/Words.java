@@ -140,7 +140,8 @@ final class Words {
         return Arrays.stream(word.split(",", -1)).<GroupRequirement>map(each -> each.startsWith("group:")
                 ? new GroupRequirement.OnlineGroup(new GroupName(each.substring("group:".length())))
                 : new NodeRequirement(new NodeRequirement.Link(each.replace("!", "")), 1_000, 3_000, 3, 2,
-                        each.endsWith("!"))).toList();
+                        each.endsWith("!")))
+                .toList();
     }
 
     /// "now", "after 5min", or a window: "22:00-04:00" of UTC; the scenario says when it is open.

@@ -231,8 +231,10 @@ public final class Oracle {
             return Optional.of("the cluster was not initialised");
         }
         return membership.unsettled(state)
-                .or(() -> state.groups().values().stream().flatMap(group -> RequirementTwin.unsettled(state, group, apart)
-.or(() -> unrest(group, apart)).stream()).findFirst());
+                .or(() -> state.groups().values().stream()
+                        .flatMap(group -> RequirementTwin.unsettled(state, group, apart)
+                                .or(() -> unrest(group, apart)).stream())
+                        .findFirst());
     }
 
     private Optional<String> unrest(Group group, Optional<NodeName> apart) {

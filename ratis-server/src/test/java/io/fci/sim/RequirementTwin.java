@@ -45,7 +45,8 @@ final class RequirementTwin {
     static Optional<String> unsettled(State state, Group group, Optional<NodeName> apart) {
         return state.nodes().keySet().stream().filter(node -> !apart.equals(Optional.of(node)))
                 .filter(node -> group.spec().nodeRequirements().stream().anyMatch(
-                        each -> RequirementResults.of(state, group, node, each).filter(RequirementResult::passing).isEmpty()))
+                        each -> RequirementResults.of(state, group, node, each).filter(RequirementResult::passing)
+                                .isEmpty()))
                 .findFirst().map(node -> node + " does not pass the requirements of " + group.name());
     }
 

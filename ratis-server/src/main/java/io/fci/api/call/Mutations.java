@@ -68,7 +68,8 @@ public final class Mutations {
             var proposal = new Proposal(request, principal.get(), command, target.filter(this::needsProposing));
             if (dryRun) {
                 var state = consensus.barrier();
-                var applied = Cluster.rehearse(Cluster.withoutOthers(state, command, ignored), proposal, System.currentTimeMillis());
+                var applied = Cluster.rehearse(Cluster.withoutOthers(state, command, ignored), proposal,
+                        System.currentTimeMillis());
                 return new Done(state.revision(), applied.state(), accepted(applied.outcomes().getFirst()),
                         Optional.of(command), true);
             }
@@ -125,7 +126,8 @@ public final class Mutations {
         List<?> names = field == null ? List.of() : (List<?>) request.getField(field);
         if (names.size() > (dryRun ? MAX_IGNORED_GROUPS : 0)) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, IGNORE_GROUPS
-                    + " needs validate_only, and takes at most " + MAX_IGNORED_GROUPS + " groups", "field", IGNORE_GROUPS);
+                    + " needs validate_only, and takes at most " + MAX_IGNORED_GROUPS + " groups", "field",
+                    IGNORE_GROUPS);
         }
         return names.stream().map(name -> ApiNames.group(IGNORE_GROUPS, (String) name)).toList();
     }

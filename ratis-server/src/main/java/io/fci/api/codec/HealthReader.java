@@ -48,7 +48,8 @@ final class HealthReader {
             for (int i = 0; i < resource.getChecksCount(); i++) {
                 var check = resource.getChecks(i);
                 var at = field + "[" + i + "]";
-                problems.or(Optional.<HealthCheck>empty(), () -> Optional.of(timed(at, way(at, check), check, interval)))
+                problems.or(Optional.<HealthCheck>empty(),
+                        () -> Optional.of(timed(at, way(at, check), check, interval)))
                         .ifPresent(read -> {
                             if (checks.contains(read)) {
                                 throw Malformed.field(at, "a check is given twice; keep one");
@@ -141,7 +142,7 @@ final class HealthReader {
         if (!Networks.isLiteral(address) || !InetAddress.ofLiteral(address).isLoopbackAddress()) {
             throw Malformed.field(field,
                     "a check connects to the process on its own node, and '" + Names.abbreviate(address)
-                            + "' is not a loopback address; leave it out for the group's address, or give 127.0.0.1 or"
+                            + "' is not a loopback address; leave it out for the default, or give 127.0.0.1 or"
                             + " ::1");
         }
         return InetAddress.ofLiteral(address).getHostAddress();

@@ -101,7 +101,7 @@ public final class OperationWriter {
             case NODE_LOST -> io.fci.v1.Operation.Cause.CAUSE_NODE_LOST;
             case INITIAL_PLACEMENT -> io.fci.v1.Operation.Cause.CAUSE_INITIAL_PLACEMENT;
             case CONFIG_CHANGED -> io.fci.v1.Operation.Cause.CAUSE_CONFIG_CHANGED;
-case REQUIREMENT_FAILED -> io.fci.v1.Operation.Cause.CAUSE_REQUIREMENT_FAILED;
+            case REQUIREMENT_FAILED -> io.fci.v1.Operation.Cause.CAUSE_REQUIREMENT_FAILED;
             case NODE_DRAINED -> io.fci.v1.Operation.Cause.CAUSE_NODE_DRAINED;
             case FAILBACK -> io.fci.v1.Operation.Cause.CAUSE_FAILBACK;
         };

@@ -18,7 +18,8 @@ final class RequirementReader {
     static List<GroupRequirement> read(Problems problems, String field, List<Requirement> given) {
         if (given.size() > GroupRequirement.MAX_PER_GROUP) {
             throw Malformed.field(field,
-                    "the group has " + given.size() + " requirements; the maximum is " + GroupRequirement.MAX_PER_GROUP);
+                    "the group has " + given.size() + " requirements; the maximum is "
+                            + GroupRequirement.MAX_PER_GROUP);
         }
         return IntStream.range(0, given.size()).mapToObj(i -> problems.or(Optional.<GroupRequirement>empty(),
                 () -> Optional.of(read(field + "[" + i + "]", given.get(i))))).flatMap(Optional::stream).toList();
@@ -39,10 +40,13 @@ final class RequirementReader {
         if (given.hasFailures()) {
             timing.setFailures(given.getFailures());
         }
-        var check = HealthReader.timed(field, new HealthCheck.Itself(), timing.build(), NodeRequirement.INTERVAL_MILLIS);
-        return new NodeRequirement(target(field, given), check.intervalMillis(), check.timeoutMillis(), check.failures(),
+        var check = HealthReader.timed(field, new HealthCheck.Itself(), timing.build(),
+                NodeRequirement.INTERVAL_MILLIS);
+        return new NodeRequirement(target(field, given), check.intervalMillis(), check.timeoutMillis(),
+                check.failures(),
                 given.hasPasses()
-                        ? Numbers.within(field + ".passes", "pass threshold of the check", given.getPasses(), 1, MAX_PASSES)
+                        ? Numbers.within(field + ".passes", "pass threshold of the check", given.getPasses(), 1,
+                                MAX_PASSES)
                         : NodeRequirement.PASSES,
                 given.getStrict());
     }

@@ -44,9 +44,10 @@ final class ServiceReader {
 
     /// A unit that is only observed may be of any type.
     static String anyUnit(String field, String given) {
-        return UNIT_TYPE.matcher(given).find() && UNIT.matcher(UNIT_TYPE.matcher(given).replaceFirst(".service")).matches()
-                ? given
-                : unit(field, given).unit();
+        return UNIT_TYPE.matcher(given).find()
+                && UNIT.matcher(UNIT_TYPE.matcher(given).replaceFirst(".service")).matches()
+                        ? given
+                        : unit(field, given).unit();
     }
 
     static Readiness readiness(String field, Process process) {

@@ -53,8 +53,7 @@ public final class OcfCheck {
             return Stream.of();
         }
         return Stream.of("OCF agent " + ocf.agent() + " of resource '" + resource.name() + "' cannot stop on an"
-                + " interface that has a group address. Bind outgoing connections to an address in FCI_ADDRESSES, or"
-                + " run 'ip route replace ... src ADDRESS' as a one-shot process that depends on the address"
+                + " interface that has a group address. Remove it and set 'source: true' on the ip_address resource"
                 + " (docs/networking.md, Source addresses and routes)");
     }
 

@@ -116,7 +116,8 @@ final class CommandCodec {
             case REPORT_CONCERNS -> NodeCommandCodec.decode(in.getReportConcerns(), at.in("report_concerns"));
             case REPORT_NETWORKS -> NodeCommandCodec.decode(in.getReportNetworks(), at.in("report_networks"));
             case REPORT_PROBES -> ProbeCodec.decode(in.getReportProbes(), at.in("report_probes"));
-            case REPORT_REQUIREMENTS -> RequirementCodec.decode(in.getReportRequirements(), at.in("report_requirements"));
+            case REPORT_REQUIREMENTS ->
+                RequirementCodec.decode(in.getReportRequirements(), at.in("report_requirements"));
             case REPORT_LACKS -> LackCodec.decode(in.getReportLacks(), at.in("report_lacks"));
             case NODE_LOST -> NodeCommandCodec.decode(in.getNodeLost(), at.in("node_lost"));
 

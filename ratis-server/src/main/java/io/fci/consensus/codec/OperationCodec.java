@@ -33,7 +33,7 @@ final class OperationCodec {
                     case NODE_LOST -> StateProto.Operation.Cause.NODE_LOST;
                     case INITIAL_PLACEMENT -> StateProto.Operation.Cause.INITIAL_PLACEMENT;
                     case CONFIG_CHANGED -> StateProto.Operation.Cause.CONFIG_CHANGED;
-case REQUIREMENT_FAILED -> StateProto.Operation.Cause.REQUIREMENT_FAILED;
+                    case REQUIREMENT_FAILED -> StateProto.Operation.Cause.REQUIREMENT_FAILED;
                     case NODE_DRAINED -> StateProto.Operation.Cause.NODE_DRAINED;
                     case FAILBACK -> StateProto.Operation.Cause.FAILBACK;
                 })
@@ -76,7 +76,7 @@ case REQUIREMENT_FAILED -> StateProto.Operation.Cause.REQUIREMENT_FAILED;
             case NODE_LOST -> Operation.Cause.NODE_LOST;
             case INITIAL_PLACEMENT -> Operation.Cause.INITIAL_PLACEMENT;
             case CONFIG_CHANGED -> Operation.Cause.CONFIG_CHANGED;
-case REQUIREMENT_FAILED -> Operation.Cause.REQUIREMENT_FAILED;
+            case REQUIREMENT_FAILED -> Operation.Cause.REQUIREMENT_FAILED;
             case NODE_DRAINED -> Operation.Cause.NODE_DRAINED;
             case FAILBACK -> Operation.Cause.FAILBACK;
             case CAUSE_UNSPECIFIED, UNRECOGNIZED -> throw at.in("cause").wrong("unknown value " + in.getCauseValue());

@@ -31,7 +31,8 @@ final class RequirementCodec {
     static GroupRequirement decode(SpecProto.Requirement in, At at) {
         at.known(in);
         return switch (in.getKindCase()) {
-            case ONLINE_GROUP -> new GroupRequirement.OnlineGroup(GROUP.apply(in.getOnlineGroup(), at.in("online_group")));
+            case ONLINE_GROUP ->
+                new GroupRequirement.OnlineGroup(GROUP.apply(in.getOnlineGroup(), at.in("online_group")));
             case NODE -> decode(in.getNode(), at.in("node"));
             case KIND_NOT_SET -> throw at.in("kind").wrong("missing");
         };
@@ -153,7 +154,8 @@ final class RequirementCodec {
     }
 
     private static SpecProto.RequirementFailure encode(RequirementResult.Failure failure) {
-        return SpecProto.RequirementFailure.newBuilder().setReason(failure.reason()).setOutput(failure.output()).build();
+        return SpecProto.RequirementFailure.newBuilder().setReason(failure.reason()).setOutput(failure.output())
+                .build();
     }
 
     private static RequirementResult.Failure decode(SpecProto.RequirementFailure in, At at) {

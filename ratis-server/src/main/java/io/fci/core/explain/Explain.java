@@ -191,7 +191,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         return switch (group.ownership()) {
             case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
             case Unowned(var reason) when reason.isPresent()
-                    && (group.spec().startsByItself() || group.deferredStart().isPresent()) -> starts(state, group);
+                    && (group.spec().startsByItself() || group.deferredStart().isPresent()) ->
+                starts(state, group);
             case Unowned(var reason) -> reason.isEmpty()
                     ? "nothing" + order.stream().findFirst()
                             .map(n -> "; brought online it would start on " + n).orElse("")

@@ -74,7 +74,8 @@ public final class Failbacks {
         return node.life() instanceof Life.Up(var incarnation)
                 && node.pauseState() instanceof PauseState.Open(var opened, var _)
                         ? Math.max(Math.max(incarnation, opened),
-RequirementResults.recovery(group, node.name()).map(RequirementResult::revision).orElse(0L))
+                                RequirementResults.recovery(group, node.name()).map(RequirementResult::revision)
+                                        .orElse(0L))
                         : 0;
     }
 }

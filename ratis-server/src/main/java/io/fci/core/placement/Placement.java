@@ -54,7 +54,7 @@ public final class Placement {
 
     private static List<NodeName> homeFirst(State state, Group group) {
         var order = new ArrayList<>(group.deferredStart().flatMap(RequirementState.DeferredStart::target)
-.or(group::lastOwner)
+                .or(group::lastOwner)
                 .filter(node -> eligible(state, group.name(), group.spec(), node))
                 .stream()
                 .toList());

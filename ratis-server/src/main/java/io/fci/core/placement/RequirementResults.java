@@ -48,8 +48,10 @@ public final class RequirementResults {
         }
         var findings = new ArrayList<Finding>();
         state.group(name).filter(group -> group.spec().mayRunOn(node.name())).ifPresent(group -> {
-            var checked = spec.nodeRequirements().stream().filter(each -> group.spec().indexOfCheck(each) >= 0).toList();
+            var checked = spec.nodeRequirements().stream().filter(each -> group.spec().indexOfCheck(each) >= 0)
+                    .toList();
             failures(state, group, node.name(), checked.stream())
+                    .map(failed -> failed.as(MessageCode.FAILS_REQUIREMENT))
                     .forEach(words -> findings.add(new Finding(Rule.REQUIREMENT_FAILED, words, "")));
             checked.stream().filter(each -> of(state, group, node.name(), each).isEmpty())
                     .map(each -> MessageCode.REQUIREMENT_UNKNOWN.of(each.description()))
@@ -61,9 +63,16 @@ public final class RequirementResults {
         return findings;
     }
 
-    private static Stream<Message> failures(State state, Group group, NodeName node, Stream<NodeRequirement> among) {
+    private record FailedCheck(NodeRequirement requirement, String reason) {
+        Message as(MessageCode code) {
+            return code.of(requirement.description(), reason);
+        }
+    }
+
+    private static Stream<FailedCheck> failures(State state, Group group, NodeName node,
+            Stream<NodeRequirement> among) {
         return among.flatMap(each -> of(state, group, node, each).flatMap(RequirementResult::failure).stream()
-                .map(failure -> MessageCode.FAILS_REQUIREMENT.of(each.description(), failure.reason())));
+                .map(failure -> new FailedCheck(each, failure.reason())));
     }
 
     /// Whether any node that is up fails a requirement.
@@ -77,20 +86,26 @@ public final class RequirementResults {
                 .findAny().isPresent();
     }
 
-    /// The requirement that the owner of a running group fails; a strict one if there is one.
+    /// The requirement that the owner of a running group fails; a strict one if there is one. It is in the past tense,
+    /// because the reason for a move is still shown after the node has recovered.
     public static Optional<Message> ownerFailure(State state, Group group) {
+        return ownerFailure(state, group, MessageCode.FAILED_REQUIREMENT);
+    }
+
+    private static Optional<Message> ownerFailure(State state, Group group, MessageCode code) {
         return group.owner()
                 .filter(owner -> !group.spec().requires().isEmpty() && owner.intent() instanceof Ownership.Intent.Run)
                 .flatMap(owner -> failures(state, group, owner.node(),
                         group.spec().nodeRequirements().stream().sorted(Comparator.comparing(each -> !each.strict())))
-                        .findFirst().map(words -> MessageCode.NODE_IS.of(owner.node(), words)));
+                        .findFirst().map(failed -> MessageCode.NODE_IS.of(owner.node(), failed.as(code))));
     }
 
     /// Why the group stays on an owner that fails a requirement.
     public static Optional<Message> warning(State state, Group group) {
-        return ownerFailure(state, group).map(failure -> hold(state, group).orElse(group.spec().startsByItself()
-                ? MessageCode.STAYS_WITHOUT_STANDBY
-                : MessageCode.STAYS_AT_PRIORITY_ZERO).of(failure));
+        return ownerFailure(state, group, MessageCode.FAILS_REQUIREMENT)
+                .map(failure -> hold(state, group).orElse(group.spec().startsByItself()
+                        ? MessageCode.STAYS_WITHOUT_STANDBY
+                        : MessageCode.STAYS_AT_PRIORITY_ZERO).of(failure));
     }
 
     /// How an operator keeps the group on its owner, even against a strict requirement.

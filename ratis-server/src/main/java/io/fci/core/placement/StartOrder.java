@@ -59,7 +59,8 @@ public final class StartOrder {
         if (group.deferredStart().isEmpty()) {
             return OptionalLong.empty();
         }
-        long timeout = group.spec().nodeRequirements().stream().mapToLong(NodeRequirement::timeoutMillis).max().orElse(0);
+        long timeout = group.spec().nodeRequirements().stream().mapToLong(NodeRequirement::timeoutMillis).max()
+                .orElse(0);
         return OptionalLong.of(group.deferredStart().orElseThrow().since()
                 + (firstNotOnline(state, group.spec()).isPresent() ? GROUP_WAIT_MILLIS : timeout + RESULT_WAIT_MILLIS));
     }

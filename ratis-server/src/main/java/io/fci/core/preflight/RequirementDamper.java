@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 /// Turns the single checks of one requirement into a stable result. A failure is never delayed beyond its threshold.
 /// A node that fails again soon after it recovered must pass for a hold-down time, which doubles with each relapse.
 final class RequirementDamper {
-    static final long MAX_HOLD_MILLIS = 30_000;
+    private static final long MAX_HOLD_MILLIS = 30_000;
     /// Passing for this long resets the hold-down.
     static final long STABLE_MILLIS = 60_000;
     private static final long FIRST_HOLD_MILLIS = 1_000;

@@ -70,7 +70,8 @@ final class Assignment {
         var cause = Operations.running(turn, group).map(Operation::cause);
         boolean sent = moved && cause.equals(Optional.of(Cause.REQUESTED));
         boolean failed = moved && cause.equals(Optional.of(Cause.RESOURCE_FAILED)) && group.lastOwner()
-                .flatMap(turn.state()::node).filter(last -> Failbacks.backSince(last, group) > since.orElse(0)).isPresent();
+                .flatMap(turn.state()::node).filter(last -> Failbacks.backSince(last, group) > since.orElse(0))
+                .isPresent();
         return since.isEmpty() || sent || failed ? turn.revision() : since.getAsLong();
     }
 

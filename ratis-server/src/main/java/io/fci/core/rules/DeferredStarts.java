@@ -41,7 +41,8 @@ final class DeferredStarts {
     private static boolean mayStart(Turn turn, Group group) {
         return group.spec().startsByItself() || group.versions().createRevision() == turn.revision()
                 || Operations.running(turn, group).map(Operation::cause)
-.filter(List.of(Operation.Cause.REQUESTED, Operation.Cause.CONFIG_CHANGED)::contains).isPresent();
+                        .filter(List.of(Operation.Cause.REQUESTED, Operation.Cause.CONFIG_CHANGED)::contains)
+                        .isPresent();
     }
 
     static void due(Turn turn) {

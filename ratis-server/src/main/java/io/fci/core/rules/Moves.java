@@ -1,5 +1,6 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -22,9 +23,12 @@ final class Moves {
         var begun = Operations.begin(turn, group, kind, cause, why, OptionalLong.of(turn.now()));
         target.ifPresent(to -> Operations.to(turn, begun, to));
         turn.put(GroupRules.redirect(begun, new Next.Assign(target, Optional.of(owned.node()))));
+        var waits = RequirementResults.awaitsOperator(turn.state(), turn.group(group.name()))
+                ? MessageCode.AND_AWAITS_OPERATOR
+                : MessageCode.AND_WAITS;
         turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()),
                 MessageCode.GROUP_LEAVING.of(group.name(), owned.node(),
-                        target.map(to -> MessageCode.AND_MOVES_TO.of(to)).orElse(MessageCode.AND_WAITS.of()), why),
+                        target.map(to -> MessageCode.AND_MOVES_TO.of(to)).orElse(waits.of()), why),
                 "epoch",
                 Long.toString(owned.epoch()));
     }

@@ -83,7 +83,7 @@ public final class RequirementRules {
                 .filter(group -> StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty())
                 .forEach(group -> Severed.reconsider(turn, turn.group(group.name())));
         var seen = before;
-        while ( turn.state().groups().withUnmetRequirements().findAny().isPresent()) {
+        while (turn.state().groups().withUnmetRequirements().findAny().isPresent()) {
             var affected = affected(seen, turn.state());
             seen = turn.state();
             for (var group : affected) {

@@ -64,7 +64,8 @@ final class RequirementSpecRules {
                 .limit(MAX_NAMES + 1).map(Group::name).toList();
         if (!dependants.isEmpty()) {
             throw Refused.because(WOULD_DISRUPT, "group '" + name + "' is required by " + names(dependants, ", ")
-                    + "; first delete those groups, or remove their requirement", "group", dependants.getFirst().value());
+                    + "; first delete those groups, or remove their requirement", "group",
+                    dependants.getFirst().value());
         }
     }
 

@@ -153,7 +153,8 @@ public final class TakeoverRules {
         switch (next) {
             case Next.GoOffline() -> Assignment.goOffline(turn, free);
             case Next.Delete() -> Assignment.delete(turn, free);
-            case Next.Assign _ when RequirementResults.awaitsOperator(turn.state(), group) -> Assignment.block(turn, free);
+            case Next.Assign _ when RequirementResults.awaitsOperator(turn.state(), group) ->
+                Assignment.block(turn, free);
             case Next.Assign(var target, var avoid) -> {
                 var fallback = RequirementResults.fallback(turn.state(), group);
                 var wanted = target.filter(t -> fallback.equals(target)

@@ -36,9 +36,10 @@ public final class WaitingGroups {
         if (group.deferredStart().isPresent()) {
             DeferredStarts.resume(turn, group);
         } else if (group.desired() == Desired.ONLINE && group.ownership() instanceof Unowned(var reason)) {
-            var choice = group.spec().startsByItself() && StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty()
-                    ? Assignment.home(turn, group)
-                    : Optional.<NodeName>empty();
+            var choice = group.spec().startsByItself()
+                    && StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty()
+                            ? Assignment.home(turn, group)
+                            : Optional.<NodeName>empty();
             var why = Optional.of(turn.stored(Verdicts.idle(turn.state(), group)));
             if (choice.isPresent()) {
                 var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,

@@ -257,7 +257,8 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
                 still = Sorted.without(still, name);
             }
         }
-        return new Group(meta, specified.withFormer(still), ownership, next, administration, history, probes, requirements);
+        return new Group(meta, specified.withFormer(still), ownership, next, administration, history, probes,
+                requirements);
     }
 
     public Group withResource(ResourceName resource, ResourceState next) {

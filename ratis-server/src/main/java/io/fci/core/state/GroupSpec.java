@@ -89,7 +89,8 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
     public List<GroupName> requiredGroups() {
         return requires.isEmpty()
                 ? List.of()
-                : requires(GroupRequirement.OnlineGroup.class).stream().map(GroupRequirement.OnlineGroup::group).toList();
+                : requires(GroupRequirement.OnlineGroup.class).stream().map(GroupRequirement.OnlineGroup::group)
+                        .toList();
     }
 
     private <T> List<T> requires(Class<T> kind) {

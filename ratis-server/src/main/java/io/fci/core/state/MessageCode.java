@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 public enum MessageCode {
     /// Results of requirements.
     FAILS_REQUIREMENT, REQUIREMENT_UNKNOWN, REQUIREMENT_FAILED, REQUIREMENT_PASSED,
+    /// Why a group left its owner, and what follows.
+    FAILED_REQUIREMENT, AND_AWAITS_OPERATOR,
     /// Required groups.
     REQUIRED_GROUP_OFFLINE, REQUIRED_GROUP_MISSING, CANNOT_START_WHILE,
     /// Deferred starts.

@@ -88,7 +88,8 @@ class RequirementTrackerTest {
         assertThat(create(new GroupName("third"), similar).added()).containsExactly(similar);
         assertThat(tracker.reports()).map(Command.ReportRequirements::group).containsExactly(other);
         assertThat(decide(new Command.DeleteGroup(WEB, OptionalLong.empty(), false))).isEqualTo(NONE);
-        assertThat(decide(new Command.DeleteGroup(other, OptionalLong.empty(), false)).removed()).containsExactly(CHECK);
+        assertThat(decide(new Command.DeleteGroup(other, OptionalLong.empty(), false)).removed())
+                .containsExactly(CHECK);
     }
 
     /// One check a second, `+` or `-`. Returns for each whether a pass, a failure or nothing was reported.
@@ -96,7 +97,8 @@ class RequirementTrackerTest {
         var reported = new StringBuilder();
         checks.chars().forEach(check -> {
             now += 1_000;
-            tracker.record(CHECK, Optional.of(RequirementResult.Failure.of("at " + now, "")).filter(_ -> check == '-'), now);
+            tracker.record(CHECK, Optional.of(RequirementResult.Failure.of("at " + now, "")).filter(_ -> check == '-'),
+                    now);
             var reports = tracker.reports();
             reports.forEach(this::decide);
             reported.append(reports.isEmpty() ? '.' : reports.getFirst().results().get(0).isEmpty() ? 'P' : 'F');
@@ -105,8 +107,9 @@ class RequirementTrackerTest {
     }
 
     private Changes create(GroupName name, NodeRequirement requirement) {
-        return decide(new Command.CreateGroup(name, new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT,
-                List.of(), "").withRequires(List.of(requirement)), Sorted.empty(), Group.Desired.OFFLINE));
+        return decide(
+                new Command.CreateGroup(name, new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT,
+                        List.of(), "").withRequires(List.of(requirement)), Sorted.empty(), Group.Desired.OFFLINE));
     }
 
     private Changes decide(Command command) {
