@@ -28,7 +28,7 @@ final class ApplyFixture implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     final TestCluster cluster = TestCluster.builder().zone("fci.test").timeout(TIMEOUT).start();
-    private final FciClient client = cluster.clientBuilder().budget(TIMEOUT).build();
+    private final FciClient client = cluster.clientBuilder().budget(TIMEOUT).attempt(TIMEOUT).build();
     final Groups groups = client.groups();
     private final StringWriter output = new StringWriter();
     private final Terminal terminal = new Terminal(new PrintWriter(output), new PrintWriter(output), false);

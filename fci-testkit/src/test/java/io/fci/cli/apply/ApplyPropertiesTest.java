@@ -6,6 +6,7 @@ import io.fci.cli.apply.PlannedChange.Action;
 import io.fci.cli.apply.PlannedChange.Effect;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.ShortNames;
+import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.ResourceStatus;
 import java.nio.file.Path;
@@ -115,6 +116,14 @@ class ApplyPropertiesTest {
             fci.apply(yaml, true, ExitCode.OK);
             assertThat(plan(yaml).steps()).isEmpty();
             isStored(yaml);
+            // The next plan must not see operations that the interrupted run left behind.
+            for (var group : fci.stored()) {
+                if (group.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_ONLINE) {
+                    fci.cluster.awaitOnline(ShortNames.of(group.getName()));
+                } else {
+                    fci.cluster.awaitOffline(ShortNames.of(group.getName()));
+                }
+            }
         }
     }
 

@@ -99,7 +99,7 @@ class ApplyScenariosTest {
 
     @Test
     void prunesOnlySelectedGroups() {
-        apply(group("a", 1) + SERVICE);
+        apply(SERVICE + group("a", 1));
         fci.changesNothing(group("b", 2), false, ExitCode.PRECONDITION);
         apply(group("b", 2));
         assertThat(fci.stored()).extracting(Group::getName).containsExactly("groups/b", "groups/db");
