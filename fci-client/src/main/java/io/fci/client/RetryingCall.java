@@ -86,7 +86,7 @@ final class RetryingCall<Q extends Message, A extends Message> {
                 ? Optional.of(Failure.of("the node completed the call without a response"))
                 : session.cluster().check(response, endpoint));
         if (failure.isPresent()) {
-            maybeDone |= plan.requestId().isPresent() && failure.get().mayBeDone(outcome.sent());
+            maybeDone |= plan.requestId().isPresent() && !isDryRun() && failure.get().mayBeDone(outcome.sent());
             retry(endpoint, failure.get());
             return;
         }
@@ -176,5 +176,10 @@ final class RetryingCall<Q extends Message, A extends Message> {
                 ? new MaybeDoneException(failure.saying(failure.message() + ". The request may still have been applied:"
                         + " check, or retry with request id " + id + ", which applies it only once"), id)
                 : new NotDoneException(failure);
+    }
+
+    private boolean isDryRun() {
+        var field = plan.request().getDescriptorForType().findFieldByName("validate_only");
+        return field != null && (Boolean) plan.request().getField(field);
     }
 }

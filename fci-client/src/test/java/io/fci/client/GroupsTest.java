@@ -32,6 +32,14 @@ class GroupsTest extends TwoNodes {
     }
 
     @Test
+    void theRefusalOfADryRunIsFinalAfterALostResponse() {
+        one.onUpdate(refuse(Status.UNAVAILABLE.asRuntimeException()));
+        two.onUpdate(refuse(status(Code.NOT_FOUND, ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "no such group")));
+        assertThat(failureOf(client.async().groups().update(ORDERS, request -> request.setValidateOnly(true))))
+                .isInstanceOf(NotFoundException.class);
+    }
+
+    @Test
     void onlyAGroupThatWasReadReplacesItsLabelsWithNone() {
         one.onUpdate(answer(UPDATED));
         client.groups().update(read("1"));
