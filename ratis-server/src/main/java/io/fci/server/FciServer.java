@@ -102,6 +102,8 @@ public final class FciServer implements AutoCloseable {
     private static final int AGAIN = 75;
     /// A machine that is busy for longer has better things to do.
     private static final Duration REHEARSAL = Duration.ofSeconds(5);
+    /// Groups that waited for this node start as soon as it is up, at a lower CPU priority than the daemon's warm-up.
+    private static final Duration WARM_UP_DELAY = Duration.ofSeconds(2);
     /// A node that is not up by then has somebody to wait for.
     private static final long UP_SECONDS = 10;
     /// A silent node holds up the creation of a group for so long. Clients give up an attempt after two seconds.
@@ -377,7 +379,10 @@ public final class FciServer implements AutoCloseable {
 
     private void rehearse() {
         try {
+            Thread.sleep(rehearses ? Duration.ZERO : WARM_UP_DELAY);
             Rehearsal.play(clock, REHEARSAL);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             LOG.warn("JVM warm-up failed; the first move of a group will be slower", e);
         }
