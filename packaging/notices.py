@@ -100,7 +100,8 @@ def main() -> None:
     jars = [Path(entry) for entry in class_path.read_text().strip().split(":")]
     third_party = sorted((jar for jar in jars if not jar.name.startswith("fci-")), key=lambda jar: jar.name)
     introduction = ("Third-party notices\n\nFCI includes the following software. Paths are relative to the installation directory.\n"
-                    "The Java libraries are unmodified, and their sources are published on Maven Central.")
+                    "The sources of the Java libraries are published on Maven Central. The class files of picocli were converted\n"
+                    "from the Java 5 to the Java 6 format; the other libraries are unmodified.")
     sys.stdout.buffer.write("\n".join([introduction, runtime(jdk), libraries(third_party), dashboard(), ""]).encode())
 
 
