@@ -36,7 +36,8 @@ final class RouteKeeper {
     private static final int MAX_ROUTES = 4_096;
     /// Listing larger tables would delay a teardown, so their routes are restored after the removal instead.
     private static final int MAX_INLINE_ROUTES = 5_000;
-    private static final long LOCK_MILLIS = 50;
+    /// The holder makes the listing that a removal needs anyway. Giving up on it loses the newest routes.
+    private static final long LOCK_MILLIS = 1_000;
     private static final int IDLE_MILLIS = 1_000;
     private static final long DEBOUNCE_NANOS = 10_000_000;
 
@@ -221,7 +222,19 @@ final class RouteKeeper {
             var source = old.flatMap(entry -> entry.route().source());
             if (old.isEmpty() || (source.isPresent() && here.of(source.get()).isEmpty())) {
                 install(old, route);
+            } else if (old.get().route().equals(route)) {
+                confirm(route);
             }
+        }
+    }
+
+    /// The kernel reports the removal of an address before it deletes the routes, so a listing may show a route that
+    /// is about to go. A change waits until the removal is complete.
+    private void confirm(Route route) {
+        try {
+            tables.append(route);
+        } catch (IOException e) {
+            log.warn("Cannot keep a route that depended on a virtual IP", "error", e.getMessage());
         }
     }
 

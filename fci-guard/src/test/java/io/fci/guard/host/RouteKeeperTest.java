@@ -56,8 +56,9 @@ class RouteKeeperTest {
                 configure();
                 Files.writeString(run.resolve("expected"), routes());
                 var guard = new InNamespace(run);
-                guard.removedByTheGuard();
+                // First: it relies on the file, which the next scenario may write late.
                 guard.removedByOthers();
+                guard.removedByTheGuard();
                 guard.aDeletedRouteStaysDeleted();
                 guard.theOnlyAddressOfAnInterface();
                 guard.ipv6();
