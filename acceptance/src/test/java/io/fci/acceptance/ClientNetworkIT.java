@@ -190,6 +190,6 @@ class ClientNetworkIT {
         var refused = lab.fci("create", "out", "--ip", "10.78.0.52/24", "--ocf",
                 "heartbeat:IPsrcaddr ipaddress=10.78.0.52 cidr_netmask=24");
         assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("FCI_ADDRESSES", "ip route replace");
+        assertThat(refused.err()).contains("source: true");
     }
 }

@@ -27,6 +27,7 @@ final class AddressAgent implements Agent {
     /// Calls come one after the other, each on a thread that is started when the last one has ended.
     private final AddressCare care;
     private final Connections connections;
+    private final RouteUpkeep routes;
     private final Surroundings surroundings;
     private final Clock clock;
     private volatile Optional<ProbePort> probePort = Optional.empty();
@@ -41,6 +42,7 @@ final class AddressAgent implements Agent {
         this.kind = kind;
         this.care = new AddressCare(kind, vacated);
         this.surroundings = surroundings;
+        this.routes = new RouteUpkeep(hands, claim, resource, kind, surroundings, clock);
         this.connections = new Connections(hands, claim, resource, address(), kind.clients().resets(),
                 surroundings);
     }
@@ -49,6 +51,7 @@ final class AddressAgent implements Agent {
     public void start() throws AgentFailed, HandsRefused, InterruptedException {
         requireNetwork();
         take(care.start());
+        routes.apply();
         answerProbes();
         connections.endLast();
     }
@@ -95,6 +98,7 @@ final class AddressAgent implements Agent {
     public void check() throws AgentFailed, HandsRefused, InterruptedException {
         take(care.check());
         requireNetwork();
+        routes.check();
         if (resumed) {
             answerProbes();
             resumed = false;
@@ -149,7 +153,8 @@ final class AddressAgent implements Agent {
 
     @Override
     public Optional<String> mended() {
-        var what = care.mended();
+        var route = routes.report();
+        var what = care.mended().or(() -> route);
         what.ifPresent(gone -> LOG.warn("Restored a virtual IP: reason={}", gone));
         return what;
     }

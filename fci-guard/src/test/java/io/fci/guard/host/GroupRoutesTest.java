@@ -104,7 +104,7 @@ class GroupRoutesTest {
             set(VIP, false, byDefault(0));
             // With equal keys, IPv4 would now fall back to the node's gateway.
             ip("neighbour replace 10.77.0.1 lladdr 2:0:0:0:0:1 dev eth0 nud reachable",
-                    "neighbour replace 10.77.0.2 dev eth0 nud failed");
+                    "neighbour replace 10.77.0.2 dev eth0 nud " + (six ? "none" : "failed"));
             assertPath(REMOTE, "via 10.77.0.2", FROM_NODE);
             assertPath("10.1.0.1", "via 10.77.0.3");
             assertPeersUnaffected();
