@@ -136,7 +136,7 @@ class RequirementPropertyTest {
                 new Command.CreateGroup(c.group(), c.spec().withRequires(requires), c.labels(), c.desired());
             case Command.UpdateGroup c ->
                 new Command.UpdateGroup(c.group(), c.spec().withRequires(requires), c.labels(),
-                        c.generation(), c.allowDisruption(), false);
+                        c.generation(), c.allowDisruption(), c.defer());
             case Command other -> other;
         };
     }

@@ -88,7 +88,9 @@ public enum Feature {
     /// A group may require checks that its node passes, and other groups that are online before it starts.
     REQUIREMENTS(3),
     /// An address may have routes, and be the source address of its owner.
-    ADDRESS_ROUTES(3);
+    ADDRESS_ROUTES(3),
+    /// A report that a resource is online is ignored once that attempt has been given up.
+    LATE_ONLINE_IGNORED(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;
