@@ -22,6 +22,7 @@ class GroupSecretsTest {
                 .putEnvironment("COLOR", "red").putEnvironment("KEYS", "1");
         spec.addResourcesBuilder().setId("db").getOcfBuilder().putParameters("passwd", "swordfish two")
                 .putParameters("options", "ro,pass=a,,swordfish");
+        spec.addResourcesBuilder().setId("queue").getCustomBuilder().putParameters("password", "swordfish three");
         spec.addResourcesBuilder().setId("disk").getFileSystemBuilder()
                 .setOptions("ro,password=\"$a,swordfish\",vers=3");
         return group.build();
