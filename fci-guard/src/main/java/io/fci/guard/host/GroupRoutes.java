@@ -47,7 +47,13 @@ final class GroupRoutes {
         this.netlink = netlink;
         this.marker = marker;
         this.log = log;
-        Files.deleteIfExists(marker);
+        try {
+            // Also without the marker: the run directory may have been cleared.
+            installed.deleteLeftovers();
+            Files.deleteIfExists(marker);
+        } catch (IOException e) {
+            log.warn("Cannot delete the routes that the previous guard may have left", "error", e.getMessage());
+        }
     }
 
     void onChange(Consumer<InetAddress> affected) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /// The routes that this guard has added, and the addresses that need each of them. A teardown waits for this object's
 /// lock, so nothing lists the routing tables under it.
 final class InstalledRoutes {
-    private final GroupRouteNetlink kernel = new GroupRouteNetlink();
+    private final GroupRouteNetlink kernel;
     private final Map<Route.Key, Shared> routes = new HashMap<>();
 
     private static final class Shared {
@@ -30,8 +30,12 @@ final class InstalledRoutes {
         }
     }
 
-    /// Deletes the routes of an earlier guard.
     InstalledRoutes() throws IOException {
+        kernel = new GroupRouteNetlink();
+    }
+
+    /// Deletes the routes of an earlier guard. Call it before any other method.
+    void deleteLeftovers() throws IOException {
         for (var route : kernel.list(Route::belongsToGroup, 4 * RouteSnapshots.MAX_ROUTES)) {
             kernel.delete(route);
         }

@@ -59,7 +59,7 @@ final class LoopbackAddresses implements Addresses {
     @Override
     public boolean setRoutes(Target target, RouteSet wanted, Check check) throws RefusedException {
         throw new RefusedException(HandsReason.NOT_LOOPBACK,
- "this node runs the loopback demonstration, which cannot add routes");
+                "this node runs the loopback demonstration, which cannot add routes");
     }
 
     @Override

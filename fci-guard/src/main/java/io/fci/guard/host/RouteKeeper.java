@@ -37,7 +37,7 @@ final class RouteKeeper {
     /// Listing larger tables would delay a teardown, so their routes are restored after the removal instead.
     private static final int MAX_INLINE_ROUTES = 5_000;
     /// The holder makes the listing that a removal needs anyway. Giving up on it loses the newest routes.
-    private static final long LOCK_MILLIS = 1_000;
+    private static final long LOCK_MILLIS = 500;
     private static final int IDLE_MILLIS = 1_000;
     private static final long DEBOUNCE_NANOS = 10_000_000;
 
@@ -100,6 +100,9 @@ final class RouteKeeper {
             return;
         }
         try {
+            if (large) {
+                return;
+            }
             // The kernel sends no notification for the routes of an interface that goes down.
             if (dependents.stream().map(Dependent::address).anyMatch(leaving)) {
                 outdated.set(true);

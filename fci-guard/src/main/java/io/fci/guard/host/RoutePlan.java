@@ -71,13 +71,20 @@ final class RoutePlan {
                 throw new RefusedException(HandsReason.INVALID, "the route to " + route
                         + " would divert the traffic to a cluster node or fencing device");
             }
-            if (!place(route, route.key()) && configured.contains(route)) {
+            if (!place(route, preferredKey(route.key(), configured)) && configured.contains(route)) {
                 throw new RefusedException(HandsReason.INVALID, "this node has its own route to " + route
                         + " with the lowest metric; give that route a higher metric");
             }
         }
         return Stream.concat(exempt.stream().distinct().flatMap(this::exemptions),
                 planned.stream().sorted(Comparator.comparing(Route::hasGateway))).toList();
+    }
+
+    /// A node without a default route may be about to get one, by DHCP for example, and needs the usual key for it.
+    private Key preferredKey(Key key, List<Route> configured) {
+        boolean onlyDefault = key.equals(Key.of(0, key.destination(), 0, 0)) && rivals(key).isEmpty()
+                && configured.stream().filter(each -> each.key().withMetric(key.metric()).equals(key)).count() == 1;
+        return onlyDefault ? key.withMetric(key.metric() + 1) : key;
     }
 
     private boolean isExempt(Key key) {

@@ -102,13 +102,12 @@ public final class Route {
     }
 
     /// What deletes this route of a group. Without the gateway, IPv6 would also delete the routes merged with it.
+    /// IPv4 needs it too, because a metric of 0 matches any.
     Route groupSelector() {
         var selector = blank(key(), (byte) 0);
         selector.header[SCOPE] = RT_SCOPE_NOWHERE;
-        if (header[0] == AF_INET6) {
-            Stream.of(RTA_GATEWAY, RTA_MULTIPATH).filter(attributes::containsKey)
-                    .forEach(type -> selector.attributes.put(type, attributes.get(type)));
-        }
+        Stream.of(RTA_GATEWAY, header[0] == AF_INET6 ? RTA_MULTIPATH : RTA_PREFSRC).filter(attributes::containsKey)
+                .forEach(type -> selector.attributes.put(type, attributes.get(type)));
         return selector;
     }
 

@@ -81,7 +81,7 @@ class GroupRoutesTest {
             var before = tables();
             for (var scenario : List.<Executable>of(this::source, this::defaultRoute, this::nodeRoutesChange,
                     this::otherTable, this::failures, this::restored, this::nodeAppendsToOurRoute, this::twoAddresses,
-                    this::foreignSubnet, this::nextGuard)) {
+                    this::foreignSubnet, this::nodeGetsItsDefaultRouteLate, this::nextGuard)) {
                 add(VIP);
                 scenario.execute();
                 assertThat(tables()).containsAll(before);
@@ -123,6 +123,15 @@ class GroupRoutesTest {
             assertPath("10.8.0.1", "via 10.77.0.2", "src " + VIP);
             // Fails if the group has taken the key in the meantime.
             ip("route add default via 10.77.0.1");
+        }
+
+        private void nodeGetsItsDefaultRouteLate() throws Exception {
+            ip("route delete default");
+            set(VIP, false, byDefault(0));
+            ip("route add default via 10.77.0.1");
+            set(VIP, false, byDefault(0));
+            assertPath(REMOTE, "via 10.77.0.2");
+            assertPeersUnaffected();
         }
 
         private void otherTable() throws Exception {
@@ -223,7 +232,8 @@ class GroupRoutesTest {
         }
 
         private Item via(String gateway) {
-            return new Item(address("10.9.0.0"), prefix(), Optional.of(address(gateway)), Optional.empty(), 0, 0, false);
+            return new Item(address("10.9.0.0"), prefix(), Optional.of(address(gateway)), Optional.empty(), 0, 0,
+                    false);
         }
 
         private Item onLink(String link) {

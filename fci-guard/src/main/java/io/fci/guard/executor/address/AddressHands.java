@@ -65,10 +65,20 @@ public final class AddressHands {
             throws IOException, RefusedException {
         var put = open.addresses().get(routes.address());
         if (put == null || !present(open, resource, routes.address())) {
-            throw new RefusedException(HandsReason.NOT_RUNNING,
-                    "address " + routes.address().getHostAddress() + " was removed before its routes were added");
+            throw removed(routes.address());
         }
-        return addresses.setRoutes(put.target(), routes, check);
+        return addresses.setRoutes(put.target(), routes, () -> {
+            check.now();
+            // A stop may overtake the request of an interrupted check. It clears the ledger before the routes.
+            if (!Deeds.belongs(open, resource, routes.address())) {
+                throw removed(routes.address());
+            }
+        });
+    }
+
+    private static RefusedException removed(InetAddress address) {
+        return new RefusedException(HandsReason.NOT_RUNNING,
+                "address " + address.getHostAddress() + " was removed before its routes were added");
     }
 
     /// Refused when somebody has the address, this node included.

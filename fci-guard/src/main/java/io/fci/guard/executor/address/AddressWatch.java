@@ -33,7 +33,7 @@ public final class AddressWatch {
 
     /// On a thread of its own, for as long as this process lives.
     public void start() {
-        addresses.onRouteChange(this::tell);
+        addresses.onRouteChange(this::requestCheck);
         Thread.ofPlatform().daemon().name("addresses").start(() -> {
             while (true) {
                 try {
@@ -70,8 +70,13 @@ public final class AddressWatch {
         }
     }
 
-    /// Nothing when it belongs to no resource, or not any more.
     private void tell(InetAddress address) {
+        log.warn("Address was removed, or its interface is down", "address", address.getHostAddress());
+        requestCheck(address);
+    }
+
+    /// Nothing when it belongs to no resource, or not any more.
+    private void requestCheck(InetAddress address) {
         ledger.whose(address).ifPresent(whose -> events.accept(
                 new ToDaemon.AddressLost(whose.getKey().group(), whose.getKey().epoch(), whose.getValue(), address)));
     }
