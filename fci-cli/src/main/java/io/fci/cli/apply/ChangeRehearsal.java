@@ -16,6 +16,8 @@ import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.Operation;
+import io.fci.v1.Requirement;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -150,7 +152,23 @@ final class ChangeRehearsal {
             case KIND_RESTART -> Effect.RESTART;
             default -> disruption.isEmpty() ? Effect.NONE : Effect.REMOVE_RESOURCES;
         };
-        return new PlannedChange(wanted.getName(), Action.UPDATE, effect, disruption, before, result.group());
+        var risk = disruption.isEmpty() && addsCheckToOwner(before, result.group())
+                ? "group '" + wanted.getName() + "' would move or stop if its owner fails the new requirement"
+                : disruption;
+        return new PlannedChange(wanted.getName(), Action.UPDATE, effect, risk, before, result.group());
+    }
+
+    /// A dry run cannot know the result of a new check, and an unknown result must not count as harmless.
+    static boolean addsCheckToOwner(Group before, Group after) {
+        return mayRun(before) && !checks(before).containsAll(checks(after));
+    }
+
+    /// Without the settings whose change keeps the results.
+    private static List<Requirement> checks(Group group) {
+        return group.getSpec().getPlacement().getRequiresList().stream().filter(each -> !each.hasGroup())
+                .map(each -> each.toBuilder().clearInterval().clearTimeout().clearFailures().clearPasses()
+                        .clearStrict().build())
+                .toList();
     }
 
     /// A locked group refuses even an update that changes nothing, so the server normalises a copy instead.

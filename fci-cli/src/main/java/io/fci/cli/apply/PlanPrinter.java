@@ -127,15 +127,6 @@ public final class PlanPrinter {
         }
         plan.leftOffline().forEach(name -> warnings.add(name + " stays offline because its file has no desired_state;"
                 + " 'fci online " + name + "' starts it"));
-        changes(plan).filter(PlanPrinter::addsCheckToOwner).forEach(change -> warnings.add(change.name()
-                + " will move if its owner fails a new requirement, or stop if a strict one fails on all nodes"));
         return warnings;
-    }
-
-    private static boolean addsCheckToOwner(PlannedChange change) {
-        var known = change.before().getSpec().getPlacement().getRequiresList();
-        return ChangeRehearsal.mayRun(change.before()) && !change.stops()
-                && change.after().getSpec().getPlacement().getRequiresList().stream()
-                        .anyMatch(requirement -> !requirement.hasGroup() && !known.contains(requirement));
     }
 }

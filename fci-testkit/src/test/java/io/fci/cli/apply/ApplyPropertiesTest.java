@@ -74,7 +74,8 @@ class ApplyPropertiesTest {
         assertThat(FieldDifferences.of(change, false).isEmpty()).isNotEqualTo(change.isChange());
         var observed = effect(change.before().getStatus(), now.getStatus());
         assertThat(change.effect()).as("%s became %s", change.before(), now).isEqualTo(observed);
-        assertThat(change.disrupts()).isEqualTo(observed != Effect.NONE && observed != Effect.START);
+        assertThat(change.disrupts()).isEqualTo(observed != Effect.NONE && observed != Effect.START
+                || ChangeRehearsal.addsCheckToOwner(change.before(), now));
     }
 
     private static Effect effect(GroupStatus before, GroupStatus after) {

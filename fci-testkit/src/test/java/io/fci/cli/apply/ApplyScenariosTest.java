@@ -82,6 +82,15 @@ class ApplyScenariosTest {
     }
 
     @Test
+    void aNewCheckOfARunningGroupNeedsConsentButItsTimingDoesNot() {
+        apply(group("a", 1));
+        var checked = group("a", 1, "placement: {requires: [{link: eth1, strict: true}]}");
+        assertThat(fci.changesNothing(checked, false, ExitCode.PRECONDITION)).contains("fails the new requirement");
+        fci.apply(checked, true, ExitCode.OK);
+        fci.apply(checked.replace("strict: true", "interval: 2s"), false, ExitCode.OK);
+    }
+
+    @Test
     void followsRequiredGroups() {
         assertThat(apply(group("a", 1, requires("b")) + group("b", 2))).containsSubsequence("b applied", "a applied");
         fci.changesNothing(group("a", 1, requires("b")), true, ExitCode.PRECONDITION);
