@@ -166,7 +166,8 @@ class MetricsExporterTest {
     void countsFailingNodesOnlyForGroupsWithRequirements() {
         var web = new GroupName("web");
         decide(new Command.CreateGroup(web, journal.state().groups().get(SQL).spec()
-                .withRequires(List.of(new NodeRequirement(new NodeRequirement.Link("eth1"), 1_000, 1_000, 1, 1, false))),
+                .withRequires(
+                        List.of(new NodeRequirement(new NodeRequirement.Link("eth1"), 1_000, 1_000, 1, 1, false))),
                 new TreeMap<>(), Group.Desired.ONLINE));
         reportRequirement(web, "n1", false);
         reportRequirement(web, "n3", false);

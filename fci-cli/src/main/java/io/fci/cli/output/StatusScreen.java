@@ -230,9 +230,10 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                     ? Optional.of(name + " is online, but " + status.getFailure().getMessage())
                     : ended(status).isPresent()
                             ? Optional.of(name + " is in maintenance, and " + ended(status).get())
-                            : status.getStandbyNodesCount() > 0 || noneToSpare() || !status.getRequirementWarning().isEmpty()
-                                    ? Optional.empty()
-                                    : Optional.of(name + " is online, but " + whyNoStandby(status));
+                            : status.getStandbyNodesCount() > 0 || noneToSpare()
+                                    || !status.getRequirementWarning().isEmpty()
+                                            ? Optional.empty()
+                                            : Optional.of(name + " is online, but " + whyNoStandby(status));
             case STATE_OFFLINE, STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
         };
     }

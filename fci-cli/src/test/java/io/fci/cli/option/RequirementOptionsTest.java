@@ -35,7 +35,8 @@ class RequirementOptionsTest {
         assertThat(all.get(1).getExec().getUser()).isEqualTo("nobody");
         assertThat(all.get(2).getGateway()).isEqualTo("fd00::1");
         assertThat(all.subList(0, 3)).allMatch(each -> each.getStrict() && each.getFailures() == 1
-                && each.getPasses() == 4 && each.getInterval().getSeconds() == 2 && each.getTimeout().getSeconds() == 5);
+                && each.getPasses() == 4 && each.getInterval().getSeconds() == 2
+                && each.getTimeout().getSeconds() == 5);
         assertThat(all.get(3)).isEqualTo(Requirement.newBuilder()
                 .setGroup(Requirement.OnlineGroup.newBuilder().setName("db").setAnywhere(true)).build());
     }

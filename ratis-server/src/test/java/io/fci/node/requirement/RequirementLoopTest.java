@@ -106,7 +106,8 @@ class RequirementLoopTest {
     private void create(String name, NodeRequirement... requirements) {
         var spec = group("plain").spec().withRequires(List.of(requirements));
         assertThat(journal.decide(
-                Proposal.of(new Command.CreateGroup(new GroupName(name), spec, new TreeMap<>(), Group.Desired.OFFLINE))))
+                Proposal.of(
+                        new Command.CreateGroup(new GroupName(name), spec, new TreeMap<>(), Group.Desired.OFFLINE))))
                 .isInstanceOf(Outcome.Accepted.class);
     }
 
