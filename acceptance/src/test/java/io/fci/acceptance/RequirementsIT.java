@@ -134,7 +134,7 @@ class RequirementsIT {
                 "--requires=exec:/usr/bin/flock %s -c 'echo >> %1$s; setsid sleep 999 & wait'".formatted(lock),
                 "--requires=unit:no-such-unit", "--requires=link:absent0", "--requires=grpc:9", "--requires=link:lo");
 
-        awaitStatus("failing .*has no program /no/such/program", "flock +n1 +failing .*timed out after 500 ms",
+        awaitStatus("failing .*has no program /no/such/program", "flock +n1 +failing .* 500 ms",
                 "no-such-unit.service +n1 +failing", "absent0 does not exist", "grpc:9 +n1 +failing .*UNAVAILABLE",
                 "link:lo +n1 +passing");
         eventually("five runs got the lock", LIMIT, () -> lock.toFile().length(), runs -> runs >= 5);

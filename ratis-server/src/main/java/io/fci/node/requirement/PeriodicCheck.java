@@ -3,10 +3,9 @@ package io.fci.node.requirement;
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementResult.Failure;
 import io.fci.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,7 +23,7 @@ final class PeriodicCheck implements Runnable {
     private final RequirementChecker checker;
     private final Clock clock;
     private final Consumer<Optional<Failure>> results;
-    private Future<?> previous = CompletableFuture.completedFuture(false);
+    private Optional<Thread> previous = Optional.empty();
     private boolean errorLogged;
 
     PeriodicCheck(NodeRequirement requirement, RequirementChecker checker, Clock clock,
@@ -40,7 +39,7 @@ final class PeriodicCheck implements Runnable {
         try {
             while (!Thread.interrupted()) {
                 long next = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(requirement.intervalMillis());
-                results.accept(previous.isDone() ? check() : timedOut());
+                results.accept(check());
                 TimeUnit.NANOSECONDS.sleep(next - clock.monotonicNanos());
             }
         } catch (InterruptedException e) {
@@ -51,9 +50,11 @@ final class PeriodicCheck implements Runnable {
     /// Uses another thread, because a check can outlast its timeout: a program on dead storage cannot be killed. That
     /// thread is never interrupted, so that it counts against the checker's limits while the guard works for it.
     private Optional<Failure> check() throws InterruptedException {
+        if (previous.isPresent() && !previous.get().join(Duration.ofMillis(requirement.timeoutMillis()))) {
+            return timedOut();
+        }
         var attempt = new FutureTask<>(() -> checker.check(requirement));
-        previous = attempt;
-        Thread.ofVirtual().name("requirement-check").start(attempt);
+        previous = Optional.of(Thread.ofVirtual().name("requirement-check").start(attempt));
         try {
             return attempt.get(requirement.timeoutMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -68,6 +69,6 @@ final class PeriodicCheck implements Runnable {
     }
 
     private Optional<Failure> timedOut() {
-        return Optional.of(Failure.of("timed out after " + requirement.timeoutMillis() + " ms", ""));
+        return Optional.of(Failure.of("no result within " + requirement.timeoutMillis() + " ms", ""));
     }
 }

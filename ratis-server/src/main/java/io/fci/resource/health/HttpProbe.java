@@ -3,6 +3,7 @@ package io.fci.resource.health;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.Networks;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -83,6 +84,11 @@ final class HttpProbe {
         try {
             exchange.get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
+            if (status.get() == 0 && e.getCause() instanceof ProtocolException invalid) {
+                // The message quotes the server, which may have echoed the query.
+                var quoted = HealthAnswer.line(discreet.apply(String.valueOf(invalid.getMessage())));
+                return HealthAnswer.no(url, quoted.isEmpty() ? "invalid HTTP response" : quoted);
+            }
             if (status.get() == 0) {
                 return HealthAnswer.no(url, e.getCause() == null || e.getCause() instanceof HttpTimeoutException
                         ? HealthProbes.silent(timeoutMillis)

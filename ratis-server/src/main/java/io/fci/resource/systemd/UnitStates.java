@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,13 +29,13 @@ public final class UnitStates implements AutoCloseable {
     private final Path socket;
     private final Duration patience;
     /// The library waits without an end for a bus that takes a connection and says nothing, so it has a thread that nobody else needs.
-    private final ExecutorService asking = Executors
-            .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("systemd").factory());
+    private final ThreadPoolExecutor asking = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("systemd").factory());
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile Optional<SystemdBus> bus = Optional.empty();
     /// A question that was not answered in time. Until it is, nobody waits for another.
-    private volatile Future<?> overdue = CompletableFuture.completedFuture(false);
+    private volatile Future<Boolean> overdue = CompletableFuture.completedFuture(false);
 
     /// @param socket of the bus
     /// @param patience how long an answer is waited for
@@ -82,10 +83,8 @@ public final class UnitStates implements AutoCloseable {
 
     /// The unit's state in systemd's terms, such as `active`, `failed` or `not-found`.
     public String state(String unit, Duration timeout) throws IOException, InterruptedException {
-        if (!overdue.isDone()) {
-            throw new IOException("an earlier query is still unanswered");
-        }
-        var answer = asking.submit(() -> connected().state(unit));
+        var answer = new FutureTask<>(() -> connected().state(unit));
+        asking.execute(answer);
         try {
             return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -93,7 +92,8 @@ public final class UnitStates implements AutoCloseable {
                     ? "there is no D-Bus socket at " + socket
                     : e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
-            overdue = answer;
+            // Queries must not pile up behind one that hangs.
+            asking.remove(answer);
             throw new IOException("no answer within " + timeout.toMillis() + " ms", e);
         }
     }

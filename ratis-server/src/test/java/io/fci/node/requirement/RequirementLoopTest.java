@@ -74,7 +74,7 @@ class RequirementLoopTest {
             return Optional.empty();
         })) {
             assertThat(awaitResult("web", PATIENT)).isEmpty();
-            assertThat(awaitResult("web", hung)).contains("timed out after 100 ms");
+            assertThat(awaitResult("web", hung)).contains("no result within 100 ms");
             assertThat(awaitResult("mail", hung)).isPresent();
             assertThat(runs).hasValue(1);
 

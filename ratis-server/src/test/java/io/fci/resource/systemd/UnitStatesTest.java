@@ -1,6 +1,7 @@
 package io.fci.resource.systemd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -30,6 +31,8 @@ class UnitStatesTest {
                 var units = new UnitStates(socket, Duration.ofMillis(200))) {
             assertThat(units.runs("web.service")).isEmpty();
             assertThat(units.runs("other.service")).isEmpty();
+            assertThatThrownBy(() -> units.state("web.service", Duration.ofMillis(50)))
+                    .as("a requirement gets its own timeout").hasMessage("no answer within 50 ms");
         }
     }
 }
