@@ -229,7 +229,7 @@ public final class Monitor implements AutoCloseable {
     }
 
     public void addressLost(String group, long epoch, String resource, String address) {
-        LOG.warn("Address was removed, or its interface is down: address={} resource={} group={}", address,
+        LOG.debug("The guard requests an address check: address={} resource={} group={}", address,
                 resource,
                 group);
         inputs.add(new Input.AddressLost(key(group, epoch), new ResourceName(resource)));
