@@ -33,12 +33,13 @@ final class RequirementInvariants {
         if (requires.isEmpty()) {
             return;
         }
-        boolean hasNode = group.spec().startsByItself() && !Placement.next(state, group).isEmpty();
-        require(broken, !(waits && hasNode && group.deferredStart().isEmpty() && requiredAreOnline(state, group)),
+        boolean canStart = group.spec().startsByItself() && !Placement.next(state, group).isEmpty()
+                && requiredAreOnline(state, group);
+        require(broken, !(waits && canStart && group.deferredStart().isEmpty()),
                 "group " + name + " is blocked although its requirements are met");
         group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run
                 && RequirementResults.hold(state, group).isEmpty()).ifPresent(owner -> require(broken,
-                        withResult(group, owner, false).noneMatch(failed -> hasNode || failed.strict()),
+                        withResult(group, owner, false).noneMatch(failed -> canStart || failed.strict()),
                         "group " + name + " stays on " + owner.node() + ", which fails a requirement"));
     }
 

@@ -103,9 +103,16 @@ public final class RequirementResults {
     /// Why the group stays on an owner that fails a requirement.
     public static Optional<Message> warning(State state, Group group) {
         return ownerFailure(state, group, MessageCode.FAILS_REQUIREMENT)
-                .map(failure -> hold(state, group).orElse(group.spec().startsByItself()
-                        ? MessageCode.STAYS_WITHOUT_STANDBY
-                        : MessageCode.STAYS_AT_PRIORITY_ZERO).of(failure));
+                .map(failure -> hold(state, group).orElse(whyNoMove(state, group.spec())).of(failure));
+    }
+
+    private static MessageCode whyNoMove(State state, GroupSpec spec) {
+        if (!spec.startsByItself()) {
+            return MessageCode.STAYS_AT_PRIORITY_ZERO;
+        }
+        return StartOrder.firstNotOnline(state, spec).isPresent()
+                ? MessageCode.STAYS_FOR_REQUIRED_GROUP
+                : MessageCode.STAYS_WITHOUT_STANDBY;
     }
 
     /// How an operator keeps the group on its owner, even against a strict requirement.

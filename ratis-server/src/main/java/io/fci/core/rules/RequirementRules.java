@@ -119,8 +119,10 @@ public final class RequirementRules {
         var owner = group.owner().orElseThrow();
         var target = Placement.best(state, group.name(), group.spec(), List.of(owner.node()))
                 .filter(_ -> group.spec().startsByItself());
+        // A required group that is still starting may never come online, and this group could then start nowhere.
+        boolean canMove = target.isPresent() && StartOrder.firstNotOnline(state, group.spec()).isEmpty();
         if (RequirementResults.hold(state, group).isPresent()
-                || (target.isEmpty() && !RequirementResults.failsStrictly(state, group, owner.node()))) {
+                || (!canMove && !RequirementResults.failsStrictly(state, group, owner.node()))) {
             return;
         }
         if (command instanceof Command.UpdateGroup update && update.group().equals(group.name())

@@ -26,7 +26,7 @@ public enum MessageCode {
     /// Deferred starts.
     START_AWAITS_GROUP, START_AWAITS_RESULTS, GROUP_START_DEFERRED,
     /// Why a group stays on an owner that fails a requirement.
-    STAYS_IN_MAINTENANCE, STAYS_LOCKED, STAYS_AT_PRIORITY_ZERO, STAYS_WITHOUT_STANDBY,
+    STAYS_IN_MAINTENANCE, STAYS_LOCKED, STAYS_AT_PRIORITY_ZERO, STAYS_WITHOUT_STANDBY, STAYS_FOR_REQUIRED_GROUP,
 
     // Lists and connectives
     SEQUENCE("{*}"), CLAUSES("{*}; "), ITEMS("{*}, "), ALL_OF("{*} and "), DETAIL(": {0}"), BY(" by {0}"), REMARK(
