@@ -1,6 +1,7 @@
 package io.fci.cli.option;
 
 import io.fci.v1.Requirement;
+import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -8,6 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 final class RequirementConverter implements ITypeConverter<Requirement> {
     static final String FORMS = "tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE], exec:COMMAND,"
             + " unit:UNIT, link:INTERFACE, gateway:ADDRESS or group:GROUP";
+    private static final List<String> SHELL_OPERATORS = List.of("|", "|&", "||", "&&", "&", ";", "<", ">", ">>", "2>", "2>&1", ">/dev/null", "2>/dev/null");
 
     @Override
     public Requirement convert(String text) {
@@ -21,14 +23,24 @@ final class RequirementConverter implements ITypeConverter<Requirement> {
             case "tcp" -> result.setTcp(checks.convert(text).getTcp());
             case "http", "https" -> result.setHttp(checks.convert(text).getHttp());
             case "grpc" -> result.setGrpc(checks.convert(text).getGrpc());
-            case "exec" -> result.setExec(
-                    Requirement.Exec.newBuilder().addAllCommand(checks.convert(text).getExec().getCommandList()));
+            case "exec" -> result.setExec(program(checks.convert(text).getExec().getCommandList()));
             case "unit" -> result.setUnitActive(parts[1]);
             case "link" -> result.setLink(parts[1]);
             case "gateway" -> result.setGateway(parts[1]);
             case "group" -> result.setGroup(Requirement.OnlineGroup.newBuilder().setName(parts[1]).setAnywhere(true));
             default -> throw malformed(text);
         }).build();
+    }
+
+    /// Many programs ignore extra arguments, so a pipeline would pass on every node.
+    private static Requirement.Exec program(List<String> command) {
+        for (var word : command) {
+            if (SHELL_OPERATORS.contains(word)) {
+                throw new TypeConversionException(
+                        "'" + word + "' needs a shell; write exec:/bin/sh -c \"COMMAND\"");
+            }
+        }
+        return Requirement.Exec.newBuilder().addAllCommand(command).build();
     }
 
     private static TypeConversionException malformed(String text) {

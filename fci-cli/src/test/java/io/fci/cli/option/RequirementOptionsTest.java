@@ -54,6 +54,14 @@ class RequirementOptionsTest {
     }
 
     @Test
+    void aPipelineNeedsAShell() {
+        assertThatThrownBy(() -> parse("--requires=exec:/usr/bin/redis-cli role | grep master"))
+                .hasMessageContaining("'|' needs a shell");
+        assertThat(new RequirementConverter().convert("exec:/bin/sh -c 'a | b'").getExec().getCommandList())
+                .containsExactly("/bin/sh", "-c", "a | b");
+    }
+
+    @Test
     void malformedAndIneffectiveOptionsAreRefused() {
         Map.of("--requires=ping:x", "is not a requirement", "--requires=link:", "is not a requirement",
                 "--requires-strict", "need a check", "--requires-user=www", "needs --requires exec",
