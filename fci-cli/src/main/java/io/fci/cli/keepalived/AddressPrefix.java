@@ -14,7 +14,7 @@ record AddressPrefix(String literal, InetAddress ip, int length) {
 
     static AddressPrefix of(ConfigDirective entry, int index) {
         var form = FORM.matcher(entry.word(index));
-        var expected = entry.label() + ": expected an IP address, such as 192.0.2.10 or 192.0.2.10/24";
+        var expected = "expected an IP address, such as 192.0.2.10 or 192.0.2.10/24";
         if (!form.matches()) {
             throw entry.line().malformed(expected);
         }

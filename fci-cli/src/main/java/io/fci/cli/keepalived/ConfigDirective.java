@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// A keyword or list entry with its arguments and its block. It collects the notes about itself.
 final class ConfigDirective {
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)");
-    private static final Pattern LABEL = Pattern.compile("auth_pass|[\\w./:@-]{1,64}");
+    private static final Pattern LABEL = Pattern.compile("auth_pass|}|[\\w./:@-]{1,64}");
 
     private final ConfigLine line;
     private final List<String> words;
@@ -46,7 +46,7 @@ final class ConfigDirective {
     }
 
     String interfaceName(int index) {
-        if (!word(index).matches("[\\w.-]{1,127}(:[\\w.-]+)?")) {
+        if (!word(index).matches("\\w[\\w.-]{0,126}(:[\\w.-]+)?")) {
             throw line.malformed(label() + ": not a valid interface name");
         }
         return word(index).split(":")[0];
@@ -77,10 +77,10 @@ final class ConfigDirective {
         return children.stream().filter(child -> wanted.contains(child.keyword())).toList();
     }
 
-    /// The last occurrence of a setting, which is reported as mapped to `target`.
+    /// The occurrence of a setting that keepalived uses, mostly the last. It is reported as mapped to `target`.
     Optional<ConfigDirective> setting(String keyword, String target) {
-        var found = all(keyword).reversed();
-        found.stream().skip(1).forEach(each -> each.report(IGNORED, "set again below"));
+        var found = keyword().equals("vrrp_track_process") && keyword.matches("process|weight") ? all(keyword) : all(keyword).reversed();
+        found.stream().skip(1).forEach(each -> each.report(IGNORED, "keepalived uses the one in line " + found.getFirst().line.number()));
         return found.stream().findFirst().map(each -> each.report(MAPPED, target));
     }
 

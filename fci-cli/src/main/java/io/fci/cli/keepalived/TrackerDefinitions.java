@@ -18,7 +18,7 @@ final class TrackerDefinitions {
     private static final long POLL_MILLIS = 1000;
     private static final int MAX_THRESHOLD = 1000;
     private static final int PROCESS_NAME_LENGTH = 15;
-    private static final Pattern READ_ONLY = Pattern.compile("(/usr/bin/env |\\S*/)(killall|pkill|pidof|pgrep|curl|wget|nc|ping|dig|test|systemctl( -\\S+)* is-active) ");
+    private static final Pattern READ_ONLY = Pattern.compile("(/usr/bin/env |\\S*/)((killall|pkill) -0|pidof|pgrep|curl|wget|nc|ping|dig|test|systemctl( -\\S+)* is-active) ");
 
     private TrackerDefinitions() {}
 
@@ -47,7 +47,7 @@ final class TrackerDefinitions {
         }
         var call = ScriptCall.of(script, user);
         if (!READ_ONLY.matcher(call.text()).lookingAt()) {
-            script.report(CHANGED, "FCI stops whatever a check starts, so the script cannot restart the service"
+            script.report(CHANGED, "must report a failure by its exit code; stopping keepalived or restarting the service no longer works"
                     + (user.isEmpty() ? "; it runs as root, even if the user keepalived_script exists" : ""));
         }
         definition.setting("init_fail", "a node is no standby until it has passed");

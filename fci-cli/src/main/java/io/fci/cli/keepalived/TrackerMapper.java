@@ -39,7 +39,7 @@ final class TrackerMapper {
             block.entries("placement.requires", "track_interface").forEach(entry ->
                     mapper.weighted(block, entry, TrackerDefinitions.link(entry.interfaceName(0)), List.of(entry)));
         }
-        unit.instances().forEach(mapper::primary);
+        unit.instances().forEach(mapper::implicitLinks);
         var weighted = mapper.requirements.entrySet().stream().filter(each -> !each.getKey().getStrict()).toList();
         if (weighted.size() > 1) {
             weighted.forEach(each -> each.getValue().report(CHANGED, "FCI does not add up weights: a standby must pass every check"));
@@ -47,11 +47,21 @@ final class TrackerMapper {
         return mapper.requirements;
     }
 
-    private void primary(ConfigDirective instance) {
+    /// keepalived tracks the interfaces of an instance, its addresses and its routes without being told to.
+    private void implicitLinks(ConfigDirective instance) {
         var untracked = instance.all("dont_track_primary");
         untracked.forEach(each -> each.report(CHANGED, "no link requirement is added, but FCI still monitors the interface of each address"));
-        if (untracked.isEmpty() && !instance.all("interface").isEmpty()) {
-            add(instance.all("interface").getLast(), TrackerDefinitions.link(unit.node().interfaceOf(instance)).setStrict(true).build());
+        var primary = unit.node().interfaceOf(instance);
+        if (untracked.isEmpty() && !primary.isEmpty()) {
+            add(instance.all("interface").reversed().stream().findFirst().orElse(instance), TrackerDefinitions.link(primary).setStrict(true).build());
+        }
+        for (var list : instance.all("virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes")) {
+            for (var entry : list.children()) {
+                int device = Math.max(entry.words().lastIndexOf("dev"), entry.words().lastIndexOf("oif")) + 1;
+                if (device > 0 && !entry.words().contains("no_track") && !entry.interfaceName(device).equals(primary)) {
+                    add(entry, TrackerDefinitions.link(entry.interfaceName(device)).setStrict(true).build());
+                }
+            }
         }
     }
 
@@ -94,6 +104,9 @@ final class TrackerMapper {
         if (!check.getStrict()) {
             (discarded ? Optional.of("keepalived skips a weighted check in a member of a sync group; FCI moves the group when it fails")
                     : ranking.caveat(weight)).ifPresent(caveat -> entry.report(CHANGED, caveat));
+            if (!check.hasLink() && unit.blocks().stream().anyMatch(each -> !each.all("notify", "notify_master").isEmpty())) {
+                entry.report(CHANGED, "must pass before the group starts; if a notify script starts what it checks, make it a health check");
+            }
         }
         if (settings.reversed().stream().map(each -> each.words().getLast()).filter(word -> word.matches("(no)?reverse"))
                 .findFirst().filter("reverse"::equals).isPresent()) {

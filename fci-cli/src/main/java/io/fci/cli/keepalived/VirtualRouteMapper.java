@@ -58,8 +58,12 @@ final class VirtualRouteMapper {
                 case "src" -> source = Optional.of(address(++i).ip());
                 case "via", "gw" -> {
                     i += entry.word(i + 1).matches("inet6?") ? 2 : 1;
-                    gateway = Optional.of(address(i).ip());
-                    route.setGateway(address(i).literal());
+                    var hop = address(i);
+                    if (!hop.ip().isLinkLocalAddress() && !hop.movable()) {
+                        return Optional.of("the gateway is not the address of another host");
+                    }
+                    gateway = Optional.of(hop.ip());
+                    route.setGateway(hop.literal());
                 }
                 case "dev", "oif" -> {
                     var device = entry.interfaceName(++i);

@@ -1,5 +1,6 @@
 package io.fci.cli.keepalived;
 
+import static io.fci.cli.keepalived.ImportNote.Result.CHANGED;
 import static io.fci.cli.keepalived.ImportNote.Result.LOST;
 import static io.fci.cli.keepalived.ImportNote.Result.MAPPED;
 
@@ -21,6 +22,7 @@ import java.util.Set;
 /// Makes one group of the nodes' versions of an instance or sync group. Where they disagree, the highest priority wins.
 final class VrrpGroupMapper {
     private static final int MAX_NAME = 63;
+    private static final int MAX_DEPENDENCIES = 64;
 
     private record Version(VrrpUnit unit, List<VirtualAddressMapper.Mapped> addresses, Set<String> routes, Map<Requirement, ConfigDirective> requirements, Map<Resource, ConfigDirective> hooks) {
         Map<Message, ConfigDirective> parts() {
@@ -73,7 +75,10 @@ final class VrrpGroupMapper {
             // Named by the address, so that importing a changed list does not restart the other addresses.
             spec.addResourcesBuilder().setId("ip-" + address.prefix().ip().getHostAddress().replaceAll("[.:]", "-")).setIpAddress(address.spec());
         }
-        var all = spec.getResourcesList().stream().map(each -> DependencyClause.newBuilder().addAnyOf(each.getId()).build()).toList();
+        var all = spec.getResourcesList().stream().limit(MAX_DEPENDENCIES).map(each -> DependencyClause.newBuilder().addAnyOf(each.getId()).build()).toList();
+        if (chosen.addresses().size() > MAX_DEPENDENCIES) {
+            chosen.hooks().values().forEach(hook -> hook.report(CHANGED, "waits only for the first " + MAX_DEPENDENCIES + " addresses"));
+        }
         chosen.hooks().keySet().forEach(hook -> spec.addResources(hook.toBuilder().addAllDependsOn(all)));
         return Optional.of(group.build());
     }

@@ -44,7 +44,7 @@ class ConfigSyntaxTest {
             vrrp_instance a {;notify "/a;}                       | 2: the quote
             vrrp_instance a {;priority {{ rank }};}              | 2: '{' follows no keyword
             vrrp_instance a {;priority high;}                    | 2: priority: expected a number
-            vrrp_instance a {;virtual_ipaddress {;10.0.0.256;};} | 3: 10.0.0.256: expected an IP address
+            vrrp_instance a {;virtual_ipaddress {;10.0.0.256;};} | 3: expected an IP address
             vrrp_instance\u00a0a {;}                             | 1: the line has the invisible character U+00A0
             hello                                                | 1: this is not a keepalived configuration
             ;include k.conf                                      | 2: includes are nested

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// In configurations, ';' stands for a line break.
 class KeepalivedImportTest {
-    static final Path GATEWAY = Path.of("src/test/resources/keepalived/gateway.conf");
+    private static final Path GATEWAY = Path.of("src/test/resources/keepalived/gateway.conf");
 
     @TempDir
     Path directory;
@@ -111,6 +111,18 @@ class KeepalivedImportTest {
         assertThat(ImportSource.of(List.of("keepalived-LB1.conf", "keepalived.conf.lb2", "x=y"))).extracting(ImportSource::node).containsExactly("lb1", "lb2", "x");
         assertThat(ImportSource.of(List.of("a/keepalived.conf", "b/etc/keepalived/keepalived.conf"))).extracting(ImportSource::node).containsExactly("a", "b");
         assertThatThrownBy(() -> ImportSource.of(List.of("a", "a"))).hasMessageContaining("NODE=FILE");
+    }
+
+    @Test
+    void interfacesOfAddressesAndRoutesAreTracked() throws IOException {
+        var spec = spec("interface a;virtual_ipaddress { 10.1.0.1 dev b;10.2.0.1 dev c no_track };virtual_routes { default dev d }");
+        assertThat(spec.getPlacement().getRequiresList()).allMatch(Requirement::getStrict).extracting(Requirement::getLink).containsExactly("a", "b", "d");
+    }
+
+    @Test
+    void theFirstOfTwoProcessesIsTracked() throws IOException {
+        assertThat(spec("track_process { p } };vrrp_track_process p {;process a.b;process c").getPlacement().getRequires(0).getExec().getCommandList())
+                .containsExactly("/usr/bin/pgrep", "-x", "a\\.b");
     }
 
     private GroupSpec spec(String settings) throws IOException {
