@@ -14,6 +14,7 @@ final class Bench {
                 case "api" -> new ApiBench(options);
                 case "channels" -> new ChannelsBench(options);
                 case "http" -> new HttpBench(options);
+                case "keepalived" -> new KeepalivedBench(options);
                 case "peers" -> new PeersBench(options);
                 case "scale" -> new ScaleBench(options);
                 default -> throw new IllegalArgumentException("no benchmark '" + arguments[0] + "'");

@@ -1,5 +1,7 @@
 package io.fci.acceptance.bench;
 
+import static io.fci.acceptance.Eventually.eventually;
+
 import com.google.gson.JsonParser;
 import io.fci.acceptance.Tool;
 import java.nio.file.Path;
@@ -30,6 +32,13 @@ final class Probe implements AutoCloseable {
         var answers = answers();
         return IntStream.range(1, answers.size()).filter(i -> !answers.get(i).server.equals(answers.get(i - 1).server))
                 .mapToLong(i -> answers.get(i).nanos - answers.get(i - 1).nanos).max().orElseThrow() / 1e6;
+    }
+
+    /// Waits for a new answer, and returns the longest time without one, whether the server has changed or not.
+    double longestGapMillis() {
+        int known = answers().size();
+        var answers = eventually("the service answers again", FciCluster.PATIENCE, Probe::answers, all -> all.size() > known);
+        return IntStream.range(1, answers.size()).mapToLong(i -> answers.get(i).nanos - answers.get(i - 1).nanos).max().orElseThrow() / 1e6;
     }
 
     /// Ends it, and returns the longest time in milliseconds for which it did not get to ask.

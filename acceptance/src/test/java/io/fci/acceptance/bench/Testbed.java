@@ -64,6 +64,15 @@ record Testbed(Plan plan, Duration startup) {
         Machine.run(THREE_NODES, "kill", node);
     }
 
+    void partition(String node, boolean partitioned) {
+        Machine.run(THREE_NODES, partitioned ? "partition" : "heal", node);
+    }
+
+    /// Changes the switch port, so the node sees only its carrier change.
+    void link(String node, boolean up) {
+        Machine.run("ip", "-n", "fci-sw", "link", "set", "p" + (nodes().indexOf(node) + 1), up ? "up" : "down");
+    }
+
     void boot(String node) {
         Machine.run(SCRIPT, "boot", node);
     }
