@@ -11,7 +11,8 @@ final class AddressOverlap implements AutoCloseable {
     private final Tool sampler;
 
     AddressOverlap(List<String> nodes) {
-        sampler = Tool.start(Stream.concat(Stream.of("chrt", "--fifo", "90", Tool.python(), Service.PROGRAMS + "sampler.py", Service.ADDRESS),
+        sampler = Tool.start(Stream.concat(
+                Stream.of("chrt", "--fifo", "90", Tool.python(), Service.PROGRAMS + "sampler.py", Service.ADDRESS),
                 nodes.stream().map(node -> node + "=/run/netns/fci-" + node)).toList());
         sampler.line();
     }
@@ -21,7 +22,8 @@ final class AddressOverlap implements AutoCloseable {
         var holders = new HashSet<String>();
         long total = 0;
         long last = 0;
-        for (var element : JsonParser.parseString(sampler.end().getLast()).getAsJsonObject().getAsJsonArray("changes")) {
+        for (var element : JsonParser.parseString(sampler.end().getLast()).getAsJsonObject()
+                .getAsJsonArray("changes")) {
             var change = element.getAsJsonObject();
             long nanos = change.get("ns").getAsLong();
             total += holders.size() > 1 ? nanos - last : 0;

@@ -42,14 +42,17 @@ final class KeepalivedBench implements Runnable {
             });
         }
         System.out.println(results.table(List.of(new Results.Ratio(FCI, KEEPALIVED))));
-        System.out.printf("""
-                Outage: the longest time without an answer through HAProxy, for a client that connects every 4 ms.
-                With HAProxy killed on both nodes, it counts from the restart on the standby.
-                Overlap: how long both nodes had the address configured, reachable or not. Network faults last at least %d s.
-                Both systems run the same script every %d s, with fall and rise %d. HAProxy is killed at the same offset from a check;
-                the runs spread that offset evenly over the interval.
-                %s: %s. FCI: the imported group, lease profile %s.
-                """, NETWORK_FAULT.toSeconds(), ProxyPair.INTERVAL.toSeconds(), ProxyPair.THRESHOLD, Machine.version(KEEPALIVED),
+        System.out.printf(
+                """
+                        Outage: the longest time without an answer through HAProxy, for a client that connects every 4 ms.
+                        With HAProxy killed on both nodes, it counts from the restart on the standby.
+                        Overlap: how long both nodes had the address configured, reachable or not. Network faults last at least %d s.
+                        Both systems run the same script every %d s, with fall and rise %d. HAProxy is killed at the same offset from a check;
+                        the runs spread that offset evenly over the interval.
+                        %s: %s. FCI: the imported group, lease profile %s.
+                        """,
+                NETWORK_FAULT.toSeconds(), ProxyPair.INTERVAL.toSeconds(), ProxyPair.THRESHOLD,
+                Machine.version(KEEPALIVED),
                 tuned ? "advert_int 0.1, no weight, nopreempt" : "advert_int 1, weight 2, preemption", profile);
     }
 
@@ -84,10 +87,13 @@ final class KeepalivedBench implements Runnable {
 
         private void cutOver() {
             var file = Testbed.DIRECTORY.resolve("groups.yaml");
-            Machine.write(file, Machine.run(CLI, "import", KEEPALIVED, "--strict", "--offline", "n1=" + ProxyPair.config("n1"), "n2=" + ProxyPair.config("n2")).out());
+            Machine.write(file, Machine.run(CLI, "import", KEEPALIVED, "--strict", "--offline",
+                    "n1=" + ProxyPair.config("n1"), "n2=" + ProxyPair.config("n2")).out());
             Machine.run(CLI, "apply", "-f", file.toString());
-            eventually("both nodes meet the requirements", FciCluster.PATIENCE, () -> cluster.client.groups().get(ProxyPair.GROUP).getStatus().getRequirementsList(),
-                    all -> all.stream().flatMap(each -> each.getResultsList().stream()).allMatch(each -> each.getState() == RequirementStatus.State.STATE_PASSING));
+            eventually("both nodes meet the requirements", FciCluster.PATIENCE,
+                    () -> cluster.client.groups().get(ProxyPair.GROUP).getStatus().getRequirementsList(),
+                    all -> all.stream().flatMap(each -> each.getResultsList().stream())
+                            .allMatch(each -> each.getState() == RequirementStatus.State.STATE_PASSING));
             system = FCI;
             measure("cut-over to this system", probe -> {
                 pair.stopKeepalived(ProxyPair.other(owner));
@@ -165,11 +171,14 @@ final class KeepalivedBench implements Runnable {
             cluster.awaitNodes();
             testbed.nodes().forEach(cluster::awaitCaughtUp);
             if (system.equals(FCI)) {
-                eventually("the group has a standby", FciCluster.PATIENCE, () -> cluster.awaitOnline(ProxyPair.GROUP), status -> status.getStandbyNodesCount() > 0);
+                eventually("the group has a standby", FciCluster.PATIENCE, () -> cluster.awaitOnline(ProxyPair.GROUP),
+                        status -> status.getStandbyNodesCount() > 0);
                 // FCI delays the failback to a node that has failed repeatedly.
                 if (!tuned) {
-                    eventually("the group is back", FciCluster.PATIENCE, () -> cluster.owner(ProxyPair.GROUP).equals(preferred)
-                            || Machine.attempt(List.of(CLI, "move", ProxyPair.GROUP, preferred)).code() == 0, back -> back);
+                    eventually("the group is back", FciCluster.PATIENCE,
+                            () -> cluster.owner(ProxyPair.GROUP).equals(preferred)
+                                    || Machine.attempt(List.of(CLI, "move", ProxyPair.GROUP, preferred)).code() == 0,
+                            back -> back);
                 }
             }
             owner = eventually("one node has the address", FciCluster.PATIENCE, pair::holders,

@@ -37,8 +37,10 @@ final class Probe implements AutoCloseable {
     /// Waits for a new answer, and returns the longest time without one, whether the server has changed or not.
     double longestGapMillis() {
         int known = answers().size();
-        var answers = eventually("the service answers again", FciCluster.PATIENCE, Probe::answers, all -> all.size() > known);
-        return IntStream.range(1, answers.size()).mapToLong(i -> answers.get(i).nanos - answers.get(i - 1).nanos).max().orElseThrow() / 1e6;
+        var answers = eventually("the service answers again", FciCluster.PATIENCE, Probe::answers,
+                all -> all.size() > known);
+        return IntStream.range(1, answers.size()).mapToLong(i -> answers.get(i).nanos - answers.get(i - 1).nanos).max()
+                .orElseThrow() / 1e6;
     }
 
     /// Ends it, and returns the longest time in milliseconds for which it did not get to ask.

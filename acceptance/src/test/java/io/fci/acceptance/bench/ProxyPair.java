@@ -92,28 +92,36 @@ final class ProxyPair {
 
     /// A handle lets the caller kill it at an exact moment.
     ProcessHandle proxy(String node) {
-        return Machine.run("ip", "netns", "pids", "fci-" + node).out().lines().flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+        return Machine.run("ip", "netns", "pids", "fci-" + node).out().lines()
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
                 .filter(process -> process.info().command().orElse("").endsWith("/haproxy")).findFirst().orElseThrow();
     }
 
     /// Each node has its own /tmp.
     void startKeepalived(String node) {
-        spawn(node, "keepalived --dont-fork --vrrp --log-console --no-syslog --pid /tmp/keepalived.pid --vrrp_pid /tmp/vrrp.pid --use-file " + config(node));
+        spawn(node,
+                "keepalived --dont-fork --vrrp --log-console --no-syslog --pid /tmp/keepalived.pid --vrrp_pid /tmp/vrrp.pid --use-file "
+                        + config(node));
     }
 
     /// Waits for the exit, as `systemctl stop` does.
     void stopKeepalived(String node) {
-        testbed.on(node, "sh", "-ec", "pid=$(cat /tmp/keepalived.pid); kill $pid; tail --pid=$pid -s 0.01 -f /dev/null").orFail();
+        testbed.on(node, "sh", "-ec", "pid=$(cat /tmp/keepalived.pid); kill $pid; tail --pid=$pid -s 0.01 -f /dev/null")
+                .orFail();
     }
 
     List<String> holders() {
-        return NODES.stream().filter(node -> !Machine.run("ip", "-n", "fci-" + node, "address", "show", "to", Service.ADDRESS).out().isBlank()).toList();
+        return NODES
+                .stream().filter(node -> !Machine
+                        .run("ip", "-n", "fci-" + node, "address", "show", "to", Service.ADDRESS).out().isBlank())
+                .toList();
     }
 
     /// Waits until both nodes have run the check often enough to have acted on its present result.
     void awaitChecks() {
         var before = NODES.stream().collect(Collectors.toMap(node -> node, ProxyPair::checks));
-        NODES.forEach(node -> eventually(node + " runs its check", FciCluster.PATIENCE, () -> checks(node), count -> count > before.get(node) + THRESHOLD));
+        NODES.forEach(node -> eventually(node + " runs its check", FciCluster.PATIENCE, () -> checks(node),
+                count -> count > before.get(node) + THRESHOLD));
     }
 
     /// Returns this share of the interval after one of the node's checks.
@@ -131,6 +139,7 @@ final class ProxyPair {
     }
 
     private void spawn(String node, String command) {
-        testbed.on(node, "sh", "-c", "setsid -f " + command + " < /dev/null >> " + Testbed.home(node) + "/log 2>&1").orFail();
+        testbed.on(node, "sh", "-c", "setsid -f " + command + " < /dev/null >> " + Testbed.home(node) + "/log 2>&1")
+                .orFail();
     }
 }

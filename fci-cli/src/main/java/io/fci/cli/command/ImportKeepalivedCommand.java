@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci import keepalived`.
-@Command(name = "keepalived", mixinStandardHelpOptions = true, description = {"Convert keepalived configurations to group files.",
+@Command(name = "keepalived", mixinStandardHelpOptions = true, description = {
+        "Convert keepalived configurations to group files.",
         "Prints YAML for 'fci apply', and reports on standard error what is changed or lost. Needs no cluster and changes nothing."}, footer = "  fci import keepalived n1=n1.conf n2=n2.conf > groups.yaml")
 public final class ImportKeepalivedCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -53,7 +54,8 @@ public final class ImportKeepalivedCommand implements Callable<Integer> {
         switch (output.format()) {
             case JSON -> terminal.line(json(imported));
             case NAME -> imported.groups().forEach(group -> terminal.line(group.getName()));
-            case TABLE -> terminal.out().print(imported.groups().stream().map(GroupYaml::write).collect(Collectors.joining("---\n")));
+            case TABLE -> terminal.out()
+                    .print(imported.groups().stream().map(GroupYaml::write).collect(Collectors.joining("---\n")));
         }
         if (terminal.broken()) {
             terminal.error("cannot write to standard output");
@@ -70,7 +72,8 @@ public final class ImportKeepalivedCommand implements Callable<Integer> {
     }
 
     private void report(KeepalivedImport imported) {
-        imported.notes().stream().filter(note -> verbose || note.result() != MAPPED).forEach(note -> terminal.note(note.toString()));
+        imported.notes().stream().filter(note -> verbose || note.result() != MAPPED)
+                .forEach(note -> terminal.note(note.toString()));
         int groups = imported.groups().size();
         terminal.note(groups + (groups == 1 ? " group: " : " groups: ") + Stream.of(ImportNote.Result.values())
                 .map(result -> imported.count(result) + " " + result.word()).collect(Collectors.joining(", ")) + ".");

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /// An address with a prefix length, which defaults to that of a single host.
 record AddressPrefix(String literal, InetAddress ip, int length) {
     /// Stricter than the JDK, which also takes "10.1" and leading zeros.
-    private static final Pattern FORM = Pattern.compile("((?:(?:0|[1-9]\\d*)\\.){3}(?:0|[1-9]\\d*)|\\p{XDigit}*:[\\p{XDigit}:.]+)(?:/(\\d{1,3}))?");
+    private static final Pattern FORM = Pattern
+            .compile("((?:(?:0|[1-9]\\d*)\\.){3}(?:0|[1-9]\\d*)|\\p{XDigit}*:[\\p{XDigit}:.]+)(?:/(\\d{1,3}))?");
 
     static AddressPrefix of(ConfigDirective entry, int index) {
         var form = FORM.matcher(entry.word(index));
@@ -47,7 +48,9 @@ record AddressPrefix(String literal, InetAddress ip, int length) {
         var value = new BigInteger(1, bytes);
         int ones = value.mod(BigInteger.ONE.shiftLeft(hostBits)).bitCount();
         boolean edge = hostBits > 1 && (ones == 0 || v4() && ones == hostBits);
-        boolean reserved = v4() ? bytes[0] == 0 || (bytes[0] & 0xff) >= 240 : ip.isLinkLocalAddress() || value.bitLength() <= 32;
+        boolean reserved = v4()
+                ? bytes[0] == 0 || (bytes[0] & 0xff) >= 240
+                : ip.isLinkLocalAddress() || value.bitLength() <= 32;
         return length > 0 && !edge && !reserved && !ip.isLoopbackAddress() && !ip.isMulticastAddress();
     }
 

@@ -79,8 +79,11 @@ final class ConfigDirective {
 
     /// The occurrence of a setting that keepalived uses, mostly the last. It is reported as mapped to `target`.
     Optional<ConfigDirective> setting(String keyword, String target) {
-        var found = keyword().equals("vrrp_track_process") && keyword.matches("process|weight") ? all(keyword) : all(keyword).reversed();
-        found.stream().skip(1).forEach(each -> each.report(IGNORED, "keepalived uses the one in line " + found.getFirst().line.number()));
+        var found = keyword().equals("vrrp_track_process") && keyword.matches("process|weight")
+                ? all(keyword)
+                : all(keyword).reversed();
+        found.stream().skip(1).forEach(
+                each -> each.report(IGNORED, "keepalived uses the one in line " + found.getFirst().line.number()));
         return found.stream().findFirst().map(each -> each.report(MAPPED, target));
     }
 

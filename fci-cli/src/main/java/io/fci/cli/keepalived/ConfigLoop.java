@@ -14,7 +14,9 @@ final class ConfigLoop {
 
     /// Lazy, because a sequence may be longer than the expansion budget allows.
     static Stream<Map<String, String>> rounds(ConfigLine line, String kind, String arguments) {
-        return kind.equals("LST") ? list(line, arguments) : sequence(line, items(arguments), kind.equals("SEQx") ? 16 : 10);
+        return kind.equals("LST")
+                ? list(line, arguments)
+                : sequence(line, items(arguments), kind.equals("SEQx") ? 16 : 10);
     }
 
     private static Stream<Map<String, String>> sequence(ConfigLine line, List<String> items, int radix) {

@@ -25,11 +25,13 @@ final class ConfigPreprocessor {
     private static final String HOME = "/etc/keepalived/";
     private static final Pattern CONDITION = Pattern.compile("@(\\^?)(\\S*)\\s*(.*)", Pattern.DOTALL);
     private static final Pattern DEFINITION = Pattern.compile("\\$([A-Za-z_]\\w*)=(.*)", Pattern.DOTALL);
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(\\w+)(?:[ \\t]+(\\w+)(?:[ \\t]+\\w+)?)?}|\\$(\\w+)(?=[\\s,)]|$)");
+    private static final Pattern REFERENCE = Pattern
+            .compile("\\$\\{(\\w+)(?:[ \\t]+(\\w+)(?:[ \\t]+\\w+)?)?}|\\$(\\w+)(?=[\\s,)]|$)");
     private static final Pattern LOOP = Pattern.compile("~(SEQx?|LST)\\s*\\(([^)]*)\\)(.*)");
     private static final Pattern INCLUDE = Pattern.compile("include([rmwba]?)\\s+\"?(.*?)\"?");
     /// A password may contain quotes and braces, which would turn parts of it into directives of the report.
-    private static final Pattern PASSWORD = Pattern.compile("((?:^|[{\\s])auth_pass)\\s+(?:\"[^\"]*\"|\\$\\{[^}]*}|\\S*[^\\s}])");
+    private static final Pattern PASSWORD = Pattern
+            .compile("((?:^|[{\\s])auth_pass)\\s+(?:\"[^\"]*\"|\\$\\{[^}]*}|\\S*[^\\s}])");
 
     private final Path main;
     private final String id;
@@ -160,7 +162,8 @@ final class ConfigPreprocessor {
         return REFERENCE.matcher(line.text()).replaceAll(reference -> {
             var name = reference.group(reference.group(1) == null ? 3 : 1);
             var value = Optional.ofNullable(parameters.get(name))
-                    .or(() -> predefined(line, name, Optional.ofNullable(reference.group(2)))).orElse(reference.group());
+                    .or(() -> predefined(line, name, Optional.ofNullable(reference.group(2))))
+                    .orElse(reference.group());
             budget.spend(line, value.length());
             return Matcher.quoteReplacement(value);
         });
@@ -179,7 +182,8 @@ final class ConfigPreprocessor {
             case "_PWD" -> {
                 var directory = line.file().toAbsolutePath().normalize().getParent();
                 var onNode = directory.startsWith(home().toAbsolutePath().normalize())
-                        ? Path.of(HOME).resolve(home().toAbsolutePath().normalize().relativize(directory)) : directory;
+                        ? Path.of(HOME).resolve(home().toAbsolutePath().normalize().relativize(directory))
+                        : directory;
                 notes.add(line.note(name, CHANGED, "assumed to be " + onNode + " on the nodes"));
                 yield onNode.toString();
             }
@@ -207,13 +211,16 @@ final class ConfigPreprocessor {
         var glob = pattern.startsWith(HOME)
                 ? new IncludeGlob(line, home(), pattern.substring(HOME.length()), budget)
                 : new IncludeGlob(line, line.file().resolveSibling(""), pattern, budget);
-        boolean mustMatch = variant.equals("a") || variant.equals("w") || variant.equals("m") && !IncludeGlob.hasWildcard(pattern);
+        boolean mustMatch = variant.equals("a") || variant.equals("w")
+                || variant.equals("m") && !IncludeGlob.hasWildcard(pattern);
         if (mustMatch && glob.files().isEmpty()) {
             throw line.malformed("include" + variant + " matches no file");
         }
         notes.add(glob.incomplete()
-                ? line.note("include" + variant, LOST, "not found on this machine; copy the included files too, or remove the line")
-                : line.note("include" + variant, glob.files().isEmpty() ? CHANGED : MAPPED, "matching files on this machine: " + glob.files().size()));
+                ? line.note("include" + variant, LOST,
+                        "not found on this machine; copy the included files too, or remove the line")
+                : line.note("include" + variant, glob.files().isEmpty() ? CHANGED : MAPPED,
+                        "matching files on this machine: " + glob.files().size()));
         for (var file : glob.files()) {
             try {
                 read(file, depth + 1);

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /// keepalived's comments, quotes and escapes.
 final class ConfigWords {
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{1,2})|([0-7]{1,3})|c(.)|(.))", Pattern.DOTALL);
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{1,2})|([0-7]{1,3})|c(.)|(.))",
+            Pattern.DOTALL);
 
     private ConfigWords() {}
 

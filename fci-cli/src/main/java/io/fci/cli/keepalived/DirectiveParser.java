@@ -15,7 +15,8 @@ final class DirectiveParser {
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^\\s]]");
     private static final Set<String> SECTIONS = Set.of("global_defs", "vrrp_instance", "vrrp_sync_group");
     private static final Set<String> BLOCKS = Set.of("global_defs", "vrrp_instance", "vrrp_sync_group", "vrrp_script",
-            "virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "track_script", "track_interface", "track_process", "track_file");
+            "virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "track_script", "track_interface",
+            "track_process", "track_file");
 
     private final ArrayDeque<ConfigDirective> open = new ArrayDeque<>();
     private Optional<ConfigDirective> previous = Optional.empty();
@@ -28,7 +29,8 @@ final class DirectiveParser {
         for (var line : lines) {
             var invisible = INVISIBLE.matcher(line.text());
             if (invisible.find()) {
-                throw line.malformed("the line has the invisible character U+%04X; retype it".formatted(invisible.group().codePointAt(0)));
+                throw line.malformed("the line has the invisible character U+%04X; retype it"
+                        .formatted(invisible.group().codePointAt(0)));
             }
             TOKEN.matcher(line.text()).results().map(token -> line.with(token.group()))
                     .filter(token -> !token.text().isEmpty()).forEach(parser::accept);
@@ -42,7 +44,8 @@ final class DirectiveParser {
 
     private void accept(ConfigLine token) {
         if (token.text().equals("{")) {
-            open.push(previous.orElseThrow(() -> token.malformed("'{' follows no keyword; if this is a template, render it first")));
+            open.push(previous.orElseThrow(
+                    () -> token.malformed("'{' follows no keyword; if this is a template, render it first")));
             previous = Optional.empty();
             if (open.size() > ExpansionBudget.MAX_DEPTH) {
                 throw token.malformed("blocks are nested too deeply");
@@ -88,6 +91,7 @@ final class DirectiveParser {
     }
 
     private IllegalArgumentException unclosed(String where) {
-        return open.getFirst().line().malformed("the block of " + open.getFirst().label() + " is not closed with '}'" + where);
+        return open.getFirst().line()
+                .malformed("the block of " + open.getFirst().label() + " is not closed with '}'" + where);
     }
 }

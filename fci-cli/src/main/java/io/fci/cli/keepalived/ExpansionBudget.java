@@ -12,7 +12,8 @@ final class ExpansionBudget {
     void spend(ConfigLine line, int size) {
         bytes += size;
         if (++steps > MAX_STEPS || bytes > MAX_BYTES) {
-            throw line.malformed("the configuration expands to more than " + MAX_STEPS + " items or " + (MAX_BYTES >> 20) + " MiB");
+            throw line.malformed(
+                    "the configuration expands to more than " + MAX_STEPS + " items or " + (MAX_BYTES >> 20) + " MiB");
         }
     }
 }

@@ -21,11 +21,15 @@ record ImportSource(String id, Path file, boolean guessed) {
         var given = arguments.stream().map(ImportSource::parse).toList();
         var sources = given.size() == 1 ? given.getFirst().byConditions() : named(given, ImportSource::stem);
         if (given.size() > 1 && !distinct(sources)) {
-            sources = named(given, file -> Optional.ofNullable(Path.of(file.toAbsolutePath().normalize().resolveSibling("").toString()
-                    .replaceFirst("(/etc)?/keepalived$", "")).getFileName()).map(Path::toString).orElse(""));
+            sources = named(
+                    given, file -> Optional
+                            .ofNullable(Path.of(file.toAbsolutePath().normalize().resolveSibling("").toString()
+                                    .replaceFirst("(/etc)?/keepalived$", "")).getFileName())
+                            .map(Path::toString).orElse(""));
         }
         if (sources.size() > 1 && !distinct(sources) || sources.size() > MAX_NODES) {
-            throw new IllegalArgumentException("give each file as NODE=FILE, with a different name for each of at most " + MAX_NODES + " nodes");
+            throw new IllegalArgumentException(
+                    "give each file as NODE=FILE, with a different name for each of at most " + MAX_NODES + " nodes");
         }
         return sources;
     }
@@ -36,7 +40,9 @@ record ImportSource(String id, Path file, boolean guessed) {
 
     private static ImportSource parse(String argument) {
         var named = NAMED.matcher(argument);
-        return named.matches() ? new ImportSource(named.group(1), Path.of(named.group(2)), false) : new ImportSource("", Path.of(argument), true);
+        return named.matches()
+                ? new ImportSource(named.group(1), Path.of(named.group(2)), false)
+                : new ImportSource("", Path.of(argument), true);
     }
 
     /// One file with conditions describes several nodes. A pipe cannot be read again for each of them.
@@ -46,14 +52,17 @@ record ImportSource(String id, Path file, boolean guessed) {
     }
 
     private static String stem(Path file) {
-        return String.valueOf(file.getFileName()).replaceAll("[-_.]?keepalived|\\.conf\\b", "").replaceFirst("^[-_.]+", "").replaceFirst("\\..*", "");
+        return String.valueOf(file.getFileName()).replaceAll("[-_.]?keepalived|\\.conf\\b", "")
+                .replaceFirst("^[-_.]+", "").replaceFirst("\\..*", "");
     }
 
     private static List<ImportSource> named(List<ImportSource> sources, Function<Path, String> naming) {
-        return sources.stream().map(each -> each.guessed ? new ImportSource(naming.apply(each.file), each.file, true) : each).toList();
+        return sources.stream()
+                .map(each -> each.guessed ? new ImportSource(naming.apply(each.file), each.file, true) : each).toList();
     }
 
     private static boolean distinct(List<ImportSource> sources) {
-        return sources.stream().filter(each -> !each.id.isEmpty()).map(ImportSource::node).distinct().count() == sources.size();
+        return sources.stream().filter(each -> !each.id.isEmpty()).map(ImportSource::node).distinct().count() == sources
+                .size();
     }
 }

@@ -25,13 +25,15 @@ public record KeepalivedImport(List<Group> groups, List<ImportNote> notes) {
         var groups = new ArrayList<Group>();
         matched(nodes).forEach(units -> mapper.map(units).ifPresent(groups::add));
         nodes.forEach(node -> UnmappedKeywords.complete(node.root()).forEach(notes::add));
-        return new KeepalivedImport(groups, notes.stream().sorted(Comparator.comparing(ImportNote::file).thenComparingInt(ImportNote::line)).toList());
+        return new KeepalivedImport(groups, notes.stream()
+                .sorted(Comparator.comparing(ImportNote::file).thenComparingInt(ImportNote::line)).toList());
     }
 
     /// The same with groups that are created without being started.
     public KeepalivedImport offline() {
         return new KeepalivedImport(groups.stream().map(group -> group.toBuilder()
-                .setSpec(group.getSpec().toBuilder().setDesiredState(GroupSpec.DesiredState.DESIRED_STATE_OFFLINE)).build()).toList(), notes);
+                .setSpec(group.getSpec().toBuilder().setDesiredState(GroupSpec.DesiredState.DESIRED_STATE_OFFLINE))
+                .build()).toList(), notes);
     }
 
     public long count(ImportNote.Result result) {
@@ -57,17 +59,21 @@ public record KeepalivedImport(List<Group> groups, List<ImportNote> notes) {
             var root = DirectiveParser.parse(source.file(), text.lines());
             if (root.all("vrrp_instance").isEmpty()) {
                 if (text.notes().isEmpty() && root.children().stream().allMatch(each -> each.children().isEmpty())) {
-                    throw root.line().malformed("this is not a keepalived configuration: it has no block with settings");
+                    throw root.line()
+                            .malformed("this is not a keepalived configuration: it has no block with settings");
                 }
                 notes.add(root.line().note("vrrp_instance", LOST, "the file has none, so nothing is imported from it"));
             }
             if (sources.size() > 1 && (source.guessed() || !source.id().equals(source.node()))) {
-                notes.add(root.line().note("node", CHANGED, "assumed to be FCI's node " + source.node() + "; give the file as NODE=FILE to name it"));
+                notes.add(root.line().note("node", CHANGED,
+                        "assumed to be FCI's node " + source.node() + "; give the file as NODE=FILE to name it"));
             }
             nodes.add(new KeepalivedNode(source.node(), root));
         }
-        skipped.forEach(line -> notes.add(applied.contains(line.text()) ? line.note("@", MAPPED, "evaluated for each node")
-                : line.note("@", LOST, "applies to none of the imported nodes; give the file as NODE=FILE for each node")));
+        skipped.forEach(line -> notes.add(applied.contains(line.text())
+                ? line.note("@", MAPPED, "evaluated for each node")
+                : line.note("@", LOST,
+                        "applies to none of the imported nodes; give the file as NODE=FILE for each node")));
         return nodes;
     }
 

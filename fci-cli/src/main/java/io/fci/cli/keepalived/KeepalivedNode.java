@@ -27,8 +27,10 @@ final class KeepalivedNode {
         globals = new ConfigDirective(root.line());
         globals.children().addAll(root.entries("defaults", "global_defs"));
         scriptUser = globals.setting("script_user", "user of scripts").map(ScriptCall::user).orElse("");
-        defaultInterface = globals.setting("default_interface", "ip_address.interface").map(each -> each.interfaceName(1)).orElse("");
-        for (var block : root.all("vrrp_instance", "vrrp_sync_group", "vrrp_script", "vrrp_track_process", "vrrp_track_file", "track_file")) {
+        defaultInterface = globals.setting("default_interface", "ip_address.interface")
+                .map(each -> each.interfaceName(1)).orElse("");
+        for (var block : root.all("vrrp_instance", "vrrp_sync_group", "vrrp_script", "vrrp_track_process",
+                "vrrp_track_file", "track_file")) {
             positions.put(block, positions.size());
             if (definitions.putIfAbsent(key(block.keyword(), block.word(1)), block) != null) {
                 block.reportBlock(IGNORED, "the name is already defined, and keepalived uses the first definition");
@@ -54,7 +56,8 @@ final class KeepalivedNode {
 
     /// Empty if the instance names none, as is possible with unicast.
     String interfaceOf(ConfigDirective instance) {
-        return instance.setting("interface", "ip_address.interface and a link requirement").map(each -> each.interfaceName(1)).orElse(defaultInterface);
+        return instance.setting("interface", "ip_address.interface and a link requirement")
+                .map(each -> each.interfaceName(1)).orElse(defaultInterface);
     }
 
     Optional<ConfigDirective> definition(String kind, String id) {
@@ -74,7 +77,8 @@ final class KeepalivedNode {
                 entry.report(MAPPED, "member of the group");
                 for (var id : entry.words()) {
                     definition("vrrp_instance", id).filter(free::remove).ifPresentOrElse(members::add,
-                            () -> entry.report(IGNORED, "names an instance that is undefined or already in a sync group"));
+                            () -> entry.report(IGNORED,
+                                    "names an instance that is undefined or already in a sync group"));
                 }
             }
             if (members.isEmpty()) {

@@ -33,8 +33,9 @@ final class NodeRanking {
         var names = units.stream().map(unit -> unit.node().name()).toList();
         boolean ranked = !priorities.getFirst().equals(priorities.getLast());
         if (nodes == 1) {
-            head.report(CHANGED, "one file does not rank the nodes, so the group may run on any node and does not fail back;"
-                    + " import every node's file, or set preferred_nodes");
+            head.report(CHANGED,
+                    "one file does not rank the nodes, so the group may run on any node and does not fail back;"
+                            + " import every node's file, or set preferred_nodes");
         } else {
             spec.getPlacementBuilder().addAllPossibleNodes(names).addAllPreferredNodes(ranked ? names : List.of());
             if (units.size() == 1) {
@@ -44,16 +45,19 @@ final class NodeRanking {
             }
         }
         if (ranked || nodes == 1) {
-            preemptions.getFirst().ifPresent(delay -> spec.getFailbackBuilder().setMode(FailbackPolicy.Mode.MODE_IMMEDIATE)
-                    .setStableFor(Durations.fromMillis(Math.round(delay * 1000))));
+            preemptions.getFirst()
+                    .ifPresent(delay -> spec.getFailbackBuilder().setMode(FailbackPolicy.Mode.MODE_IMMEDIATE)
+                            .setStableFor(Durations.fromMillis(Math.round(delay * 1000))));
         }
         for (int i = 0; i < units.size(); i++) {
             var unit = units.get(i);
             if (priorities.get(i) > priorities.getLast() && !preemptions.get(i).equals(preemptions.getFirst())) {
-                unit.head().report(LOST, "preemption differs from node " + names.getFirst() + ", whose setting applies to the whole group");
+                unit.head().report(LOST, "preemption differs from node " + names.getFirst()
+                        + ", whose setting applies to the whole group");
             }
             if (unit.instances().stream().map(VrrpUnit::priorityOf).distinct().count() > 1) {
-                unit.head().report(CHANGED, "the instances have different priorities; that of the first ranks the node");
+                unit.head().report(CHANGED,
+                        "the instances have different priorities; that of the first ranks the node");
             }
         }
     }
@@ -70,9 +74,15 @@ final class NodeRanking {
             return Optional.of("a node with nopreempt never takes over because of a weight" + moves);
         }
         if (units.size() == 1) {
-            return Optional.of("whether weight " + weight + " changes the master depends on the other nodes' priorities" + moves);
+            return Optional.of(
+                    "whether weight " + weight + " changes the master depends on the other nodes' priorities" + moves);
         }
-        boolean decisive = weight > 0 ? Math.min(lowest + weight, VrrpUnit.ADDRESS_OWNER - 1) > highest : Math.max(highest + weight, 1) < lowest;
-        return decisive ? Optional.empty() : Optional.of("weight " + weight + " alone does not let priority " + lowest + " beat " + highest + moves);
+        boolean decisive = weight > 0
+                ? Math.min(lowest + weight, VrrpUnit.ADDRESS_OWNER - 1) > highest
+                : Math.max(highest + weight, 1) < lowest;
+        return decisive
+                ? Optional.empty()
+                : Optional
+                        .of("weight " + weight + " alone does not let priority " + lowest + " beat " + highest + moves);
     }
 }

@@ -15,7 +15,8 @@ record ScriptCall(List<String> command, String user) {
     static final Pattern USER = Pattern.compile("\\w[\\w.-]{0,31}");
     private static final String QUOTES = "\"'";
     private static final Pattern QUOTED = Pattern.compile("\\\\.|'[^']*'|\"[^\"]*\"");
-    private static final Pattern SHELL_SYNTAX = Pattern.compile("^(\\[\\[|exit|if)\\s|(^|\\s)(\\d?[<>]|[|&])|;(\\s|$)|`|\\$\\(");
+    private static final Pattern SHELL_SYNTAX = Pattern
+            .compile("^(\\[\\[|exit|if)\\s|(^|\\s)(\\d?[<>]|[|&])|;(\\s|$)|`|\\$\\(");
 
     ScriptCall {
         user = user.equals("root") ? "" : user;
@@ -43,7 +44,9 @@ record ScriptCall(List<String> command, String user) {
             directive.report(CHANGED, "has shell syntax, so it runs in bash; keepalived 2 uses no shell");
             return new ScriptCall(List.of("/bin/bash", "-c", line.text()), user);
         }
-        return new ScriptCall(words.getFirst().startsWith("/") ? words : Stream.concat(Stream.of("/usr/bin/env"), words.stream()).toList(), user);
+        return new ScriptCall(words.getFirst().startsWith("/")
+                ? words
+                : Stream.concat(Stream.of("/usr/bin/env"), words.stream()).toList(), user);
     }
 
     /// Reads `user NAME [GROUP]`.
@@ -64,7 +67,8 @@ record ScriptCall(List<String> command, String user) {
     /// A command that succeeds when the program or link requirement passes.
     static ScriptCall testing(Requirement requirement) {
         return requirement.hasLink()
-                ? new ScriptCall(List.of("grep", "-qsx", "1", "/sys/class/net/" + requirement.getLink() + "/carrier"), "")
+                ? new ScriptCall(List.of("grep", "-qsx", "1", "/sys/class/net/" + requirement.getLink() + "/carrier"),
+                        "")
                 : new ScriptCall(requirement.getExec().getCommandList(), requirement.getExec().getUser());
     }
 
@@ -87,6 +91,8 @@ record ScriptCall(List<String> command, String user) {
 
     /// Quoted for a shell.
     String text() {
-        return command.stream().map(word -> word.matches("[\\w./:,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'").collect(Collectors.joining(" "));
+        return command.stream()
+                .map(word -> word.matches("[\\w./:,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 }

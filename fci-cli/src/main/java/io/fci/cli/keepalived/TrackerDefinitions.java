@@ -18,7 +18,8 @@ final class TrackerDefinitions {
     private static final long POLL_MILLIS = 1000;
     private static final int MAX_THRESHOLD = 1000;
     private static final int PROCESS_NAME_LENGTH = 15;
-    private static final Pattern READ_ONLY = Pattern.compile("(/usr/bin/env |\\S*/)((killall|pkill) -0|pidof|pgrep|curl|wget|nc|ping|dig|test|systemctl( -\\S+)* is-active) ");
+    private static final Pattern READ_ONLY = Pattern.compile(
+            "(/usr/bin/env |\\S*/)((killall|pkill) -0|pidof|pgrep|curl|wget|nc|ping|dig|test|systemctl( -\\S+)* is-active) ");
 
     private TrackerDefinitions() {}
 
@@ -30,8 +31,10 @@ final class TrackerDefinitions {
     static Optional<Requirement.Builder> of(ConfigDirective definition, String defaultUser) {
         definition.report(MAPPED, "placement.requires");
         return switch (definition.keyword()) {
-            case "vrrp_script" -> definition.setting("script", "exec.command").map(script -> script(definition, script, defaultUser));
-            case "vrrp_track_process" -> definition.setting("process", "exec.command").map(process -> process(definition, process));
+            case "vrrp_script" ->
+                definition.setting("script", "exec.command").map(script -> script(definition, script, defaultUser));
+            case "vrrp_track_process" ->
+                definition.setting("process", "exec.command").map(process -> process(definition, process));
             default -> definition.setting("file", "exec.command").map(file -> file(definition, file));
         };
     }
@@ -43,12 +46,14 @@ final class TrackerDefinitions {
     private static Requirement.Builder script(ConfigDirective definition, ConfigDirective script, String defaultUser) {
         var user = definition.setting("user", "exec.user").map(ScriptCall::user).orElse(defaultUser);
         if (ScriptCall.fields(script).size() > 2) {
-            script.report(IGNORED, "keepalived drops the words after the command too; put the command and its arguments in one pair of quotes");
+            script.report(IGNORED,
+                    "keepalived drops the words after the command too; put the command and its arguments in one pair of quotes");
         }
         var call = ScriptCall.of(script, user);
         if (!READ_ONLY.matcher(call.text()).lookingAt()) {
-            script.report(CHANGED, "must report a failure by its exit code; stopping keepalived or restarting the service no longer works"
-                    + (user.isEmpty() ? "; it runs as root, even if the user keepalived_script exists" : ""));
+            script.report(CHANGED,
+                    "must report a failure by its exit code; stopping keepalived or restarting the service no longer works"
+                            + (user.isEmpty() ? "; it runs as root, even if the user keepalived_script exists" : ""));
         }
         definition.setting("init_fail", "a node is no standby until it has passed");
         double interval = limited(definition, "interval", "interval", 1, 0.1, 86_400);
@@ -59,7 +64,8 @@ final class TrackerDefinitions {
                 .setPasses((int) limited(definition, "rise", "passes", 1, 1, MAX_THRESHOLD));
     }
 
-    private static double limited(ConfigDirective definition, String keyword, String target, double fallback, double min, double max) {
+    private static double limited(ConfigDirective definition, String keyword, String target, double fallback,
+            double min, double max) {
         return definition.setting(keyword, target).map(setting -> {
             double value = setting.number(1, min == 0 ? 0 : 0.001, Integer.MAX_VALUE, fallback);
             if (value < min || value > max) {
@@ -75,25 +81,32 @@ final class TrackerDefinitions {
         var match = definition.setting("param_match", "pattern of pgrep").map(each -> each.words().getLast());
         boolean arguments = process.words().size() > 2 || match.isPresent();
         var pgrep = new ScriptCall(List.of("/usr/bin/pgrep"), "");
-        if (definition.setting("full_command", "pgrep -f").isPresent() || arguments || name.length() > PROCESS_NAME_LENGTH) {
+        if (definition.setting("full_command", "pgrep -f").isPresent() || arguments
+                || name.length() > PROCESS_NAME_LENGTH) {
             var end = switch (match.orElse(arguments ? "exact" : "partial")) {
                 case "initial" -> "";
                 case "partial" -> "( |$)";
                 default -> "$";
             };
-            pgrep = pgrep.with("-f", "^" + literal(String.join(" ", process.words().subList(1, process.words().size()))) + end);
+            pgrep = pgrep.with("-f",
+                    "^" + literal(String.join(" ", process.words().subList(1, process.words().size()))) + end);
         } else {
             pgrep = pgrep.with("-x", literal(name));
         }
         if (!definition.all("quorum", "quorum_max").isEmpty()) {
-            int max = (int) limited(definition, "quorum_max", "number of processes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
-            int min = (int) limited(definition, "quorum", "number of processes", Math.min(1, max), 0, Integer.MAX_VALUE);
-            pgrep = ScriptCall.shell("n=$(" + pgrep.with("-c").text() + "); [ \"$n\" -ge " + min + " ] && [ \"$n\" -le " + max + " ]");
+            int max = (int) limited(definition, "quorum_max", "number of processes", Integer.MAX_VALUE, 0,
+                    Integer.MAX_VALUE);
+            int min = (int) limited(definition, "quorum", "number of processes", Math.min(1, max), 0,
+                    Integer.MAX_VALUE);
+            pgrep = ScriptCall.shell(
+                    "n=$(" + pgrep.with("-c").text() + "); [ \"$n\" -ge " + min + " ] && [ \"$n\" -le " + max + " ]");
         }
         double delay = limited(definition, "delay", "failures and passes", 0, 0, MAX_THRESHOLD - 1);
         return polled(POLL_MILLIS).setExec(pgrep.exec())
-                .setFailures(1 + (int) Math.ceil(limited(definition, "terminate_delay", "failures", delay, 0, MAX_THRESHOLD - 1)))
-                .setPasses(1 + (int) Math.ceil(limited(definition, "fork_delay", "passes", delay, 0, MAX_THRESHOLD - 1)));
+                .setFailures(1 + (int) Math
+                        .ceil(limited(definition, "terminate_delay", "failures", delay, 0, MAX_THRESHOLD - 1)))
+                .setPasses(
+                        1 + (int) Math.ceil(limited(definition, "fork_delay", "passes", delay, 0, MAX_THRESHOLD - 1)));
     }
 
     private static String literal(String text) {
@@ -103,8 +116,11 @@ final class TrackerDefinitions {
     private static Requirement.Builder file(ConfigDirective definition, ConfigDirective file) {
         file.report(CHANGED, "read every second; a missing file counts as 0");
         for (var init : definition.all("init_file")) {
-            init.report(init.words().stream().skip(1).allMatch("0"::equals) ? CHANGED : LOST, "FCI does not create or overwrite the file");
+            init.report(init.words().stream().skip(1).allMatch("0"::equals) ? CHANGED : LOST,
+                    "FCI does not create or overwrite the file");
         }
-        return polled(POLL_MILLIS).setExec(new ScriptCall(List.of("grep", "-qsE", "^[[:space:]]*[-+]?0*[1-9]", file.word(1)), "").negated().exec());
+        return polled(POLL_MILLIS)
+                .setExec(new ScriptCall(List.of("grep", "-qsE", "^[[:space:]]*[-+]?0*[1-9]", file.word(1)), "")
+                        .negated().exec());
     }
 }

@@ -36,13 +36,14 @@ final class TrackerMapper {
             for (var kind : List.of("track_script", "track_process", "track_file")) {
                 block.entries("placement.requires", kind).forEach(entry -> mapper.named(block, kind, entry));
             }
-            block.entries("placement.requires", "track_interface").forEach(entry ->
-                    mapper.weighted(block, entry, TrackerDefinitions.link(entry.interfaceName(0)), List.of(entry)));
+            block.entries("placement.requires", "track_interface").forEach(entry -> mapper.weighted(block, entry,
+                    TrackerDefinitions.link(entry.interfaceName(0)), List.of(entry)));
         }
         unit.instances().forEach(mapper::implicitLinks);
         var weighted = mapper.requirements.entrySet().stream().filter(each -> !each.getKey().getStrict()).toList();
         if (weighted.size() > 1) {
-            weighted.forEach(each -> each.getValue().report(CHANGED, "FCI does not add up weights: a standby must pass every check"));
+            weighted.forEach(each -> each.getValue().report(CHANGED,
+                    "FCI does not add up weights: a standby must pass every check"));
         }
         return mapper.requirements;
     }
@@ -50,10 +51,12 @@ final class TrackerMapper {
     /// keepalived tracks the interfaces of an instance, its addresses and its routes without being told to.
     private void implicitLinks(ConfigDirective instance) {
         var untracked = instance.all("dont_track_primary");
-        untracked.forEach(each -> each.report(CHANGED, "no link requirement is added, but FCI still monitors the interface of each address"));
+        untracked.forEach(each -> each.report(CHANGED,
+                "no link requirement is added, but FCI still monitors the interface of each address"));
         var primary = unit.node().interfaceOf(instance);
         if (untracked.isEmpty() && !primary.isEmpty()) {
-            add(instance.all("interface").reversed().stream().findFirst().orElse(instance), TrackerDefinitions.link(primary).setStrict(true).build());
+            add(instance.all("interface").reversed().stream().findFirst().orElse(instance),
+                    TrackerDefinitions.link(primary).setStrict(true).build());
         }
         for (var list : instance.all("virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes")) {
             for (var entry : list.children()) {
@@ -76,9 +79,12 @@ final class TrackerMapper {
         if (!unit.node().precedes(definition.get(), block)) {
             entry.report(CHANGED, "keepalived skips it, because it is defined after its use; FCI checks it");
         }
-        var settings = Stream.concat(definition.get().setting("weight", "strict, if the weight is 0").stream(), Stream.of(entry)).toList();
+        var settings = Stream
+                .concat(definition.get().setting("weight", "strict, if the weight is 0").stream(), Stream.of(entry))
+                .toList();
         if (kind.equals("track_file") && weight(settings, 1) != 0) {
-            entry.report(LOST, "the file's value changes the priority, and FCI has no variable priorities; only weight 0 is imported");
+            entry.report(LOST,
+                    "the file's value changes the priority, and FCI has no variable priorities; only weight 0 is imported");
         } else {
             weighted(block, entry, check.get(), settings);
         }
@@ -94,21 +100,28 @@ final class TrackerMapper {
     }
 
     /// @param settings where a weight may be given; later ones override earlier ones
-    private void weighted(ConfigDirective block, ConfigDirective entry, Requirement.Builder check, List<ConfigDirective> settings) {
+    private void weighted(ConfigDirective block, ConfigDirective entry, Requirement.Builder check,
+            List<ConfigDirective> settings) {
         if (entry.words().size() > 1 && !entry.word(1).equals("weight")) {
             entry.report(LOST, "unknown text after the name; write one name per line");
         }
         int weight = weight(settings, 0);
-        boolean discarded = block != unit.head() && unit.head().all("sync_group_tracking_weight", "global_tracking").isEmpty();
+        boolean discarded = block != unit.head()
+                && unit.head().all("sync_group_tracking_weight", "global_tracking").isEmpty();
         check.setStrict(weight == 0 || discarded && check.hasLink());
         if (!check.getStrict()) {
-            (discarded ? Optional.of("keepalived skips a weighted check in a member of a sync group; FCI moves the group when it fails")
+            (discarded
+                    ? Optional.of(
+                            "keepalived skips a weighted check in a member of a sync group; FCI moves the group when it fails")
                     : ranking.caveat(weight)).ifPresent(caveat -> entry.report(CHANGED, caveat));
-            if (!check.hasLink() && unit.blocks().stream().anyMatch(each -> !each.all("notify", "notify_master").isEmpty())) {
-                entry.report(CHANGED, "must pass before the group starts; if a notify script starts what it checks, make it a health check");
+            if (!check.hasLink()
+                    && unit.blocks().stream().anyMatch(each -> !each.all("notify", "notify_master").isEmpty())) {
+                entry.report(CHANGED,
+                        "must pass before the group starts; if a notify script starts what it checks, make it a health check");
             }
         }
-        if (settings.reversed().stream().map(each -> each.words().getLast()).filter(word -> word.matches("(no)?reverse"))
+        if (settings.reversed().stream().map(each -> each.words().getLast())
+                .filter(word -> word.matches("(no)?reverse"))
                 .findFirst().filter("reverse"::equals).isPresent()) {
             check.setExec(ScriptCall.testing(check.build()).negated().exec());
         }
@@ -117,7 +130,8 @@ final class TrackerMapper {
 
     private void add(ConfigDirective entry, Requirement requirement) {
         if (requirement.hasLink() && local.contains(requirement.getLink())) {
-            entry.report(CHANGED, "the nodes use different interface names, so FCI finds the interface by the address's subnet and has no link requirement");
+            entry.report(CHANGED,
+                    "the nodes use different interface names, so FCI finds the interface by the address's subnet and has no link requirement");
         } else if (!ScriptCall.testing(requirement).fits()) {
             entry.report(LOST, "the command is too long; put it into a script");
         } else if (requirements.size() == MAX_REQUIREMENTS && !requirements.containsKey(requirement)) {

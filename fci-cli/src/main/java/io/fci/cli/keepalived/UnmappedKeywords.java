@@ -19,25 +19,34 @@ final class UnmappedKeywords {
 
     private static final String SETTINGS = "file|global_defs|vrrp_instance|vrrp_sync_group";
     private static final List<Entry> ENTRIES = List.of(
-            new Entry("file", LOST, "FCI does not balance load; keep this block in a keepalived without VRRP", "virtual_server virtual_server_group SSL"),
-            new Entry("file", LOST, "move it to the node's network configuration", "static_(ipaddress|routes|rules) track_group"),
-            new Entry("file", IGNORED, "no imported instance tracks it", "vrrp_script vrrp_track_process (vrrp_)?track_file"),
-            new Entry(SETTINGS, LOST, "FCI does not manage IPVS", "lvs_sync_daemon(_interface)? lvs_timeouts lvs_flush\\w*"),
+            new Entry("file", LOST, "FCI does not balance load; keep this block in a keepalived without VRRP",
+                    "virtual_server virtual_server_group SSL"),
+            new Entry("file", LOST, "move it to the node's network configuration",
+                    "static_(ipaddress|routes|rules) track_group"),
+            new Entry("file", IGNORED, "no imported instance tracks it",
+                    "vrrp_script vrrp_track_process (vrrp_)?track_file"),
+            new Entry(SETTINGS, LOST, "FCI does not manage IPVS",
+                    "lvs_sync_daemon(_interface)? lvs_timeouts lvs_flush\\w*"),
             new Entry(SETTINGS, LOST, "FCI has no BFD; consider a gateway requirement", "bfd_instance track_bfd"),
-            new Entry(SETTINGS, LOST, "FCI uses the owner's MAC address and creates no interface", "use_vmac(_addr)? use_ipvlan"),
+            new Entry(SETTINGS, LOST, "FCI uses the owner's MAC address and creates no interface",
+                    "use_vmac(_addr)? use_ipvlan"),
             new Entry(SETTINGS, LOST, "FCI does not move routing rules; add them to every node", "virtual_rules"),
             new Entry(SETTINGS, LOST, "FCI manages addresses in its own network namespace", "net_namespace(_ipvs)?"),
             new Entry(SETTINGS, LOST, "FCI accepts traffic to the address; use a firewall rule", "no_accept"),
             new Entry(SETTINGS, LOST, "FCI sends no mail; see 'fci notify add'", "smtp_alert(_vrrp|_checker)?"),
             new Entry(SETTINGS, LOST, "FCI has no such hook; see 'fci notify add'",
                     "(vrrp_|lvs_)?notify_fifo(_script)? notify_deleted notify_master_rx_lower_pri (startup|shutdown)_script"),
-            new Entry(SETTINGS, LOST, "FCI has no SNMP or D-Bus interface; use its metrics or API", "enable_(traps|dbus|snmp_\\w+)"),
-            new Entry(SETTINGS, LOST, "set failures and passes of the link requirement instead", "interface_up_down_delays"),
-            new Entry(SETTINGS, CHANGED, "keepalived's strict mode drops traffic to the address; FCI accepts it", "vrrp_strict strict_mode"),
+            new Entry(SETTINGS, LOST, "FCI has no SNMP or D-Bus interface; use its metrics or API",
+                    "enable_(traps|dbus|snmp_\\w+)"),
+            new Entry(SETTINGS, LOST, "set failures and passes of the link requirement instead",
+                    "interface_up_down_delays"),
+            new Entry(SETTINGS, CHANGED, "keepalived's strict mode drops traffic to the address; FCI accepts it",
+                    "vrrp_strict strict_mode"),
             new Entry(SETTINGS, CHANGED, "FCI does not check who can modify a script", "enable_script_security"),
             new Entry(SETTINGS, UNNEEDED, "only mail alerts use it, which are reported where they are enabled",
                     "notification_email(_from)? smtp_(server|helo_name|connect_timeout) no_email_faults no_checker_emails"),
-            new Entry(SETTINGS, UNNEEDED, "FCI announces addresses on its own schedule", "(vrrp_)?(vmac_)?(garp|gna)_\\w+ vrrp_min_garp"),
+            new Entry(SETTINGS, UNNEEDED, "FCI announces addresses on its own schedule",
+                    "(vrrp_)?(vmac_)?(garp|gna)_\\w+ vrrp_min_garp"),
             new Entry(SETTINGS, UNNEEDED, "a setting of VRRP, which FCI replaces with a quorum and leases", """
                     state virtual_router_id advert_int authentication auth_hmac (vrrp_)?version native_ipv6 accept vrf
                     unicast_(peer|src_ip|ttl|fault_no_peer) mcast_(src|dst)_ip vrrp_mcast_group[46] track_src_ip
@@ -76,6 +85,7 @@ final class UnmappedKeywords {
         ENTRIES.stream().filter(entry -> entry.blocks().matcher(block.keyword()).matches()
                 && entry.keywords().matcher(directive.keyword()).matches()).findFirst()
                 .ifPresentOrElse(entry -> directive.reportBlock(entry.result(), entry.reason()),
-                        () -> directive.reportBlock(IGNORED, "unknown keyword in this place, which keepalived skips too; check the spelling"));
+                        () -> directive.reportBlock(IGNORED,
+                                "unknown keyword in this place, which keepalived skips too; check the spelling"));
     }
 }

@@ -30,7 +30,8 @@ final class VirtualAddressMapper {
                 var prefix = AddressPrefix.of(entry, 0);
                 var device = options(entry).orElse(primary);
                 if (!prefix.movable()) {
-                    entry.report(LOST, "FCI does not move loopback, link-local, multicast, reserved, network or broadcast addresses");
+                    entry.report(LOST,
+                            "FCI does not move loopback, link-local, multicast, reserved, network or broadcast addresses");
                 } else if (taken.contains(prefix.ip()) || mapped.containsKey(prefix.ip())) {
                     entry.report(LOST, "the address is already imported, and FCI holds an address only once");
                 } else if (mapped.size() == MAX_ADDRESSES) {
@@ -59,13 +60,15 @@ final class VirtualAddressMapper {
                     entry.word(++i);
                     entry.report(CHANGED, "the address is added without '" + option + "'");
                 }
-                case "no_track", "noprefixroute", "-nodad" -> entry.report(CHANGED, "the address is added without '" + option + "'");
+                case "no_track", "noprefixroute", "-nodad" ->
+                    entry.report(CHANGED, "the address is added without '" + option + "'");
                 case "scope", "peer" -> {
                     if (!entry.word(++i).equals("global")) {
                         entry.report(LOST, "FCI has no address option '" + option + "'");
                     }
                 }
-                case "use_vmac", "home", "mngtmpaddr", "autojoin" -> entry.report(LOST, "FCI has no address option '" + option + "'");
+                case "use_vmac", "home", "mngtmpaddr", "autojoin" ->
+                    entry.report(LOST, "FCI has no address option '" + option + "'");
                 default -> entry.report(LOST, "unknown text after the address; write one address per line");
             }
         }

@@ -31,13 +31,16 @@ final class VirtualRouteMapper {
 
     /// @param taken the keys of other groups' routes
     /// @return the keys of this unit's routes
-    static Set<String> map(VrrpUnit unit, Set<String> local, List<VirtualAddressMapper.Mapped> addresses, Set<String> taken) {
+    static Set<String> map(VrrpUnit unit, Set<String> local, List<VirtualAddressMapper.Mapped> addresses,
+            Set<String> taken) {
         var keys = new HashSet<String>();
         for (var instance : unit.instances()) {
             for (var entry : instance.entries("ip_address.routes", "virtual_routes")) {
                 var mapper = new VirtualRouteMapper(entry);
-                mapper.parse(local).or(() -> mapper.attach(addresses, key -> !taken.contains(key) && keys.add(key))).ifPresentOrElse(
-                        obstacle -> entry.report(LOST, obstacle), () -> entry.report(MAPPED, "ip_address.routes"));
+                mapper.parse(local).or(() -> mapper.attach(addresses, key -> !taken.contains(key) && keys.add(key)))
+                        .ifPresentOrElse(
+                                obstacle -> entry.report(LOST, obstacle),
+                                () -> entry.report(MAPPED, "ip_address.routes"));
             }
         }
         return keys;
@@ -69,11 +72,13 @@ final class VirtualRouteMapper {
                     var device = entry.interfaceName(++i);
                     route.setInterface(local.contains(device) ? "" : device);
                 }
-                case "metric", "priority", "preference" -> route.setMetric((int) (long) entry.number(++i, 0, 0xffffffffL, 0));
+                case "metric", "priority", "preference" ->
+                    route.setMetric((int) (long) entry.number(++i, 0, 0xffffffffL, 0));
                 case "table" -> {
                     var table = TABLES.getOrDefault(entry.word(++i), entry.word(i));
                     if (!table.matches("[1-9]\\d{0,8}") || table.equals("255")) {
-                        return Optional.of("FCI needs the number of the routing table, and does not change the local table");
+                        return Optional
+                                .of("FCI needs the number of the routing table, and does not change the local table");
                     }
                     route.setTable(Integer.parseInt(table));
                 }
@@ -104,24 +109,29 @@ final class VirtualRouteMapper {
                 .filter(each -> source.map(each.prefix().ip()::equals).orElse(true))
                 .max(Comparator.comparing(this::onSameLink));
         if (carrier.isEmpty()) {
-            return Optional.of(source.isPresent() ? "the route's source is not a virtual IP of the group" : "the group has no virtual IP of the route's family");
+            return Optional.of(source.isPresent()
+                    ? "the route's source is not a virtual IP of the group"
+                    : "the group has no virtual IP of the route's family");
         }
         var spec = carrier.get().spec();
         if (spec.getRoutesCount() == MAX_ROUTES) {
             return Optional.of("an address takes at most " + MAX_ROUTES + " routes");
         }
-        if (!claim.test(carrier.get().prefix().v4() + " " + route.getDestination() + " " + (route.hasTable() ? route.getTable() : TABLES.get("main")) + " " + route.getMetric())) {
+        if (!claim.test(carrier.get().prefix().v4() + " " + route.getDestination() + " "
+                + (route.hasTable() ? route.getTable() : TABLES.get("main")) + " " + route.getMetric())) {
             return Optional.of("another route has the same destination, table and metric");
         }
         if (route.getInterface().isEmpty() && !onSameLink(carrier.get())) {
-            entry.report(CHANGED, "assumed to use the interface of " + spec.getAddress() + "; set the route's interface otherwise");
+            entry.report(CHANGED,
+                    "assumed to use the interface of " + spec.getAddress() + "; set the route's interface otherwise");
         }
         spec.addRoutes(route.setSource(source.isPresent()));
         return Optional.empty();
     }
 
     private boolean onSameLink(VirtualAddressMapper.Mapped address) {
-        return route.getInterface().isEmpty() ? gateway.filter(address.prefix().network()::contains).isPresent()
+        return route.getInterface().isEmpty()
+                ? gateway.filter(address.prefix().network()::contains).isPresent()
                 : route.getInterface().equals(address.spec().getInterface());
     }
 }

@@ -24,7 +24,8 @@ final class VrrpGroupMapper {
     private static final int MAX_NAME = 63;
     private static final int MAX_DEPENDENCIES = 64;
 
-    private record Version(VrrpUnit unit, List<VirtualAddressMapper.Mapped> addresses, Set<String> routes, Map<Requirement, ConfigDirective> requirements, Map<Resource, ConfigDirective> hooks) {
+    private record Version(VrrpUnit unit, List<VirtualAddressMapper.Mapped> addresses, Set<String> routes,
+            Map<Requirement, ConfigDirective> requirements, Map<Resource, ConfigDirective> hooks) {
         Map<Message, ConfigDirective> parts() {
             var parts = new LinkedHashMap<Message, ConfigDirective>(requirements);
             parts.putAll(hooks);
@@ -64,7 +65,8 @@ final class VrrpGroupMapper {
             report(units, LOST, "no group is written, because it has no address or notify script that can be imported");
             return Optional.empty();
         }
-        var group = Group.newBuilder().setName(uniqueName(chosen.unit().head().word(1))).putLabels("imported-from", "keepalived");
+        var group = Group.newBuilder().setName(uniqueName(chosen.unit().head().word(1))).putLabels("imported-from",
+                "keepalived");
         report(units, MAPPED, "group " + group.getName());
         var spec = group.getSpecBuilder();
         ranking.place(spec, nodes);
@@ -73,11 +75,14 @@ final class VrrpGroupMapper {
         for (var address : chosen.addresses()) {
             addresses.add(address.prefix().ip());
             // Named by the address, so that importing a changed list does not restart the other addresses.
-            spec.addResourcesBuilder().setId("ip-" + address.prefix().ip().getHostAddress().replaceAll("[.:]", "-")).setIpAddress(address.spec());
+            spec.addResourcesBuilder().setId("ip-" + address.prefix().ip().getHostAddress().replaceAll("[.:]", "-"))
+                    .setIpAddress(address.spec());
         }
-        var all = spec.getResourcesList().stream().limit(MAX_DEPENDENCIES).map(each -> DependencyClause.newBuilder().addAnyOf(each.getId()).build()).toList();
+        var all = spec.getResourcesList().stream().limit(MAX_DEPENDENCIES)
+                .map(each -> DependencyClause.newBuilder().addAnyOf(each.getId()).build()).toList();
         if (chosen.addresses().size() > MAX_DEPENDENCIES) {
-            chosen.hooks().values().forEach(hook -> hook.report(CHANGED, "waits only for the first " + MAX_DEPENDENCIES + " addresses"));
+            chosen.hooks().values().forEach(
+                    hook -> hook.report(CHANGED, "waits only for the first " + MAX_DEPENDENCIES + " addresses"));
         }
         chosen.hooks().keySet().forEach(hook -> spec.addResources(hook.toBuilder().addAllDependsOn(all)));
         return Optional.of(group.build());
@@ -89,18 +94,21 @@ final class VrrpGroupMapper {
         var mapped = VirtualAddressMapper.map(unit, local, addresses);
         var routeKeys = VirtualRouteMapper.map(unit, local, mapped, routes);
         var requirements = TrackerMapper.map(unit, ranking, local);
-        return new Version(unit, mapped, routeKeys, requirements, NotifyScriptMapper.map(unit, ranking.units().getFirst().priority(), requirements.keySet()));
+        return new Version(unit, mapped, routeKeys, requirements,
+                NotifyScriptMapper.map(unit, ranking.units().getFirst().priority(), requirements.keySet()));
     }
 
     private static void compare(Version chosen, Version other) {
         var kept = chosen.parts();
         other.parts().forEach((part, directive) -> {
             if (kept.remove(part) == null) {
-                directive.report(LOST, subject(part) + " missing or different on node " + chosen.unit().node().name() + ", whose file is used for all nodes");
+                directive.report(LOST, subject(part) + " missing or different on node " + chosen.unit().node().name()
+                        + ", whose file is used for all nodes");
             }
         });
-        kept.forEach((part, directive) -> directive.report(LOST, subject(part) + " missing or different on node " + other.unit().node().name()
-                + ", which now follows this file"));
+        kept.forEach((part, directive) -> directive.report(LOST,
+                subject(part) + " missing or different on node " + other.unit().node().name()
+                        + ", which now follows this file"));
     }
 
     private static String subject(Message part) {

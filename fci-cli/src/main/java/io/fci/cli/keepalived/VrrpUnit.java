@@ -28,8 +28,12 @@ record VrrpUnit(KeepalivedNode node, ConfigDirective head, List<ConfigDirective>
     /// Units of different nodes belong together if they share one of these. Names alone are local to a file.
     List<String> identities() {
         return Stream.concat(
-                instances.stream().flatMap(each -> addresses(each).stream()).map(entry -> AddressPrefix.of(entry, 0).ip().getHostAddress()),
-                instances.stream().map(each -> each.word(1) + each.all("virtual_router_id").stream().map(ConfigDirective::words).toList())).toList();
+                instances.stream().flatMap(each -> addresses(each).stream())
+                        .map(entry -> AddressPrefix.of(entry, 0).ip().getHostAddress()),
+                instances.stream()
+                        .map(each -> each.word(1)
+                                + each.all("virtual_router_id").stream().map(ConfigDirective::words).toList()))
+                .toList();
     }
 
     Set<String> interfaces() {
@@ -48,14 +52,17 @@ record VrrpUnit(KeepalivedNode node, ConfigDirective head, List<ConfigDirective>
     /// The delay in seconds after which this node preempts, if it does. A sync group waits for all its instances.
     Optional<Double> preemption() {
         var delays = instances.stream().map(this::preemptionOf).toList();
-        return delays.contains(Optional.<Double>empty()) ? Optional.empty() : delays.stream().flatMap(Optional::stream).max(Double::compare);
+        return delays.contains(Optional.<Double>empty())
+                ? Optional.empty()
+                : delays.stream().flatMap(Optional::stream).max(Double::compare);
     }
 
     private Optional<Double> preemptionOf(ConfigDirective instance) {
         var switches = instance.all("preempt", "nopreempt");
         switches.forEach(each -> each.report(MAPPED, "failback.mode"));
         var delay = instance.setting("preempt_delay", "failback.stable_for");
-        if (priorityOf(instance) == ADDRESS_OWNER || instance.all("state").stream().anyMatch(state -> state.words().contains("MASTER"))) {
+        if (priorityOf(instance) == ADDRESS_OWNER
+                || instance.all("state").stream().anyMatch(state -> state.words().contains("MASTER"))) {
             instance.all("nopreempt", "preempt_delay").forEach(each -> each.report(IGNORED,
                     "keepalived discards it with state MASTER or priority 255; edit failback if you want it"));
             return Optional.of(0.0);

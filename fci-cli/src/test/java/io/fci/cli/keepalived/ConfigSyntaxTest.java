@@ -31,7 +31,8 @@ class ConfigSyntaxTest {
             ~LST(A, x, y) $A                        | x;y
             """)
     void expands(String text, String expected) throws IOException {
-        assertThat(new ConfigPreprocessor(write("k.conf", text), "n1").lines()).extracting(ConfigLine::text).containsExactly(expected.split(";"));
+        assertThat(new ConfigPreprocessor(write("k.conf", text), "n1").lines()).extracting(ConfigLine::text)
+                .containsExactly(expected.split(";"));
     }
 
     @ParameterizedTest
@@ -56,7 +57,8 @@ class ConfigSyntaxTest {
             """)
     void namesTheMalformedLine(String text, String message) throws IOException {
         var file = write("k.conf", text).toString();
-        assertThatThrownBy(() -> KeepalivedImport.of(List.of(file))).isInstanceOf(IllegalArgumentException.class).hasMessageStartingWith(file + ":" + message);
+        assertThatThrownBy(() -> KeepalivedImport.of(List.of(file))).isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(file + ":" + message);
     }
 
     @Test
@@ -68,13 +70,15 @@ class ConfigSyntaxTest {
         write("d/y", "y");
         var text = new ConfigPreprocessor(write("k.conf", "include /etc/keepalived/d/*.conf;include absent/*"), "");
         assertThat(text.lines()).extracting(ConfigLine::text).containsExactly("one", "two", "y", "x");
-        assertThat(text.notes()).filteredOn(note -> note.result() == LOST).extracting(ImportNote::line).containsExactly(2);
+        assertThat(text.notes()).filteredOn(note -> note.result() == LOST).extracting(ImportNote::line)
+                .containsExactly(2);
     }
 
     @Test
     void commandsAreSplitTwiceAndUnescapedOnce() {
         var line = new ConfigLine(directory, 1, "script \"/bin/a 'b | c' \\x41\\101 \\\"d\\\" e\\\\f\"");
-        assertThat(ScriptCall.of(new ConfigDirective(line), "").command()).containsExactly("/bin/a", "b | c", "AA", "\"d\"", "e\\f");
+        assertThat(ScriptCall.of(new ConfigDirective(line), "").command()).containsExactly("/bin/a", "b | c", "AA",
+                "\"d\"", "e\\f");
     }
 
     private Path write(String name, String text) throws IOException {

@@ -35,7 +35,8 @@ class ImportKeepalivedCommandTest {
         assertThat(run(LOSSY, "-o", "json")).isZero();
         var document = JsonParser.parseString(out.toString()).getAsJsonObject();
         assertThat(document.getAsJsonArray("groups")).hasSize(2);
-        assertThat(document.getAsJsonArray("report")).extracting(note -> note.getAsJsonObject().get("result").getAsString()).contains("MAPPED", "LOST");
+        assertThat(document.getAsJsonArray("report"))
+                .extracting(note -> note.getAsJsonObject().get("result").getAsString()).contains("MAPPED", "LOST");
     }
 
     @Test
@@ -48,6 +49,7 @@ class ImportKeepalivedCommandTest {
     private int run(String text, String... options) throws IOException {
         var file = Files.writeString(directory.resolve("k.conf"), text);
         return Fci.execute(new Terminal(new PrintWriter(out), new PrintWriter(err), false),
-                Stream.concat(Stream.of("import", "keepalived", file.toString()), Stream.of(options)).toArray(String[]::new));
+                Stream.concat(Stream.of("import", "keepalived", file.toString()), Stream.of(options))
+                        .toArray(String[]::new));
     }
 }

@@ -38,14 +38,18 @@ class KeepalivedImportTest {
         var spec = imported.groups().getFirst().getSpec();
         assertThat(spec.getPlacement().getPreferredNodesList()).containsExactly("n2", "n1");
         assertThat(spec.getFailback().getStableFor().getSeconds()).isEqualTo(5);
-        assertThat(spec.getResourcesList()).filteredOn(Resource::hasIpAddress).extracting(each -> each.getIpAddress().getAddress())
+        assertThat(spec.getResourcesList()).filteredOn(Resource::hasIpAddress)
+                .extracting(each -> each.getIpAddress().getAddress())
                 .containsExactly("10.77.0.50/24", "10.77.0.51/24", "2001:db8::50/128", "198.51.100.2/29");
         assertThat(spec.getResources(1).getIpAddress().getRoutesList()).containsExactly(Route.newBuilder()
-                .setDestination("192.0.2.0/24").setGateway("10.77.0.1").setMetric(7).setTable(9).setSource(true).build());
+                .setDestination("192.0.2.0/24").setGateway("10.77.0.1").setMetric(7).setTable(9).setSource(true)
+                .build());
         assertThat(spec.getResources(3).getIpAddress().getRoutes(0).getDestination()).isEqualTo("default");
-        assertThat(spec.getPlacement().getRequiresList()).hasSize(5).filteredOn(each -> !each.getStrict()).containsExactly(Requirement.newBuilder()
-                .setExec(new ScriptCall(List.of("/usr/bin/env", "killall", "-0", "haproxy"), "nobody").exec())
-                .setInterval(Durations.fromMillis(500)).setTimeout(Durations.fromMillis(500)).setFailures(2).setPasses(3).build());
+        assertThat(spec.getPlacement().getRequiresList()).hasSize(5).filteredOn(each -> !each.getStrict())
+                .containsExactly(Requirement.newBuilder()
+                        .setExec(new ScriptCall(List.of("/usr/bin/env", "killall", "-0", "haproxy"), "nobody").exec())
+                        .setInterval(Durations.fromMillis(500)).setTimeout(Durations.fromMillis(500)).setFailures(2)
+                        .setPasses(3).build());
     }
 
     @ParameterizedTest
@@ -82,16 +86,19 @@ class KeepalivedImportTest {
 
     @Test
     void notifyScriptsTellAFaultFromAMoveAndCannotFail() throws Exception {
-        var process = spec("track_script { s };notify_backup /bin/false;notify \"echo '$a  b'\"").getResources(1).getProcess();
+        var process = spec("track_script { s };notify_backup /bin/false;notify \"echo '$a  b'\"").getResources(1)
+                .getProcess();
         assertThat(run(process.getCommandList())).isEqualTo("0 $a  b INSTANCE v110 MASTER 110");
         assertThat(run(process.getStopCommandList())).isEqualTo("0 $a  b INSTANCE v110 FAULT 110");
         Files.createFile(directory.resolve("healthy"));
         assertThat(run(process.getStopCommandList())).isEqualTo("0 $a  b INSTANCE v110 BACKUP 110");
-        assertThat(run(spec("notify_backup /bin/false").getResources(1).getProcess().getStopCommandList())).isEqualTo("0");
+        assertThat(run(spec("notify_backup /bin/false").getResources(1).getProcess().getStopCommandList()))
+                .isEqualTo("0");
     }
 
     @ParameterizedTest
-    @CsvSource({"track_script { s weight 0 reverse }, '', 1", "track_file { f weight 0 }, 0, 0", "track_file { f weight 0 }, -10, 1"})
+    @CsvSource({"track_script { s weight 0 reverse }, '', 1", "track_file { f weight 0 }, 0, 0",
+            "track_file { f weight 0 }, -10, 1"})
     void generatedChecksFollowTheFile(String tracker, String content, String status) throws Exception {
         var command = spec(tracker).getPlacement().getRequires(0).getExec().getCommandList();
         assertThat(run(command)).isEqualTo("0");
@@ -101,27 +108,34 @@ class KeepalivedImportTest {
 
     @Test
     void passwordsAppearNowhere() throws IOException {
-        for (var form : List.of("auth_pass hunter2", "auth_pass a}hunter2", "auth_pass \"hunter2", "auth_pass;hunter2", "auth_pass=hunter2")) {
-            assertThat(pair("authentication { " + form + " }").toString()).contains("authentication").doesNotContain("hunter2");
+        for (var form : List.of("auth_pass hunter2", "auth_pass a}hunter2", "auth_pass \"hunter2", "auth_pass;hunter2",
+                "auth_pass=hunter2")) {
+            assertThat(pair("authentication { " + form + " }").toString()).contains("authentication")
+                    .doesNotContain("hunter2");
         }
     }
 
     @Test
     void nodesAreNamedByFileOrElseByDirectory() {
-        assertThat(ImportSource.of(List.of("keepalived-LB1.conf", "keepalived.conf.lb2", "x=y"))).extracting(ImportSource::node).containsExactly("lb1", "lb2", "x");
-        assertThat(ImportSource.of(List.of("a/keepalived.conf", "b/etc/keepalived/keepalived.conf"))).extracting(ImportSource::node).containsExactly("a", "b");
+        assertThat(ImportSource.of(List.of("keepalived-LB1.conf", "keepalived.conf.lb2", "x=y")))
+                .extracting(ImportSource::node).containsExactly("lb1", "lb2", "x");
+        assertThat(ImportSource.of(List.of("a/keepalived.conf", "b/etc/keepalived/keepalived.conf")))
+                .extracting(ImportSource::node).containsExactly("a", "b");
         assertThatThrownBy(() -> ImportSource.of(List.of("a", "a"))).hasMessageContaining("NODE=FILE");
     }
 
     @Test
     void interfacesOfAddressesAndRoutesAreTracked() throws IOException {
-        var spec = spec("interface a;virtual_ipaddress { 10.1.0.1 dev b;10.2.0.1 dev c no_track };virtual_routes { default dev d }");
-        assertThat(spec.getPlacement().getRequiresList()).allMatch(Requirement::getStrict).extracting(Requirement::getLink).containsExactly("a", "b", "d");
+        var spec = spec(
+                "interface a;virtual_ipaddress { 10.1.0.1 dev b;10.2.0.1 dev c no_track };virtual_routes { default dev d }");
+        assertThat(spec.getPlacement().getRequiresList()).allMatch(Requirement::getStrict)
+                .extracting(Requirement::getLink).containsExactly("a", "b", "d");
     }
 
     @Test
     void theFirstOfTwoProcessesIsTracked() throws IOException {
-        assertThat(spec("track_process { p } };vrrp_track_process p {;process a.b;process c").getPlacement().getRequires(0).getExec().getCommandList())
+        assertThat(spec("track_process { p } };vrrp_track_process p {;process a.b;process c").getPlacement()
+                .getRequires(0).getExec().getCommandList())
                 .containsExactly("/usr/bin/pgrep", "-x", "a\\.b");
     }
 
@@ -145,6 +159,7 @@ class KeepalivedImportTest {
     private String run(List<String> command) throws IOException, InterruptedException {
         var process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
         assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-        return (process.exitValue() + " " + new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).strip();
+        return (process.exitValue() + " " + new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .strip();
     }
 }

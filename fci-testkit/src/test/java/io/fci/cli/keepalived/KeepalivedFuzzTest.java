@@ -25,13 +25,19 @@ import org.junit.jupiter.api.io.TempDir;
 class KeepalivedFuzzTest {
     private static final long SEED = Long.getLong("fuzz.seed", new Random().nextLong(1_000_000_000));
     private static final int RUNS = Integer.getInteger("fuzz.runs", 500);
-    private static final List<String> WORDS = List.of(("{ } \" ' \"\" \\ \\x00 # ! $ ${ $NET ${_RANDOM} @ @n1 ~SEQ( ~SEQ(I,3) ~LST(I,a,b) ) , 0 -1 255 1e9 0.0001"
-            + " 99999999999999999999 :: ::1 ::/0 0.0.0.0 127.0.0.1 224.0.0.1 10.77.0.0/24 10.77.0.255/24 10.77.0.50 10.77.0.60/31 10.77.0.60/0 fe80::1"
-            + " 2001:db8::/64 ::ffff:10.0.0.1 é \t \0 .. default dev via weight reverse a-very-long-interface-name").split(" "));
-    private static final List<String> LINES = List.of("include k.conf", "include [", "include {a,b}*", "$NET=${NET}", "$M= \\", "nopreempt",
-            "state MASTER", "dont_track_primary", "notify_fault \"a | b\" nobody", "track_interface { eth2 weight 5 reverse }",
-            "track_interface { eth0 weight 5 }", "track_script { proxy weight 0 }", "virtual_routes { ::/0 via fe80::1 }",
-            "~SEQ(I,20) track_interface { eth${I} }", "~SEQ(I,110) virtual_ipaddress { 10.78.0.${I} }", "~SEQ(I,40) virtual_routes { 10.${I}.0.0/16 }");
+    private static final List<String> WORDS = List.of(
+            ("{ } \" ' \"\" \\ \\x00 # ! $ ${ $NET ${_RANDOM} @ @n1 ~SEQ( ~SEQ(I,3) ~LST(I,a,b) ) , 0 -1 255 1e9 0.0001"
+                    + " 99999999999999999999 :: ::1 ::/0 0.0.0.0 127.0.0.1 224.0.0.1 10.77.0.0/24 10.77.0.255/24 10.77.0.50 10.77.0.60/31 10.77.0.60/0 fe80::1"
+                    + " 2001:db8::/64 ::ffff:10.0.0.1 é \t \0 .. default dev via weight reverse a-very-long-interface-name")
+                    .split(" "));
+    private static final List<String> LINES = List.of("include k.conf", "include [", "include {a,b}*", "$NET=${NET}",
+            "$M= \\", "nopreempt",
+            "state MASTER", "dont_track_primary", "notify_fault \"a | b\" nobody",
+            "track_interface { eth2 weight 5 reverse }",
+            "track_interface { eth0 weight 5 }", "track_script { proxy weight 0 }",
+            "virtual_routes { ::/0 via fe80::1 }",
+            "~SEQ(I,20) track_interface { eth${I} }", "~SEQ(I,110) virtual_ipaddress { 10.78.0.${I} }",
+            "~SEQ(I,40) virtual_routes { 10.${I}.0.0/16 }");
 
     @TempDir
     Path directory;
@@ -47,7 +53,8 @@ class KeepalivedFuzzTest {
                 var lines = damaged(original, new SplittableRandom(seed));
                 assertThatCode(() -> imports(Files.write(file, lines), client))
                         .as("replay with -Dtest=KeepalivedFuzzTest -Dfuzz.seed=%d -Dfuzz.runs=1; new lines: %s", seed,
-                                lines.stream().filter(line -> !original.contains(line)).toList()).doesNotThrowAnyException();
+                                lines.stream().filter(line -> !original.contains(line)).toList())
+                        .doesNotThrowAnyException();
             }
         }
     }
@@ -61,7 +68,8 @@ class KeepalivedFuzzTest {
             return false;
         }
         var reported = imported.notes().stream().map(ImportNote::line).collect(Collectors.toSet());
-        assertThat(new ConfigPreprocessor(file, "n1").lines()).allMatch(line -> line.text().matches("[{}\\s]*") || reported.contains(line.number()));
+        assertThat(new ConfigPreprocessor(file, "n1").lines())
+                .allMatch(line -> line.text().matches("[{}\\s]*") || reported.contains(line.number()));
         for (var group : imported.groups()) {
             var written = Files.writeString(directory.resolve("group.yaml"), GroupYaml.write(group));
             assertThat(client.groups().validate(GroupFile.read(written)).getObjectionsList()).isEmpty();
