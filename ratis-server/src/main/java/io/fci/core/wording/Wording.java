@@ -359,7 +359,7 @@ public final class Wording {
             case REQUIREMENT_PASSED -> "{0} passes the requirement {1} of group {2} again";
             case REQUIRED_GROUP_OFFLINE -> "the required group {0} is not online";
             case REQUIRED_GROUP_MISSING -> "the required group {0} does not exist";
-            case CANNOT_START_WHILE -> "must wait while {0}";
+            case CANNOT_START_WHILE -> "cannot start it while {0}";
             case START_AWAITS_GROUP -> "the start waits until group {0} is online";
             case START_AWAITS_RESULTS -> "the start waits for requirement results from {0}";
             case GROUP_START_DEFERRED -> "group {0} has no owner yet: {1}";
