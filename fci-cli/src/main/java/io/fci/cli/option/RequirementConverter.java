@@ -9,7 +9,8 @@ import picocli.CommandLine.TypeConversionException;
 final class RequirementConverter implements ITypeConverter<Requirement> {
     static final String FORMS = "tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE], exec:COMMAND,"
             + " unit:UNIT, link:INTERFACE, gateway:ADDRESS or group:GROUP";
-    private static final List<String> SHELL_OPERATORS = List.of("|", "|&", "||", "&&", "&", ";", "<", ">", ">>", "2>", "2>&1", ">/dev/null", "2>/dev/null");
+    private static final List<String> SHELL_OPERATORS = List.of("|", "|&", "||", "&&", "&", ";", "<", ">", ">>", "2>",
+            "2>&1", ">/dev/null", "2>/dev/null");
 
     @Override
     public Requirement convert(String text) {

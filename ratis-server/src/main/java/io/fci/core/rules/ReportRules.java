@@ -94,7 +94,8 @@ public final class ReportRules {
 
     private static void online(Turn turn, Group group, ResourceState resource, Command.ReportResource c) {
         // The owner is about to stop an abandoned resource.
-        if (resource.phase() == Phase.ONLINE || resource.abandoned() && Feature.LATE_ONLINE_IGNORED.isIn(turn.state())) {
+        if (resource.phase() == Phase.ONLINE
+                || resource.abandoned() && Feature.LATE_ONLINE_IGNORED.isIn(turn.state())) {
             return;
         }
         Operations.step(turn, group, Action.START, c.resource().value(), Optional.of(c.node()), c.elapsedMillis(),
