@@ -100,12 +100,19 @@ start_node() {
   until_deadline 10 init_of "$node" > /dev/null || die "node $node did not start: $(tail -n 3 "$home/log")"
 }
 
-# set_session_nice NODE NICE. The daemon runs at nice -10, but a kernel with autogroups applies that only within the node's
+# set_session_nice NODE NICE. The daemon runs at nice -10, but a kernel with autogroups applies that only within its own
 # session. The lab's client, which stands for another machine, would take half of the CPUs from a starting node.
 set_session_nice() {
-  local init
-  init=$(init_of "$1") || return 0
-  { echo "$2" > "/proc/$init/autogroup"; } 2> /dev/null || true
+  local pid
+  for pid in $(ip netns pids "fci-$1"); do
+    # Only session leaders: a command that entered the node from outside shares its caller's session.
+    ! is_session_leader "$pid" || { echo "$2" > "/proc/$pid/autogroup"; } 2> /dev/null || true
+  done
+}
+
+is_session_leader() {
+  local stat session
+  { read -r stat < "/proc/$1/stat"; } 2> /dev/null && read -r _ _ _ session _ <<< "${stat##*)}" && [ "$session" = "$1" ]
 }
 
 # A host crash: the link goes first, so that no last word of the dying processes reaches anybody.
