@@ -51,7 +51,11 @@
         <configuration>
           <archive>
             <manifest><mainClass>io.fci.server.Main</mainClass><addClasspath>true</addClasspath></manifest>
-            <manifestEntries><Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access></manifestEntries>
+            <manifestEntries>
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+              <!-- For LocalHostLookup. -->
+              <Add-Opens>java.base/java.net</Add-Opens>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>

@@ -100,6 +100,7 @@ class RoutesIT {
         ProcessHandle.of(guard).ifPresent(ProcessHandle::destroyForcibly);
     }
 
+    /// The default route leads nowhere, so this also fails if the daemon waits for a name server at its start.
     @Test
     @Tag("full")
     void aNewDaemonKeepsThem() throws IOException {

@@ -16,6 +16,7 @@ import io.fci.consensus.ratis.support.RaftIds;
 import io.fci.consensus.ratis.workaround.Campaigns;
 import io.fci.consensus.ratis.workaround.CommitRecord;
 import io.fci.consensus.ratis.workaround.LastContact;
+import io.fci.consensus.ratis.workaround.LocalHostLookup;
 import io.fci.consensus.ratis.workaround.LogRecovery;
 import io.fci.consensus.ratis.workaround.MemberResolver;
 import io.fci.consensus.ratis.workaround.OfflineLog;
@@ -152,6 +153,7 @@ final class RatisServer {
         var properties = RatisSettings.properties(config, voter ? context.timing() : context.timing().patient(),
                 context.snapshotEvery());
         RatisSettings.listenOn(properties, context.network().listenAddresses().getFirst(), config.ports().raft());
+        LocalHostLookup.skip();
         RaftServer server = null;
         try {
             server = RaftServer.newBuilder()
