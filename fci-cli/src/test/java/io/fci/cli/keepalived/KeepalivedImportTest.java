@@ -85,7 +85,7 @@ class KeepalivedImportTest {
     }
 
     @Test
-    void notifyScriptsTellAFaultFromAMoveAndCannotFail() throws Exception {
+    void notifyScriptsTellAFaultFromAMoveAndCannotFail() throws IOException, InterruptedException {
         var process = spec("track_script { s };notify_backup /bin/false;notify \"echo '$a  b'\"").getResources(1)
                 .getProcess();
         assertThat(run(process.getCommandList())).isEqualTo("0 $a  b INSTANCE v110 MASTER 110");
@@ -99,7 +99,8 @@ class KeepalivedImportTest {
     @ParameterizedTest
     @CsvSource({"track_script { s weight 0 reverse }, '', 1", "track_file { f weight 0 }, 0, 0",
             "track_file { f weight 0 }, -10, 1"})
-    void generatedChecksFollowTheFile(String tracker, String content, String status) throws Exception {
+    void generatedChecksFollowTheFile(String tracker, String content, String status)
+            throws IOException, InterruptedException {
         var command = spec(tracker).getPlacement().getRequires(0).getExec().getCommandList();
         assertThat(run(command)).isEqualTo("0");
         Files.writeString(directory.resolve("healthy"), content);
