@@ -6,10 +6,10 @@ releases=(6eb0f17 18084d3)
 
 # The short form lists what it omits, so that a new class runs in CI by default. Each suite keeps at least one
 # class, and the whole CI run must stay within 45 minutes.
-short_omits=(BadProgramsIT CleanupIT ClientNetworkIT ContainmentIT DaemonRestartIT DependencyMatrixIT ExamplesIT
-  FileSystemCommandIT ForetoldIT FullOutageIT JoinIT KernelsIT ManyAddressesIT NameServerIT NodeAddressesIT
-  NotificationsIT OrdersIT OrdinaryNetworksIT OtherNamesIT OutsideProgramsIT PostgresIT ProcessesIT PrometheusIT
-  QueriesPerSecondIT RedisIT RestartsIT RetriedRequestIT SafetyIT UserInputIT)
+short_omits=(AddressesIT BadProgramsIT CleanupIT ClientNetworkIT ContainmentIT DaemonRestartIT DependencyMatrixIT
+  ExamplesIT FileSystemCommandIT ForetoldIT FullOutageIT JoinIT KernelsIT ManyAddressesIT NameServerIT NodeAddressesIT
+  NotificationsIT OrdersExampleIT OrdersIT OrdinaryNetworksIT OtherNamesIT OutsideProgramsIT PostgresIT ProcessesIT
+  PrometheusIT QueriesPerSecondIT RedisIT RestartsIT RetriedRequestIT SafetyIT UserInputIT WitnessIT)
 short_options=("-Dit.test=*IT$(printf ',!%s' "${short_omits[@]}")")
 
 need_suites() {
