@@ -11,6 +11,7 @@ import io.fci.guard.protocol.RouteSet;
 import io.fci.guard.protocol.RouteSet.Item;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,16 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class GroupRoutesTest {
     @Test
-    void ipv4(@TempDir Path run) throws Exception {
+    void ipv4(@TempDir Path run) throws IOException, InterruptedException {
         inNamespace("-4", run);
     }
 
     @Test
-    void ipv6(@TempDir Path run) throws Exception {
+    void ipv6(@TempDir Path run) throws IOException, InterruptedException {
         inNamespace("-6", run);
     }
 
-    private static void inNamespace(String family, Path run) throws Exception {
+    private static void inNamespace(String family, Path run) throws IOException, InterruptedException {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         Shell.run("unshare", "--net", ProcessHandle.current().info().command().orElseThrow(), "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
@@ -56,13 +57,13 @@ class GroupRoutesTest {
         private final Path run;
         private KernelAddresses addresses;
 
-        private Scenarios(boolean six, Path run) throws Exception {
+        private Scenarios(boolean six, Path run) throws IOException, InterruptedException {
             this.six = six;
             this.run = run;
             this.addresses = guard(run);
         }
 
-        private static KernelAddresses guard(Path run) throws Exception {
+        private static KernelAddresses guard(Path run) throws IOException {
             return new KernelAddresses(RouteNetlink.open(), Optional.empty(), new AddressFiles(run, _ -> {}));
         }
 
@@ -90,7 +91,7 @@ class GroupRoutesTest {
             }
         }
 
-        private void source() throws Exception {
+        private void source() throws IOException, InterruptedException, RefusedException {
             set(VIP, true);
             for (var host : List.of(REMOTE, "10.77.0.100", "10.77.0.200", "10.2.0.1", "10.3.0.1")) {
                 assertPath(host, "src " + VIP);
@@ -100,7 +101,7 @@ class GroupRoutesTest {
             assertThat(set(VIP, true)).as("nothing to restore").isTrue();
         }
 
-        private void defaultRoute() throws Exception {
+        private void defaultRoute() throws IOException, InterruptedException, RefusedException {
             set(VIP, false, byDefault(0));
             // With equal keys, IPv4 would now fall back to the node's gateway.
             ip("neighbour replace 10.77.0.1 lladdr 2:0:0:0:0:1 dev eth0 nud reachable",
@@ -112,7 +113,7 @@ class GroupRoutesTest {
             assertThat(groupRoutes()).isEmpty();
         }
 
-        private void nodeRoutesChange() throws Exception {
+        private void nodeRoutesChange() throws IOException, InterruptedException, RefusedException {
             set(VIP, true, byDefault(0));
             ip("route replace default via 10.77.0.7", "route add 10.8.0.0/24 via 10.77.0.8");
             set(VIP, true, byDefault(0));
@@ -125,7 +126,7 @@ class GroupRoutesTest {
             ip("route add default via 10.77.0.1");
         }
 
-        private void nodeGetsItsDefaultRouteLate() throws Exception {
+        private void nodeGetsItsDefaultRouteLate() throws IOException, InterruptedException, RefusedException {
             ip("route delete default");
             set(VIP, false, byDefault(0));
             ip("route add default via 10.77.0.1");
@@ -134,7 +135,7 @@ class GroupRoutesTest {
             assertPeersUnaffected();
         }
 
-        private void otherTable() throws Exception {
+        private void otherTable() throws IOException, InterruptedException, RefusedException {
             set(VIP, false, byDefault((int) 4_000_000_000L));
             assertPath(REMOTE, "via 10.77.0.1");
             ip("rule add lookup 4000000000");
@@ -143,7 +144,7 @@ class GroupRoutesTest {
             ip("rule delete lookup 4000000000");
         }
 
-        private void failures() throws Exception {
+        private void failures() throws IOException, InterruptedException, RefusedException {
             assertThatThrownBy(() -> set(VIP, true, via("10.55.0.1"))).hasMessageContaining("cannot add the route to")
                     .hasMessageContaining(six ? "No route to host" : "invalid gateway");
             assertThatThrownBy(() -> set(VIP, true, onLink("eth9"))).hasMessageContaining("no interface 'eth9'");
@@ -159,7 +160,7 @@ class GroupRoutesTest {
             assertThat(groupRoutes()).isEmpty();
         }
 
-        private void restored() throws Exception {
+        private void restored() throws InterruptedException, Exception {
             set(VIP, false, onLink("eth1"));
             var reports = new AtomicInteger();
             addresses.onRouteChange(_ -> reports.incrementAndGet());
@@ -200,7 +201,7 @@ class GroupRoutesTest {
             }
         }
 
-        private void twoAddresses() throws Exception {
+        private void twoAddresses() throws IOException, InterruptedException, RefusedException {
             add(OTHER_VIP);
             set(VIP, false, via("10.77.0.2"));
             assertThatThrownBy(() -> set(OTHER_VIP, false, via("10.77.0.3"))).hasMessageContaining("a different route");
@@ -211,7 +212,7 @@ class GroupRoutesTest {
             assertPeersUnaffected();
         }
 
-        private void foreignSubnet() throws Exception {
+        private void foreignSubnet() throws IOException, InterruptedException, RefusedException {
             add("10.66.0.50");
             set("10.66.0.50", true, via("10.66.0.1"));
             assertPath(REMOTE, "via 10.66.0.1", "src 10.66.0.50");
@@ -219,7 +220,7 @@ class GroupRoutesTest {
             assertPeersUnaffected();
         }
 
-        private void nextGuard() throws Exception {
+        private void nextGuard() throws IOException, InterruptedException, RefusedException {
             set(VIP, true, byDefault(100), via("10.77.0.2"));
             assertThat(run.resolve("group-routes")).exists();
             addresses = guard(run);
@@ -244,11 +245,11 @@ class GroupRoutesTest {
             return six ? 64 : 24;
         }
 
-        private HostAddresses.Target target(String vip) throws Exception {
+        private HostAddresses.Target target(String vip) throws IOException, RefusedException {
             return addresses.target(address(vip), prefix(), Optional.of("eth0"));
         }
 
-        private void add(String vip) throws Exception {
+        private void add(String vip) throws IOException, RefusedException {
             addresses.add(target(vip), address(vip), 600);
         }
 
@@ -256,28 +257,28 @@ class GroupRoutesTest {
             return new RouteSet(address(vip), List.of(routes), source, List.of(address(NEAR_PEER), address(FAR_PEER)));
         }
 
-        private boolean set(String vip, boolean source, Item... routes) throws Exception {
+        private boolean set(String vip, boolean source, Item... routes) throws IOException, RefusedException {
             return addresses.setRoutes(target(vip), wanted(vip, source, routes), () -> {});
         }
 
-        private void assertPeersUnaffected() throws Exception {
+        private void assertPeersUnaffected() throws IOException, InterruptedException {
             assertThat(ip("route get " + NEAR_PEER)).contains(translate(FROM_NODE)).doesNotContain("via");
             assertPath(FAR_PEER, "via 10.77.0.1", FROM_NODE);
         }
 
-        private void assertPath(String host, String... parts) throws Exception {
+        private void assertPath(String host, String... parts) throws IOException, InterruptedException {
             var path = ip("route get " + host);
             for (var part : parts) {
                 assertThat(path).contains(translate(part) + " ");
             }
         }
 
-        private String groupRoutes() throws Exception {
+        private String groupRoutes() throws IOException, InterruptedException {
             return ip("route show table all proto 154").strip();
         }
 
         /// Without what comes and goes in its own time: local routes, link states, a foreign subnet's route.
-        private List<String> tables() throws Exception {
+        private List<String> tables() throws IOException, InterruptedException {
             return ip("route show table all").replace(" linkdown", "").lines().map(String::strip)
                     .filter(line -> !line.contains("table local") && !line.contains("proto 153")).toList();
         }
@@ -290,7 +291,7 @@ class GroupRoutesTest {
             return six ? IPV4.matcher(text).replaceAll("fd00:$1::$2").replace("/24", "/64") : text;
         }
 
-        private String ip(String... commands) throws Exception {
+        private String ip(String... commands) throws IOException, InterruptedException {
             return Shell.run("bash", "-c", "ip $0 -batch - <<< \"$1\"", six ? "-6" : "-4",
                     translate(String.join("\n", commands)));
         }

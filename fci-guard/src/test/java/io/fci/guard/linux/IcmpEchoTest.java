@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class IcmpEchoTest {
     @Test
     @Tag("thorough")
-    void onlyAReplyCounts() throws Exception {
+    void onlyAReplyCounts() throws IOException, InterruptedException {
         assumeTrue(Self.root(), "needs root (network namespaces)");
         Shell.run("unshare", "--net", ProcessHandle.current().info().command().orElseThrow(),
                 "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp",
@@ -25,7 +25,7 @@ class IcmpEchoTest {
     static final class InNamespace {
         private InNamespace() {}
 
-        public static void main(String[] args) throws Exception {
+        public static void main(String[] args) throws IOException, InterruptedException {
             Shell.run("ip", "link", "set", "lo", "up");
             ping("127.0.0.1", "ipv4/icmp_echo_ignore_all");
             ping("::1", "ipv6/icmp/echo_ignore_all");
