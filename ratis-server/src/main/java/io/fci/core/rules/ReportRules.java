@@ -39,6 +39,11 @@ public final class ReportRules {
             // Of a specification or an attempt that has been replaced: nothing follows from it any more.
             return;
         }
+        boolean saysOnline = c.report() instanceof Report.Online || c.report() instanceof Report.Mended;
+        if (saysOnline && resource.abandoned() && Feature.LATE_ONLINE_IGNORED.isIn(turn.state())) {
+            // The owner is about to stop it.
+            return;
+        }
         switch (c.report()) {
             case Report.Online(var checks) -> online(turn, group, resource.checked(checks
                     .flatMap(words -> CheckRules.health(turn, true, words))), c);
@@ -93,9 +98,7 @@ public final class ReportRules {
     }
 
     private static void online(Turn turn, Group group, ResourceState resource, Command.ReportResource c) {
-        // The owner is about to stop an abandoned resource.
-        if (resource.phase() == Phase.ONLINE
-                || resource.abandoned() && Feature.LATE_ONLINE_IGNORED.isIn(turn.state())) {
+        if (resource.phase() == Phase.ONLINE) {
             return;
         }
         Operations.step(turn, group, Action.START, c.resource().value(), Optional.of(c.node()), c.elapsedMillis(),
