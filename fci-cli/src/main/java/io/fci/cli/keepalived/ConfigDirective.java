@@ -54,13 +54,26 @@ final class ConfigDirective {
 
     /// Like keepalived, falls back to the default for a number that is out of range or has trailing text.
     double number(int index, double min, double max, double fallback) {
+        return number(index, min, max, fallback, false);
+    }
+
+    /// For weights and thresholds, where keepalived accepts trailing text, as in `weight -20;`.
+    double leadingNumber(int index, double min, double max, double fallback) {
+        return number(index, min, max, fallback, true);
+    }
+
+    private double number(int index, double min, double max, double fallback, boolean lenient) {
         if (index < words.size()) {
             var number = NUMBER.matcher(word(index));
             if (!number.lookingAt()) {
                 throw line.malformed(label() + ": expected a number");
             }
             double value = Double.parseDouble(number.group());
-            if (number.matches() && value >= min && value <= max) {
+            boolean trailing = !number.matches();
+            if ((lenient || !trailing) && value >= min && value <= max) {
+                if (trailing) {
+                    report(CHANGED, "the text after the number is dropped");
+                }
                 return value;
             }
         }

@@ -1,6 +1,7 @@
 package io.fci.cli.keepalived;
 
 import static io.fci.cli.keepalived.ImportNote.Result.CHANGED;
+import static io.fci.cli.keepalived.ImportNote.Result.LOST;
 
 import io.fci.v1.Requirement;
 import java.util.List;
@@ -17,6 +18,8 @@ record ScriptCall(List<String> command, String user) {
     private static final Pattern QUOTED = Pattern.compile("\\\\.|'[^']*'|\"[^\"]*\"");
     private static final Pattern SHELL_SYNTAX = Pattern
             .compile("^(\\[\\[|exit|if)\\s|(^|\\s)(\\d?[<>]|[|&])|;(\\s|$)|`|\\$\\(");
+    private static final Pattern COMMAND_END = Pattern.compile("(?<![<>])[|&]");
+    private static final Pattern COMPOUND = Pattern.compile("[;`(\\[]|&&");
 
     ScriptCall {
         user = user.equals("root") ? "" : user;
@@ -42,11 +45,26 @@ record ScriptCall(List<String> command, String user) {
         }
         if (SHELL_SYNTAX.matcher(QUOTED.matcher(line.text()).replaceAll("_")).find()) {
             directive.report(CHANGED, "has shell syntax, so it runs in bash; keepalived 2 uses no shell");
-            return new ScriptCall(List.of("/bin/bash", "-c", line.text()), user);
+            // The generic notify script gets arguments, which the shell has to pass on.
+            return new ScriptCall(directive.keyword().equals("notify")
+                    ? List.of("/bin/bash", "-c", withArguments(directive, line.text()), "notify")
+                    : List.of("/bin/bash", "-c", line.text()), user);
         }
         return new ScriptCall(words.getFirst().startsWith("/")
                 ? words
                 : Stream.concat(Stream.of("/usr/bin/env"), words.stream()).toList(), user);
+    }
+
+    /// Gives the shell's arguments to the first command, which is the one that keepalived 2 runs.
+    private static String withArguments(ConfigDirective directive, String script) {
+        var unquoted = QUOTED.matcher(script).replaceAll(quoted -> "_".repeat(quoted.group().length()));
+        if (COMPOUND.matcher(unquoted).find()) {
+            directive.report(LOST, "it is unclear which command gets the state as arguments; put them into a script");
+            return script;
+        }
+        var end = COMMAND_END.matcher(unquoted);
+        int at = end.find() ? end.start() : script.length();
+        return script.substring(0, at) + " \"$@\" " + script.substring(at);
     }
 
     /// Reads `user NAME [GROUP]`.

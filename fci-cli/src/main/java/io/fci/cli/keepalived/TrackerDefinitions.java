@@ -67,7 +67,9 @@ final class TrackerDefinitions {
     private static double limited(ConfigDirective definition, String keyword, String target, double fallback,
             double min, double max) {
         return definition.setting(keyword, target).map(setting -> {
-            double value = setting.number(1, min == 0 ? 0 : 0.001, Integer.MAX_VALUE, fallback);
+            double value = keyword.matches("fall|rise")
+                    ? setting.leadingNumber(1, 1, Integer.MAX_VALUE, fallback)
+                    : setting.number(1, min == 0 ? 0 : 0.001, Integer.MAX_VALUE, fallback);
             if (value < min || value > max) {
                 setting.report(CHANGED, "outside FCI's range; the nearest limit is used");
             }

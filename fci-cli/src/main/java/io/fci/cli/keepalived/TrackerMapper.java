@@ -34,9 +34,9 @@ final class TrackerMapper {
         var mapper = new TrackerMapper(unit, ranking, local);
         for (var block : unit.blocks()) {
             for (var kind : List.of("track_script", "track_process", "track_file")) {
-                block.entries("placement.requires", kind).forEach(entry -> mapper.named(block, kind, entry));
+                tracked(block, kind).forEach(entry -> mapper.named(block, kind, entry));
             }
-            block.entries("placement.requires", "track_interface").forEach(entry -> mapper.weighted(block, entry,
+            tracked(block, "track_interface").forEach(entry -> mapper.weighted(block, entry,
                     TrackerDefinitions.link(entry.interfaceName(0)), List.of(entry)));
         }
         unit.instances().forEach(mapper::implicitLinks);
@@ -46,6 +46,16 @@ final class TrackerMapper {
                     "FCI does not add up weights: a standby must pass every check"));
         }
         return mapper.requirements;
+    }
+
+    private static List<ConfigDirective> tracked(ConfigDirective block, String kind) {
+        var byName = new LinkedHashMap<String, ConfigDirective>();
+        for (var entry : block.entries("placement.requires", kind)) {
+            if (byName.putIfAbsent(entry.keyword(), entry) != null) {
+                entry.report(IGNORED, "already tracked above, and keepalived uses the first entry");
+            }
+        }
+        return List.copyOf(byName.values());
     }
 
     /// keepalived tracks the interfaces of an instance, its addresses and its routes without being told to.
@@ -94,7 +104,7 @@ final class TrackerMapper {
         int weight = fallback;
         for (var setting : settings) {
             int at = setting.words().lastIndexOf("weight");
-            weight = at < 0 ? weight : (int) setting.number(at + 1, -MAX_WEIGHT, MAX_WEIGHT, weight);
+            weight = at < 0 ? weight : (int) setting.leadingNumber(at + 1, -MAX_WEIGHT, MAX_WEIGHT, weight);
         }
         return weight;
     }

@@ -3,6 +3,7 @@ package io.fci.cli.keepalived;
 import static io.fci.cli.keepalived.ImportNote.Result.IGNORED;
 import static io.fci.cli.keepalived.ImportNote.Result.MAPPED;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,13 +28,19 @@ record VrrpUnit(KeepalivedNode node, ConfigDirective head, List<ConfigDirective>
 
     /// Units of different nodes belong together if they share one of these. Names alone are local to a file.
     List<String> identities() {
-        return Stream.concat(
-                instances.stream().flatMap(each -> addresses(each).stream())
-                        .map(entry -> AddressPrefix.of(entry, 0).ip().getHostAddress()),
-                instances.stream()
-                        .map(each -> each.word(1)
-                                + each.all("virtual_router_id").stream().map(ConfigDirective::words).toList()))
-                .toList();
+        var identities = new ArrayList<String>();
+        instances.stream().flatMap(each -> addresses(each).stream())
+                .forEach(entry -> identities.add(AddressPrefix.of(entry, 0).ip().getHostAddress()));
+        for (var instance : instances) {
+            var router = instance.all("virtual_router_id").stream().map(ConfigDirective::words).toList();
+            identities.add(instance.word(1) + router);
+            if (!router.isEmpty() && addresses(instance).isEmpty()) {
+                // Left unmatched, each node would get a group of its own, and all would run notify_master.
+                identities.add(router + node.interfaceOf(instance));
+                identities.add(router.toString());
+            }
+        }
+        return identities;
     }
 
     Set<String> interfaces() {
@@ -46,7 +53,12 @@ record VrrpUnit(KeepalivedNode node, ConfigDirective head, List<ConfigDirective>
 
     static int priorityOf(ConfigDirective instance) {
         return instance.setting("priority", "placement.preferred_nodes")
-                .map(each -> (int) each.number(1, 1, ADDRESS_OWNER, DEFAULT_PRIORITY)).orElse(DEFAULT_PRIORITY);
+                .map(each -> (int) each.number(1, 1, ADDRESS_OWNER, DEFAULT_PRIORITY))
+                .orElse(startsAsMaster(instance) ? ADDRESS_OWNER : DEFAULT_PRIORITY);
+    }
+
+    private static boolean startsAsMaster(ConfigDirective instance) {
+        return instance.all("state").stream().anyMatch(state -> state.words().contains("MASTER"));
     }
 
     /// The delay in seconds after which this node preempts, if it does. A sync group waits for all its instances.
@@ -61,8 +73,7 @@ record VrrpUnit(KeepalivedNode node, ConfigDirective head, List<ConfigDirective>
         var switches = instance.all("preempt", "nopreempt");
         switches.forEach(each -> each.report(MAPPED, "failback.mode"));
         var delay = instance.setting("preempt_delay", "failback.stable_for");
-        if (priorityOf(instance) == ADDRESS_OWNER
-                || instance.all("state").stream().anyMatch(state -> state.words().contains("MASTER"))) {
+        if (priorityOf(instance) == ADDRESS_OWNER || startsAsMaster(instance)) {
             instance.all("nopreempt", "preempt_delay").forEach(each -> each.report(IGNORED,
                     "keepalived discards it with state MASTER or priority 255; edit failback if you want it"));
             return Optional.of(0.0);

@@ -65,6 +65,7 @@ class KeepalivedImportTest {
             use_vmac                                 | lost: use_vmac
             smtp_alert off                           | unneeded: smtp_alert
             notify_stop /a                           | lost: notify_stop
+            notify "cd /a && ./b"                    | lost: notify: it is unclear which command
             virtual_routes { blackhole 10.1.0.0/16 } | lost: blackhole
             virtual_ipaddress { fe80::1/64 }         | lost: fe80::1/64
             @n2 virtual_ipaddress { 10.0.0.9 }       | lost: 10.0.0.9: the address or its routes are missing or different on node n1
@@ -138,6 +139,48 @@ class KeepalivedImportTest {
         assertThat(spec("track_process { p } };vrrp_track_process p {;process a.b;process c").getPlacement()
                 .getRequires(0).getExec().getCommandList())
                 .containsExactly("/usr/bin/pgrep", "-x", "a\\.b");
+    }
+
+    @Test
+    void aMasterWithoutAPriorityOutranksEveryBackup() throws IOException {
+        var groups = shared("vrrp_instance a {;@n2 priority 200;@n1 state MASTER;virtual_ipaddress { 10.0.0.1 } }");
+        assertThat(groups.getFirst().getSpec().getPlacement().getPreferredNodesList()).containsExactly("n1", "n2");
+    }
+
+    @Test
+    void instancesWithoutAddressesAreMatchedByRouterId() throws IOException {
+        var groups = shared("""
+                @n1 vrrp_instance primary {;@n2 vrrp_instance standby {;virtual_router_id 7;notify_master /a;}
+                vrrp_instance other {;virtual_router_id 8;notify_master /b;}
+                """);
+        assertThat(groups).hasSize(2).allSatisfy(
+                group -> assertThat(group.getSpec().getPlacement().getPossibleNodesList()).containsExactly("n1", "n2"));
+    }
+
+    @Test
+    void textAfterAWeightOrThresholdDoesNotResetIt() throws IOException {
+        var check = spec("track_script { t } };vrrp_script t {;script /a;weight -20,;fall 3,").getPlacement()
+                .getRequires(0);
+        assertThat(check.getStrict()).isFalse();
+        assertThat(check.getFailures()).isEqualTo(3);
+    }
+
+    @Test
+    void theFirstOfTwoEntriesForACheckCounts() throws IOException {
+        assertThat(spec("track_script { s weight -20;s }").getPlacement().getRequiresList())
+                .extracting(Requirement::getStrict).containsExactly(false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2>&1", "2>&1 | cat", "|| true"})
+    void aNotifyScriptWithShellSyntaxStillGetsItsArguments(String syntax) throws IOException, InterruptedException {
+        var process = spec("notify \"echo 'a|b' " + syntax + "\"").getResources(1).getProcess();
+        assertThat(run(process.getCommandList())).isEqualTo("0 a|b INSTANCE v110 MASTER 110");
+    }
+
+    private List<Group> shared(String text) throws IOException {
+        var file = Files.writeString(directory.resolve("shared.conf"), text.replace(';', '\n'));
+        return KeepalivedImport.of(List.of(file.toString())).groups();
     }
 
     private GroupSpec spec(String settings) throws IOException {
