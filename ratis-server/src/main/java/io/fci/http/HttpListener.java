@@ -11,7 +11,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
@@ -67,7 +66,7 @@ final class HttpListener implements AutoCloseable {
         connections = new ConnectionTable(limits.connections());
         budgets = new HostBudgets(backend.clock());
         loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http", true),
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                Epoll.isAvailable() ? HalfCloseEpoll.factory() : NioIoHandler.newFactory());
     }
 
     /// Listens on the addresses that are not served yet.
