@@ -60,6 +60,10 @@ final class InstalledRoutes {
     /// @return whether the address had the route before, and it had to be restored
     synchronized boolean add(InetAddress user, Route route, Check check) throws IOException, RefusedException {
         check.now();
+        if (routes.size() >= RouteSnapshots.MAX_GROUP_ROUTES && !routes.containsKey(route.key())) {
+            throw new RefusedException(HandsReason.INVALID, "the virtual IPs on this node need more than "
+                    + RouteSnapshots.MAX_GROUP_ROUTES + " routes, including the copies for 'source'");
+        }
         var shared = routes.computeIfAbsent(route.key(), _ -> new Shared(route));
         boolean lost = !shared.present && shared.users.contains(user);
         if (!shared.route.equals(route)) {

@@ -37,7 +37,7 @@ final class RoutePlan {
     /// @param yielded keys that were left to the node, to which this plan adds. They stay free while the node's route
     ///        is missing, as after a link flap, because the node could not add it again otherwise
     RoutePlan(List<Route> own, Set<Key> yielded, List<InetAddress> exempt) {
-        this.own = own.stream().sorted(PRECEDENCE).toList();
+        this.own = own.stream().flatMap(route -> route.usable().stream()).sorted(PRECEDENCE).toList();
         this.used = own.stream().map(Route::key)
                 .collect(Collectors.groupingBy(key -> key.withMetric(0), LinkedHashMap::new,
                         Collectors.toCollection(ArrayList::new)));

@@ -26,9 +26,13 @@ public final class GroupRouteNetlink {
                     }
                 }, routes::clear);
         if (routes.size() > limit) {
-            throw new IOException("this node has more than " + limit + " routes, too many to add those of a group");
+            throw tooMany(limit);
         }
         return routes;
+    }
+
+    static IOException tooMany(int limit) {
+        return new IOException("this node has more than " + limit + " routes, too many to add those of a group");
     }
 
     public void add(Route route) throws SystemCallException {

@@ -44,6 +44,7 @@ public final class Route {
     private static final Set<Integer> NEXT_HOP = Set.of(4, 5, 9, 11, 18, 21, 22);
     /// The only flag that is configuration. The kernel refuses a request with state flags such as "linkdown".
     private static final int RTNH_F_ONLINK = 4;
+    private static final int RTNH_F_DEAD = 1;
     private static final int RTM_F_CLONED = 0x200;
     private static final int RTPROT_KERNEL = 2;
     private static final byte RTN_UNICAST = 1;
@@ -56,8 +57,15 @@ public final class Route {
 
     private final byte[] header;
     private final SortedMap<Integer, byte[]> attributes;
+    /// The offsets of the next hops that the kernel listed as dead; 0 for that of a single-path route.
+    private final List<Integer> deadHops;
 
     private Route(byte[] header, SortedMap<Integer, byte[]> attributes) {
+        this(header, attributes, List.of());
+    }
+
+    private Route(byte[] header, SortedMap<Integer, byte[]> attributes, List<Integer> deadHops) {
+        this.deadHops = deadHops;
         this.header = header;
         this.attributes = attributes;
     }
@@ -135,8 +143,39 @@ public final class Route {
         var attributes = new TreeMap<Integer, byte[]>();
         Netlink.each(rest, attributes::put);
         var hops = attributes.getOrDefault(RTA_MULTIPATH, new byte[0]);
+        List<Integer> dead = hops.length == 0 && (flags & RTNH_F_DEAD) != 0
+                ? List.of(0)
+                : List.copyOf(offsets(hops).filter(hop -> (hops[hop + 2] & RTNH_F_DEAD) != 0).boxed().toList());
         offsets(hops).forEach(hop -> hops[hop + 2] &= RTNH_F_ONLINK);
-        return Optional.of(new Route(header, attributes));
+        return Optional.of(new Route(header, attributes, dead));
+    }
+
+    /// This listed route without its dead next hops, which the kernel skips in a lookup and may refuse in a new route.
+    /// Empty if none is left.
+    public Optional<Route> usable() {
+        var hops = attributes.get(RTA_MULTIPATH);
+        if (hops == null) {
+            return deadHops.isEmpty() ? Optional.of(this) : Optional.empty();
+        }
+        var live = offsets(hops).filter(hop -> !deadHops.contains(hop))
+                .mapToObj(hop -> Arrays.copyOfRange(hops, hop, hop + buffer(hops).getShort(hop))).toList();
+        if (live.isEmpty()) {
+            return Optional.empty();
+        }
+        var route = new Route(header.clone(), new TreeMap<>(attributes));
+        if (live.size() == 1) {
+            // The kernel would list a copy in this form, which must not look like a change.
+            var hop = live.getFirst();
+            route.attributes.remove(RTA_MULTIPATH);
+            buffer(route.header).putInt(FLAGS, hop[2]);
+            route.attributes.put(RTA_OIF, Arrays.copyOfRange(hop, 4, 8));
+            Netlink.each(Arrays.copyOfRange(hop, 8, hop.length), route.attributes::put);
+        } else {
+            var joined = ByteBuffer.allocate(live.stream().mapToInt(hop -> hop.length).sum());
+            live.forEach(joined::put);
+            route.attributes.put(RTA_MULTIPATH, joined.array());
+        }
+        return Optional.of(route);
     }
 
     /// Where each `struct rtnexthop` begins.

@@ -6,6 +6,8 @@ import java.util.List;
 /// The routes of both IP versions, listed again only after a change. Safe for use by any thread.
 public final class RouteSnapshots {
     public static final int MAX_ROUTES = 10_000;
+    /// In addition to the node's own. A teardown deletes them one by one, so this also bounds its duration.
+    public static final int MAX_GROUP_ROUTES = 2_048;
     /// Links are included because the kernel does not report the IPv4 routes that go down with one.
     private static final int GROUPS = RouteNetlink.GROUP_LINKS | 0x40 | 0x400;
     /// Nor does it report those that go with a nexthop object.
@@ -24,7 +26,11 @@ public final class RouteSnapshots {
 
     public synchronized List<Route> current() throws IOException {
         if (version() != listedVersion || BootClock.now() - listedAt > MAX_AGE_NANOS) {
-            routes = List.copyOf(requests.list(Route::dependsOnDestinationOnly, MAX_ROUTES));
+            var listed = requests.list(Route::dependsOnDestinationOnly, MAX_ROUTES + MAX_GROUP_ROUTES);
+            if (listed.stream().filter(route -> !route.belongsToGroup()).count() > MAX_ROUTES) {
+                throw GroupRouteNetlink.tooMany(MAX_ROUTES);
+            }
+            routes = List.copyOf(listed);
             listedVersion = version;
             listedAt = BootClock.now();
         }

@@ -13,11 +13,13 @@ import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -82,7 +84,8 @@ class GroupRoutesTest {
             var before = tables();
             for (var scenario : List.<Executable>of(this::source, this::defaultRoute, this::nodeRoutesChange,
                     this::otherTable, this::failures, this::restored, this::nodeAppendsToOurRoute, this::twoAddresses,
-                    this::foreignSubnet, this::nodeGetsItsDefaultRouteLate, this::nextGuard)) {
+                    this::foreignSubnet, this::nodeGetsItsDefaultRouteLate, this::deadNextHops, this::manyRoutes,
+                    this::nextGuard)) {
                 add(VIP);
                 scenario.execute();
                 assertThat(tables()).containsAll(before);
@@ -218,6 +221,48 @@ class GroupRoutesTest {
             assertPath(REMOTE, "via 10.66.0.1", "src 10.66.0.50");
             assertPath("10.66.0.1", "src 10.66.0.50");
             assertPeersUnaffected();
+        }
+
+        private void deadNextHops() throws IOException, InterruptedException, RefusedException {
+            ip("link add eth2 up type veth peer name eth3", "link set eth3 up",
+                    "address add 10.78.0.11/24 dev eth2" + (six ? " nodad" : ""),
+                    "route add 10.9.0.0/24 metric 2000 nexthop via 10.78.0.1 nexthop via 10.77.0.1",
+                    "link set eth2 down");
+            set(VIP, false, via("10.77.0.2"));
+            assertPeersUnaffected();
+            assertThat(set(VIP, false, via("10.77.0.2"))).as("nothing to restore").isTrue();
+
+            Files.writeString(Path.of("/proc/sys/net", six ? "ipv6" : "ipv4", "conf/eth2/ignore_routes_with_linkdown"),
+                    "1");
+            ip("route delete 10.9.0.0/24 metric 2000", "link set eth3 down", "link set eth2 up",
+                    "route add 10.9.0.0/24 dev eth2 metric 2000");
+            set(VIP, false, via("10.77.0.2"));
+            assertPeersUnaffected();
+            ip("link delete eth2");
+        }
+
+        /// Each route of protocol 77 or 78 needs two copies. Those do not count as routes of the node.
+        private void manyRoutes() throws IOException, InterruptedException, RefusedException {
+            addRoutes(0, 1_000, "via 10.77.0.3 proto 77");
+            addRoutes(1_000, 1_100, "via 10.77.0.3 proto 78");
+            assertThatThrownBy(() -> set(VIP, true)).hasMessageContaining("need more than 2048 routes");
+            assertThat(groupRoutes()).isEmpty();
+            ip("route flush proto 78");
+            addRoutes(1_000, 8_100, "dev eth1 proto 79");
+            set(VIP, true);
+            assertThat(set(VIP, true)).as("nothing to restore").isTrue();
+            addresses = guard(run);
+            assertThat(groupRoutes()).isEmpty();
+            ip("route flush proto 77");
+            ip("route flush proto 79");
+        }
+
+        private void addRoutes(int from, int to, String path) throws IOException, InterruptedException {
+            var route = "route add " + (six ? "fd01:%d:%d::/64" : "11.%d.%d.0/24")
+                    + " " + translate(path) + " metric " + (six ? 1 : 0);
+            var batch = Files.write(run.resolve("batch"),
+                    IntStream.range(from, to).mapToObj(i -> route.formatted(i / 256, i % 256)).toList());
+            Shell.run("ip", "-batch", batch.toString());
         }
 
         private void nextGuard() throws IOException, InterruptedException, RefusedException {
