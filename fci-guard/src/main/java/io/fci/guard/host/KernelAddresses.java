@@ -210,9 +210,10 @@ final class KernelAddresses implements Addresses {
     @Override
     public void removeMarked() throws IOException {
         try {
-            groupRoutes.removeAll();
-        } finally {
+            // First, because the next owner does not wait for thousands of routes to be deleted.
             removeMarkedAddresses();
+        } finally {
+            groupRoutes.removeAll();
         }
     }
 

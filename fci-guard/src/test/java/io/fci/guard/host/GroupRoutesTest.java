@@ -1,6 +1,7 @@
 package io.fci.guard.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -85,7 +88,7 @@ class GroupRoutesTest {
             for (var scenario : List.<Executable>of(this::source, this::defaultRoute, this::nodeRoutesChange,
                     this::otherTable, this::failures, this::restored, this::nodeAppendsToOurRoute, this::twoAddresses,
                     this::foreignSubnet, this::nodeGetsItsDefaultRouteLate, this::deadNextHops, this::manyRoutes,
-                    this::nextGuard)) {
+                    this::teardownRemovesAddressesFirst, this::nextGuard)) {
                 add(VIP);
                 scenario.execute();
                 assertThat(tables()).containsAll(before);
@@ -263,6 +266,23 @@ class GroupRoutesTest {
             var batch = Files.write(run.resolve("batch"),
                     IntStream.range(from, to).mapToObj(i -> route.formatted(i / 256, i % 256)).toList());
             Shell.run("ip", "-batch", batch.toString());
+        }
+
+        private void teardownRemovesAddressesFirst()
+                throws IOException, InterruptedException, RefusedException, ExecutionException {
+            set(VIP, true);
+            var teardown = new FutureTask<>(() -> {
+                addresses.removeMarked();
+                return groupRoutes();
+            });
+            // No route can be deleted while the check runs.
+            assertThatThrownBy(() -> addresses.setRoutes(target(VIP), wanted(VIP, true), () -> {
+                Thread.ofPlatform().daemon().start(teardown);
+                assertThatCode(() -> Deadline.until("the address is gone", 30_000,
+                        () -> !ip("address show").contains(translate(VIP)))).doesNotThrowAnyException();
+                throw new RefusedException(HandsReason.NO_LEASE, "expired");
+            })).hasMessage("expired");
+            assertThat(teardown.get()).isEmpty();
         }
 
         private void nextGuard() throws IOException, InterruptedException, RefusedException {
