@@ -5,6 +5,7 @@ import io.fci.core.state.HealthCheck;
 import io.fci.core.state.Networks;
 import io.fci.core.state.NodeRequirement;
 import io.fci.v1.Requirement;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -12,6 +13,8 @@ import java.util.stream.IntStream;
 /// Reads `placement.requires`, and fills in the defaults.
 final class RequirementReader {
     private static final int MAX_PASSES = 1_000;
+    /// Half of a message to the guard.
+    private static final int MAX_COMMAND_BYTES = 128 << 10;
 
     private RequirementReader() {}
 
@@ -71,7 +74,7 @@ final class RequirementReader {
             case HTTP -> endpoint(field, check.setHttp(given.getHttp()));
             case GRPC -> endpoint(field, check.setGrpc(given.getGrpc()));
             case EXEC -> new NodeRequirement.Program(
-                    ProcessReader.command(field + ".exec.command", given.getExec().getCommandList()),
+                    command(field + ".exec.command", given.getExec().getCommandList()),
                     ProcessReader.user(field + ".exec.user", given.getExec().getUser()));
             case UNIT_ACTIVE ->
                 new NodeRequirement.ActiveUnit(ServiceReader.anyUnit(field + ".unit_active", given.getUnitActive()));
@@ -80,6 +83,16 @@ final class RequirementReader {
             case GROUP, KIND_NOT_SET -> throw Malformed.field(field,
                     "a requirement has no type; give tcp, http, grpc, exec, unit_active, link, gateway or group");
         };
+    }
+
+    private static List<String> command(String field, List<String> given) {
+        var command = ProcessReader.command(field, given);
+        int bytes = command.stream().mapToInt(argument -> argument.getBytes(StandardCharsets.UTF_8).length).sum();
+        if (bytes > MAX_COMMAND_BYTES) {
+            throw Malformed.field(field, "the command has " + bytes + " bytes; the maximum is " + MAX_COMMAND_BYTES
+                    + ", put the arguments into a file");
+        }
+        return command;
     }
 
     private static NodeRequirement.Target endpoint(String field, io.fci.v1.HealthCheck.Builder check) {

@@ -58,6 +58,11 @@ final class RoutingReader {
         if (!masked.startsWith(ip + "/")) {
             throw Malformed.field(field, "destination '" + text + "' has host bits set; write " + masked);
         }
+        if (Networks.contains("::ffff:0:0/96", ip) && v6) {
+            // InetAddress would turn it into an IPv4 address.
+            throw Malformed.field(field,
+                    "destination '" + text + "' is IPv4-mapped; give an IPv4 route to an IPv4 address instead");
+        }
         return masked;
     }
 
