@@ -170,6 +170,7 @@ public final class Invariants {
     }
 
     private static void unowned(List<String> broken, Group group, boolean waits) {
+        require(broken, group.reservations().isEmpty(), "group " + group.name() + " reserves addresses on no node");
         require(broken, waits == (group.desired() == Group.Desired.ONLINE), "group " + group.name()
                 + " has no owner and is wanted " + group.desired()
                 + (waits ? ", yet waits for a node" : ", yet does not say why it is not"));

@@ -1,5 +1,6 @@
 package io.fci.core;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Life;
@@ -34,6 +35,10 @@ final class Successions {
                 "something changed without a new revision at " + revision);
         before.nodes().forEach((name, node) -> node(broken, after, name, node));
         after.groups().forEach((name, group) -> group(broken, before, after, name, group));
+        if (Feature.ADDRESS_RESERVATIONS.isIn(before)) {
+            after.groups().changedSince(before.groups()).forEach(name -> before.group(name)
+                    .ifPresent(was -> after.group(name).ifPresent(is -> addresses(broken, after, was, is))));
+        }
         before.operations().forEach((id, operation) -> operation(broken, after, id, operation));
         broken.addAll(MembershipInvariants.broken(before, after));
         var oldest = before.operations().isEmpty() ? 0 : before.operations().lastKey();
@@ -43,6 +48,15 @@ final class Successions {
                 .filter(id -> !before.operations().containsKey(id))
                 .forEach(id -> require(broken, id > oldest, "operation number " + id + " was used before"));
         return broken;
+    }
+
+    /// An address that may still be on a node stays with its group, in effect or reserved.
+    private static void addresses(List<String> broken, State after, Group was, Group is) {
+        if (is.waiting().isPresent() || is.owner().filter(owner -> owner.epoch() < after.revision()).isPresent()) {
+            was.inEffect().ips().forEach(ip -> require(broken,
+                    is.inEffect().ips().contains(ip) || after.groups().reserving(ip).anyMatch(is::equals),
+                    "group " + is.name() + " gave up " + ip + " before its removal was confirmed"));
+        }
     }
 
     private static void node(List<String> broken, State after, NodeName name, Node was) {

@@ -8,6 +8,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Access;
+import io.fci.core.state.AddressReservation;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
 import io.fci.core.state.Conditions;
@@ -271,7 +272,8 @@ public final class CoreRandom {
     }
 
     private Command.Report report() {
-        return switch (random.nextInt(7)) {
+        return switch (random.nextInt(8)) {
+            case 7 -> new Command.Report.Removed(natural());
             case 4 -> new Command.Report.Seen(text(), some(this::nodeName), seenOtherwise());
             case 3 -> new Command.Report.Mended(text());
             case 0 -> new Command.Report.Online(maybe(this::text));
@@ -359,7 +361,8 @@ public final class CoreRandom {
                 new Group.Specified(spec(), of(Group.Desired.values()), former(), lacks()), ownership(), resources,
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
-                new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural()),
+                new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural(),
+                        some(() -> new AddressReservation(resourceName(), text(), natural()))),
                 probes(), requirementState());
     }
 

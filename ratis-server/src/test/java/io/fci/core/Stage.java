@@ -398,6 +398,7 @@ final class Stage {
             case "failed" -> new Report.Failed(line.word(),
                     line.next("cause") ? Optional.of(line.word()) : Optional.empty());
             case "stuck" -> new Report.Stuck(line.word());
+            case "removed" -> new Report.Removed(Long.parseLong(line.word()));
             case "mended" -> new Report.Mended(line.word());
             case "seen" -> seen(line);
             default -> throw new IllegalArgumentException(
@@ -432,7 +433,8 @@ final class Stage {
         var owned = group.owner().orElseThrow();
         time += STEP_MILLIS;
         submit(Optional.empty(), new Command.ReportResource(owned.node(), owned.incarnation(), group.name(),
-                owned.epoch(), resource, group.resource(resource).attempt(), report, elapsed));
+                owned.epoch(), resource, report instanceof Report.Removed ? 0 : group.resource(resource).attempt(),
+                report, elapsed));
     }
 
     private Group group(String name) {

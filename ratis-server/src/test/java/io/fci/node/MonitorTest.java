@@ -442,6 +442,7 @@ class MonitorTest {
                     case Report.Stopped _ -> "stopped";
                     case Report.Failed(var why, var cause) -> "failed: " + why;
                     case Report.Stuck(var why) -> "stuck: " + why;
+                    case Report.Removed _ -> "removed";
                     case Report.Mended(var what) -> "mended: " + what;
                     case Report.Seen seen -> "seen by " + seen.by();
                 })

@@ -74,7 +74,7 @@ final class ChangeOrder {
     private void handOver(String claim, PlannedChange from, String to, Resource resource) {
         edges(takesFrom, to).add(from.name());
         edges(mustFollow, to).add(from.name());
-        // No operation confirms that a running group has dropped an address. Only the probe of the network does.
+        // Below feature level 3, only the probe of the network confirms that a running group has dropped an address.
         if (resource.hasIpAddress() && !resource.getIpAddress().getConflictCheck()
                 && ChangeRehearsal.mayRun(from.before()) && !from.stops()) {
             problem(to, ExitCode.CONFLICT, "without conflict_check it cannot take " + claim + " from running group '"

@@ -2,6 +2,7 @@ package io.fci.consensus.codec;
 
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
+import io.fci.core.state.AddressReservation;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Holds;
@@ -41,6 +42,8 @@ final class GroupCodec {
         group.kept().forEach(name -> out.addKept(name.value()));
         group.operation().ifPresent(out::setOperation);
         group.history().settled().ifPresent(out::setSettled);
+        group.reservations().forEach(each -> out.addReservations(StateProto.AddressReservation.newBuilder()
+                .setResource(each.resource().value()).setIp(each.ip()).setRevision(each.revision())));
         group.former().values().forEach(resource -> out.addFormer(SpecCodec.encode(resource)));
         group.lacks().forEach((node, lacks) -> out.addLacks(LackCodec.encode(node, lacks)));
         if (!group.probes().equals(ProbeState.NONE)) {
@@ -75,7 +78,8 @@ final class GroupCodec {
         var history = new Group.History(at.optional("last_owner", in.hasLastOwner(), in.getLastOwner(), NODE),
                 at.naturals("failovers", in.getFailoversList()),
                 at.natural("operation", in.hasOperation(), in.getOperation()),
-                at.natural("settled", in.hasSettled(), in.getSettled()));
+                at.natural("settled", in.hasSettled(), in.getSettled()),
+                at.list("reservations", in.getReservationsList(), GroupCodec::reservation));
         return new Group(meta, specified,
                 at.required("ownership", in.hasOwnership(), in.getOwnership(), GroupCodec::decode),
                 at.map("resources", in.getResourcesList(), GroupCodec::resource, GroupCodec::decode), administration,
@@ -83,6 +87,12 @@ final class GroupCodec {
                 at.optional("probes", in.hasProbes(), in.getProbes(), ProbeCodec::decode).orElse(ProbeState.NONE),
                 at.optional("requirements", in.hasRequirements(), in.getRequirements(), RequirementCodec::decode)
                         .orElse(RequirementState.NONE));
+    }
+
+    private static AddressReservation reservation(StateProto.AddressReservation in, At at) {
+        at.known(in);
+        return new AddressReservation(SpecCodec.RESOURCE.apply(in.getResource(), at.in("resource")), in.getIp(),
+                at.natural("revision", in.getRevision()));
     }
 
     private static Group.Versions decode(StateProto.Versions in, At at) {

@@ -64,6 +64,7 @@ final class ReportCodec {
             }
             case Command.Report.Stuck(var why) -> what.setStuck(EntryProto.Report.Stuck.newBuilder().setWhy(why));
             case Command.Report.Seen seen -> what.setSeen(encode(seen));
+            case Command.Report.Removed(var revision) -> what.setRemovedThrough(revision);
             case Command.Report.Mended(var mended) -> what.setMended(EntryProto.Report.Mended.newBuilder()
                     .setWhat(mended));
         }
@@ -116,6 +117,7 @@ final class ReportCodec {
                 at.in("stuck").known(in.getStuck());
                 yield new Command.Report.Stuck(in.getStuck().getWhy());
             }
+            case REMOVED_THROUGH -> new Command.Report.Removed(at.natural("removed_through", in.getRemovedThrough()));
             case MENDED -> {
                 at.in("mended").known(in.getMended());
                 yield new Command.Report.Mended(in.getMended().getWhat());

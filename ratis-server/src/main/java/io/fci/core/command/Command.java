@@ -515,6 +515,7 @@ public sealed interface Command {
                 case Report.Online(var checks) -> checks.map(_ -> Feature.HEALTH_CHECKS);
                 case Report.Checked _ -> Optional.of(Feature.HEALTH_CHECKS);
                 case Report.Stopped(var extended) -> extended ? Optional.of(Feature.EXTENDED_STOPS) : Optional.empty();
+                case Report.Removed _ -> Optional.of(Feature.ADDRESS_RESERVATIONS);
                 case Report.Failed _,Report.Stuck _,Report.Mended _,Report.Seen _ -> Optional.empty();
             };
         }
@@ -553,6 +554,9 @@ public sealed interface Command {
 
         /// It is online, and what somebody took from it was put back without a restart.
         record Mended(String what) implements Report {}
+
+        /// Nothing is left of the definitions that were replaced or removed up to that revision, whatever their attempt.
+        record Removed(long revision) implements Report {}
 
         /// It is an address that is online, and the other nodes were asked where they see it.
         ///

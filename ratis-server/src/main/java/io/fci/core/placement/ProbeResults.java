@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.AddressReservation;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -69,7 +70,7 @@ public final class ProbeResults {
     /// Why the owner has not started something yet; empty if nothing is held.
     public static Optional<Message> hold(State state, Group group) {
         if (!group.probes().holdsAny() || group.owner().isEmpty()) {
-            return Optional.empty();
+            return AddressReservation.awaited(state, group);
         }
         var pending = pending(state, group);
         return pending.isEmpty()

@@ -1,5 +1,6 @@
 package io.fci.core.reconcile;
 
+import io.fci.core.state.AddressReservation;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -43,7 +44,8 @@ public record Orders(List<GroupOrder> groups) {
 
     /// @param attempt the start that is wanted; one that failed before has a lower number
     /// @param abandoned to be left stopped
-    /// @param off to be left offline here: an operator keeps it so, its start waits for probe results, or it is an address of a network that the node is not in
+    /// @param off to be left offline here: an operator keeps it so, its start waits for probe results or an
+    ///        [AddressReservation], or it is an address of a network that the node is not in
     /// @param vacated the last owner had it online until it handed over
     /// @param maintained its health is not to be looked at
     /// @param restarts how many there were of late because it failed: the more, the longer it rests before the next
@@ -103,7 +105,8 @@ public record Orders(List<GroupOrder> groups) {
         var resources = new TreeMap<ResourceName, ResourceOrder>();
         group.resources()
                 .forEach((name, r) -> resources.put(name, new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
-                        group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name),
+                        group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name)
+                                || AddressReservation.holder(state, group, name).isPresent(),
                         here || group.holds().maintains(name),
                         r.restarts().size())));
         return new GroupOrder(group.name(), owner.incarnation(), owner.epoch(), owner.intent() instanceof Intent.Run,

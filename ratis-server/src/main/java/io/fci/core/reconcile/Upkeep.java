@@ -240,6 +240,12 @@ public final class Upkeep {
             }
         }
         var observed = picture.observed(group);
+        state.group(group).ifPresent(its -> RemovalReports.due(its, self, incarnation, observed).forEach(report -> {
+            var subject = Subject.of(new EpochKey(group, report.epoch()), report.resource());
+            if (!reports.telling(subject)) {
+                reports.tell(subject, report, now);
+            }
+        }));
         correct(state, observed, now);
         if (!orders.groups().isEmpty() || !observed.held().isEmpty()) {
             agenda.plan(group, Reconcile.nextLook(orders, observed, now, now + IDLE_MILLIS));

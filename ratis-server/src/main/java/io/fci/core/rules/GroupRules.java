@@ -99,6 +99,7 @@ public final class GroupRules {
         if (group.spec().equals(c.spec()) && group.labels().equals(c.labels())) {
             return;
         }
+        ReservationRules.requireRoom(group, c.spec());
         var change = Redefinition.of(turn, group, c);
         if (change.effect().disrupts() && !c.allowDisruption()) {
             throw change.wouldDisrupt(group);

@@ -34,6 +34,14 @@ public final class ReportRules {
             throw Refused.because(STALE,
                     "epoch " + c.epoch() + " of group " + c.group() + " on " + c.node() + " is over");
         }
+        if (c.report() instanceof Report.Removed(var revision)) {
+            ReservationRules.confirm(turn, group, c.resource(), revision);
+        } else {
+            ofAttempt(turn, group, owned, c);
+        }
+    }
+
+    private static void ofAttempt(Turn turn, Group group, Owned owned, Command.ReportResource c) {
         var resource = group.resources().get(c.resource());
         if (resource == null || resource.attempt() != c.attempt() && !aboutTheEnd(resource, c.report())) {
             // Of a specification or an attempt that has been replaced: nothing follows from it any more.
@@ -57,6 +65,7 @@ public final class ReportRules {
                 Spares.needed(turn, c.group());
             }
             case Report.Stuck(var why) -> stuck(turn, group, resource, c, why);
+            case Report.Removed _ -> throw new IllegalStateException("not about an attempt: " + c);
             case Report.Mended(var what) -> mended(turn, group, resource, c, what);
             case Report.Seen seen -> {
                 if (resource.phase() == Phase.ONLINE) {
@@ -92,7 +101,7 @@ public final class ReportRules {
             case Report.Online online -> false;
             case Report.Checked checked -> false;
             case Report.Failed failed -> false;
-            case Report.Mended mended -> false;
+            case Report.Mended _,Report.Removed _ -> false;
             case Report.Seen seen -> false;
         };
     }

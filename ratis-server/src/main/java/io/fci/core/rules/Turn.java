@@ -130,15 +130,35 @@ public final class Turn {
         // With another attempt a change takes effect that waited for it. A tunnel on an address that changes is another one at that
         // moment: what stands on it is not online, although its owner has not stopped it yet.
         boolean another = before != null && !group.former().keySet().containsAll(before.former().keySet());
-        var touched = (another ? ResourceRules.without(this, group) : group).touched(revision);
+        var next = another ? ResourceRules.without(this, group) : group;
         moved |= before == null || !before.ownership().equals(group.ownership()) || !before.spec().apart().equals(
                 group.spec().apart());
+        store(before == null ? next : ReservationRules.changed(this, before, next));
+    }
+
+    /// Stores the group with the reservations that it has. All other changes go through [#put(Group)].
+    void store(Group group) {
+        var before = state.groups().get(group.name());
+        touch(group);
+        if (before != null && !before.reservations().isEmpty() && (!before.ownership().equals(group.ownership())
+                || !before.reservations().equals(group.reservations()))) {
+            wakeClaimants(before);
+        }
+    }
+
+    /// Owners and watchers look only at groups that have changed.
+    private void wakeClaimants(Group holder) {
+        holder.reservations().forEach(each -> state.groups().withAddress(each.ip()).forEach(this::touch));
+    }
+
+    private void touch(Group group) {
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups().with(touched), state.operations(), state.requests(),
+                state.groups().with(group.touched(revision)), state.operations(), state.requests(),
                 state.events(), state.access(), state.membership(), state.notifications()));
     }
 
     void remove(GroupName group) {
+        state.group(group).ifPresent(this::wakeClaimants);
         moved = true;
         set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups().without(group), state.operations(), state.requests(), state.events(), state.access(),

@@ -89,6 +89,8 @@ public enum Feature {
     REQUIREMENTS(3),
     /// An address may have routes, and be the source address of its owner.
     ADDRESS_ROUTES(3),
+    /// An address that leaves a running group starts in no other group until its removal is confirmed.
+    ADDRESS_RESERVATIONS(3),
     /// A report that a resource is online is ignored once that attempt has been given up.
     LATE_ONLINE_IGNORED(3);
 

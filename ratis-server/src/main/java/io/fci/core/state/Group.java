@@ -108,12 +108,13 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     /// @param settled revision since which it is where it is, and was not sent there by somebody or by its own failure: it goes back
     ///        to nodes that came back after that. Empty: since its epoch
     public record History(Optional<NodeName> lastOwner, List<Long> failovers, OptionalLong operation,
-            OptionalLong settled) {
+            OptionalLong settled, List<AddressReservation> reservations) {
         public static final History NONE = new History(Optional.empty(), List.of(), OptionalLong.empty(),
-                OptionalLong.empty());
+                OptionalLong.empty(), List.of());
 
         public History {
             failovers = List.copyOf(failovers);
+            reservations = List.copyOf(reservations);
         }
     }
 
@@ -241,7 +242,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withLastOwner(Optional<NodeName> node) {
-        return with(new History(node, failovers(), operation(), history.settled()));
+        return with(new History(node, failovers(), operation(), history.settled(), reservations()));
     }
 
     public Group named(GroupName next, Versions nextVersions) {
@@ -274,15 +275,25 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withFailovers(List<Long> next) {
-        return with(new History(lastOwner(), next, operation(), history.settled()));
+        return with(new History(lastOwner(), next, operation(), history.settled(), reservations()));
     }
 
     public Group withOperation(long id) {
-        return with(new History(lastOwner(), failovers(), OptionalLong.of(id), history.settled()));
+        return with(new History(lastOwner(), failovers(), OptionalLong.of(id), history.settled(), reservations()));
+    }
+
+    public List<AddressReservation> reservations() {
+        return history.reservations();
+    }
+
+    public Group withReservations(List<AddressReservation> next) {
+        return next.equals(reservations())
+                ? this
+                : with(new History(lastOwner(), failovers(), operation(), history.settled(), next));
     }
 
     public Group withSettled(long revision) {
-        return with(new History(lastOwner(), failovers(), operation(), OptionalLong.of(revision)));
+        return with(new History(lastOwner(), failovers(), operation(), OptionalLong.of(revision), reservations()));
     }
 
     public Group withSpec(GroupSpec nextSpec, SortedMap<String, String> nextLabels, Versions nextVersions) {

@@ -24,7 +24,9 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     private enum By {
         OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME, FILE_SYSTEM_OR_UNIT,
         /// For `placement.requires` and routes.
-        REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM
+        REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM,
+        /// By address; the empty key lists every group that has one.
+        RESERVATION
     }
 
     private record Key(By by, String value) implements Comparable<Key> {
@@ -97,7 +99,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         boolean respecified = before.spec() != group.spec() && !before.spec().equals(group.spec())
                 || !before.former().equals(group.former());
         if (!respecified && before.ownership() == group.ownership() && before.desired() == group.desired()
-                && before.requirements().equals(group.requirements())) {
+                && before.requirements().equals(group.requirements())
+                && before.reservations().equals(group.reservations())) {
             return index;
         }
         return add(drop(index, before, keys(before, respecified)), group, keys(group, respecified));
@@ -153,6 +156,15 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     /// By one of [AddressRouting#claims], in what is specified or in what still runs.
     public Stream<Group> withRoutingClaim(String claim) {
         return find(By.ROUTING_CLAIM, claim);
+    }
+
+    public boolean anyReservations() {
+        return !ranks(By.RESERVATION, "").isEmpty();
+    }
+
+    /// The groups that have an [AddressReservation] for it.
+    public Stream<Group> reserving(String literal) {
+        return find(By.RESERVATION, address(literal));
     }
 
     public Stream<Group> keptApartBy(String key) {
@@ -214,6 +226,10 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         group.destination().ifPresent(node -> keys.add(new Key(By.DESTINATION, node.value())));
         group.waiting().ifPresent(
                 waiting -> waiting.nodes().forEach(node -> keys.add(new Key(By.LOST_OWNER, node.value()))));
+        for (var reservation : group.reservations()) {
+            keys.add(new Key(By.RESERVATION, ""));
+            keys.add(new Key(By.RESERVATION, address(reservation.ip())));
+        }
         if (waitsForRoom(group)) {
             keys.add(new Key(By.WITHOUT_ROOM, ""));
         }

@@ -1,0 +1,93 @@
+package io.fci.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.reconcile.Deed;
+import io.fci.core.reconcile.Result;
+import io.fci.core.reconcile.Upkeep;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RemovalReportsTest {
+    private static final Result DONE = new Result.Done(false, Optional.empty());
+    private static final String OLD = " old preferred a resources z=10.77.0.52/24 ";
+
+    private final Stage stage = new Stage();
+    private final Upkeep upkeep = new Upkeep(new NodeName("a"));
+    private long now;
+
+    @BeforeEach
+    void createGroup() {
+        List.of("nodes a b", "up a b", "group" + OLD + "x=10.77.0.50/24", "online-all old").forEach(stage::perform);
+        upkeep.lease(OptionalLong.of(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disrupt", "x=10.77.0.51/24 disrupt"})
+    void confirmsOnlyAfterASuccessfulStop(String change) {
+        assertThat(confirmations(DONE)).isEmpty();
+        stage.perform("update" + OLD + change);
+        assertThat(confirmations(new Result.Failed("busy", Optional.empty()))).isEmpty();
+        assertThat(confirmations(DONE)).containsOnly(state().revision());
+    }
+
+    @Test
+    void confirmsWhatNeverStarted() {
+        stage.perform("update" + OLD + "disrupt");
+        assertThat(confirmations(DONE)).containsOnly(state().revision());
+    }
+
+    @Test
+    void aConfirmationWakesTheWaitingGroup() {
+        stage.perform("update" + OLD + "disrupt");
+        stage.perform("group new preferred b resources x=10.77.0.50/24");
+        stage.perform("report old x removed " + state().revision());
+        assertThat(state().groups().get(new GroupName("new")).versions().modRevision()).isEqualTo(state().revision());
+    }
+
+    @Test
+    void reservationsAreBounded() {
+        for (int i = 0; i < 260; i++) {
+            stage.perform("update" + OLD + "x" + i + "=10.77.0.50/24 disrupt");
+        }
+        assertThat(state().groups().get(new GroupName("old")).reservations()).hasSize(256);
+        assertThat(stage.transcript()).contains("is not confirmed yet");
+    }
+
+    private List<Long> confirmations(Result ofStops) {
+        var state = state();
+        var revisions = new ArrayList<Long>();
+        for (int round = 0; round < 8; round++) {
+            now += 500;
+            for (var deed : upkeep.round(state, now)) {
+                if (deed instanceof Deed.Begin begin) {
+                    upkeep.ended(begin.number(), deed instanceof Deed.Stop ? ofStops : DONE, 0, state, now);
+                } else if (deed instanceof Deed.Tell(var subject, Command.ReportResource report)) {
+                    upkeep.answered(subject, true, false, now);
+                    if (report.report() instanceof Command.Report.Removed(var revision)) {
+                        revisions.add(revision);
+                    }
+                }
+            }
+        }
+        return revisions;
+    }
+
+    private State state() {
+        var state = stage.beginning();
+        for (var entry : stage.entries()) {
+            state = Cluster.apply(state, entry).state();
+        }
+        return state;
+    }
+}
