@@ -41,7 +41,8 @@ class LargestRequirementsTest {
     void theLargestValuesFitTheLogTheSnapshotAndTheGuard() throws StartFailed, WireException {
         try (var calls = cluster()) {
             calls.call("CreateGroup", group("requires {exec {" + COMMAND + "}} "
-                    + numbered(GroupRequirement.MAX_PER_GROUP - 1, "requires {unit_active: '" + "u".repeat(243) + "#'}"),
+                    + numbered(GroupRequirement.MAX_PER_GROUP - 1,
+                            "requires {unit_active: '" + "u".repeat(243) + "#'}"),
                     numbered(AddressRouting.MAX_ROUTES, "routes {destination: '" + PREFIX + "#' gateway: '" + PREFIX
                             + "ffff' interface: '" + INTERFACE + "' metric: 4294967295 table: 4294967295}")));
             assertThat(calls.node.journal.decided()).isNotEmpty().map(Proposal::of)
@@ -73,7 +74,8 @@ class LargestRequirementsTest {
     @Test
     void whatCannotReachTheGuardIsRefused() throws StartFailed {
         try (var calls = cluster()) {
-            assertThatThrownBy(() -> calls.call("CreateGroup", group("requires {exec {" + COMMAND + COMMAND + "}}", "")))
+            assertThatThrownBy(
+                    () -> calls.call("CreateGroup", group("requires {exec {" + COMMAND + COMMAND + "}}", "")))
                     .hasMessageContaining("the maximum is 131072");
             assertThatThrownBy(() -> calls.call("CreateGroup", group("", "routes {destination: '::ffff:0:0/96'}")))
                     .hasMessageContaining("IPv4-mapped");
