@@ -2,6 +2,7 @@ package io.fci.guard.executor;
 
 import io.fci.guard.executor.address.AddressHands;
 import io.fci.guard.executor.address.AddressWatch;
+import io.fci.guard.executor.address.PendingAdditions;
 import io.fci.guard.executor.address.TunnelHands;
 import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.executor.ownership.CleanupFiles;
@@ -85,6 +86,7 @@ public final class GuardHands {
     private final Log log;
     private final Optional<Consumer<String>> fence;
     private final Ledger ledger = new Ledger();
+    private final PendingAdditions additions = new PendingAdditions();
     private final Deeds deeds;
     private final ProcessHands processHands;
     private final Processes processes;
@@ -157,7 +159,10 @@ public final class GuardHands {
     /// @param commands refuses when whoever asked commands no longer: it may be long until the request has its turn
     public void perform(HandsRequest.Claimed request, Check commands, Consumer<HandsAnswer> reply) {
         daemonChange.begins(request);
-        queue(request.claim().toString(), reply, () -> act(request, commands, reply));
+        var addition = additions.arrived(request);
+        Check wanted = addition.isPresent() ? addition.get() : () -> {};
+        var finish = reply.andThen(_ -> addition.ifPresent(PendingAdditions.Addition::answered));
+        queue(request.claim().toString(), finish, () -> act(request, commands, wanted, finish));
     }
 
     /// What the next daemon will need. Called by the connection's reader.
@@ -330,12 +335,13 @@ public final class GuardHands {
         }
     }
 
-    private void act(HandsRequest.Claimed request, Check commands, Consumer<HandsAnswer> reply)
+    private void act(HandsRequest.Claimed request, Check commands, Check wanted, Consumer<HandsAnswer> reply)
             throws IOException, RefusedException, TimeoutException, InterruptedException {
         var of = new GroupEpoch(request.claim().group(), request.claim().epoch());
         Check check = () -> {
             permission.check(request.claim().incarnation());
             ledger.refuseReleased(of);
+            wanted.now();
         };
         check.now();
         commands.now();
@@ -378,6 +384,7 @@ public final class GuardHands {
             });
             case HandsRequest.Kill kill -> within(of, commands, open -> {
                 processHands.kill(of, open, kill.resource(), check);
+                deeds.removeAddresses(open, kill.resource());
                 reply.accept(new HandsAnswer.Done());
             });
             case HandsRequest.AddAddress add -> within(of, commands, open -> {

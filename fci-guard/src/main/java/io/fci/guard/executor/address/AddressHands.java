@@ -195,7 +195,7 @@ public final class AddressHands {
         }
         synchronized (addresses) {
             check.now();
-            remove(open, request.resource(), request.address());
+            deeds.removeAddresses(open, request.resource());
         }
     }
 

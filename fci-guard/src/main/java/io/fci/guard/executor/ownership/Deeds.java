@@ -112,11 +112,20 @@ public final class Deeds {
             return false;
         }
         synchronized (addresses) {
-            for (var address : List.copyOf(open.addresses().keySet())) {
-                remove(open, resource, address);
-            }
+            removeAddresses(open, resource);
         }
         return true;
+    }
+
+    /// By resource, because a new daemon may not know which address an earlier definition had.
+    public void removeAddresses(Ledger.Open open, String resource) throws IOException, RefusedException {
+        for (var address : List.copyOf(open.addresses().keySet())) {
+            if (belongs(open, resource, address)) {
+                synchronized (addresses) {
+                    remove(open, resource, address);
+                }
+            }
+        }
     }
 
     // ---- processes

@@ -1,0 +1,85 @@
+package io.fci.guard.executor.address;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.host.Check;
+import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.host.Machine;
+import io.fci.guard.linux.BootClock;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Profile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// After a successful stop, a resource has no address and gets none.
+class AddressStopTest {
+    private static final Claim CLAIM = new Claim(1, "orders", 7);
+    private static final InetAddress ADDRESS = InetAddress.ofLiteral("127.77.41.50");
+    private static final HandsRequest.AddAddress ADD = new HandsRequest.AddAddress(CLAIM, "ip", ADDRESS, 8,
+            Optional.empty(), false, 1, 50);
+    /// A new daemon sends the last two if the resource was changed or removed since its start.
+    private static final List<HandsRequest.Claimed> STOPS = List.of(
+            new HandsRequest.RemoveAddress(CLAIM, "ip", ADDRESS, false),
+            new HandsRequest.RemoveAddress(CLAIM, "ip", InetAddress.ofLiteral("127.77.41.51"), false),
+            new HandsRequest.Kill(CLAIM, "ip"));
+
+    private Machine machine;
+    private GuardHands hands;
+
+    @BeforeEach
+    void openGroup(@TempDir Path home) throws IOException {
+        var permission = new Permission();
+        permission.until(1, BootClock.now() + TimeUnit.MINUTES.toNanos(10));
+        machine = LoopbackMachine.in(home);
+        hands = new GuardHands(machine, Profile.LAN, permission, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+        succeed(new HandsRequest.Open(CLAIM));
+    }
+
+    @Test
+    void aStopCancelsTheStartThatItOvertakes() throws IOException {
+        for (var stop : STOPS) {
+            var stopped = new CompletableFuture<Void>();
+            var start = send(ADD, stopped::join);
+            succeed(stop);
+            stopped.complete(null);
+            assertThat(start.join()).as("%s", stop).isInstanceOf(HandsAnswer.Refused.class);
+            assertThat(machine.addresses().has(ADDRESS)).isFalse();
+        }
+    }
+
+    @Test
+    void aStopRemovesEveryAddressOfItsOwnResource() throws IOException {
+        for (var stop : STOPS) {
+            succeed(ADD);
+            succeed(new HandsRequest.Kill(CLAIM, "other"));
+            assertThat(machine.addresses().has(ADDRESS)).isTrue();
+            succeed(stop);
+            assertThat(machine.addresses().has(ADDRESS)).as("%s", stop).isFalse();
+        }
+    }
+
+    private void succeed(HandsRequest.Claimed request) {
+        assertThat(send(request, () -> {}).join()).isInstanceOf(HandsAnswer.Done.class);
+    }
+
+    private CompletableFuture<HandsAnswer> send(HandsRequest.Claimed request, Check beforeWork) {
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.perform(request, beforeWork, answer::complete);
+        return answer.orTimeout(1, TimeUnit.MINUTES);
+    }
+}
