@@ -65,11 +65,16 @@ final class GroupRoutes {
         boolean first = !yielded.containsKey(wanted.address());
         try {
             var routes = plan(target, wanted);
+            var keys = routes.stream().map(Route::key).collect(Collectors.toSet());
+            if (!installed.hasRoomFor(keys)) {
+                // Otherwise obsolete routes go last, so that traffic has a route at all times.
+                installed.retain(wanted.address(), keys);
+            }
             boolean restored = false;
             for (var route : routes) {
                 restored |= add(wanted.address(), route, check);
             }
-            installed.retain(wanted.address(), routes.stream().map(Route::key).collect(Collectors.toSet()));
+            installed.retain(wanted.address(), keys);
             return first || !restored;
         } catch (IOException | RefusedException e) {
             if (first) {

@@ -85,6 +85,11 @@ final class InstalledRoutes {
         return lost;
     }
 
+    synchronized boolean hasRoomFor(Set<Route.Key> keys) {
+        long missing = keys.stream().filter(key -> !routes.containsKey(key)).count();
+        return routes.size() + missing <= RouteSnapshots.MAX_GROUP_ROUTES;
+    }
+
     /// Releases the other routes of an address, its exemptions last.
     synchronized void retain(InetAddress user, Set<Route.Key> keys) throws IOException {
         for (var shared : routes.values().stream()

@@ -6,6 +6,7 @@ import io.fci.guard.protocol.HandsReason;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class RoutePlan {
     private final List<Route> own;
     /// The keys of the node's routes and the planned ones, by destination.
     private final Map<Key, List<Key>> used;
+    /// Keys of routes without a live next hop. They are taken, but hide no other route.
+    private final Set<Key> dead;
     private final Set<Key> yielded;
     private final List<InetAddress> exempt;
     private final List<Route> planned = new ArrayList<>();
@@ -41,6 +44,9 @@ final class RoutePlan {
         this.used = own.stream().map(Route::key)
                 .collect(Collectors.groupingBy(key -> key.withMetric(0), LinkedHashMap::new,
                         Collectors.toCollection(ArrayList::new)));
+        this.dead = own.stream().filter(route -> route.usable().isEmpty()).map(Route::key)
+                .collect(Collectors.toCollection(HashSet::new));
+        this.own.forEach(route -> dead.remove(route.key()));
         this.yielded = yielded;
         this.exempt = exempt;
     }
@@ -96,7 +102,8 @@ final class RoutePlan {
         if (take(route, key) || (!key.hasLowestMetric() && take(route, key.withMetric(key.metric() - 1)))) {
             return true;
         }
-        if (rivals(key).stream().anyMatch(other -> Integer.compareUnsigned(other.metric(), key.metric()) < 0)) {
+        if (rivals(key).stream().filter(other -> !dead.contains(other))
+                .anyMatch(other -> Integer.compareUnsigned(other.metric(), key.metric()) < 0)) {
             // A better route hides it. It is planned again when that one goes.
             return true;
         }

@@ -241,7 +241,11 @@ class GroupRoutesTest {
                     "route add 10.9.0.0/24 dev eth2 metric 2000");
             set(VIP, false, via("10.77.0.2"));
             assertPeersUnaffected();
-            ip("link delete eth2");
+
+            ip("route add 10.6.0.0/24 dev eth2 metric 2000", "route add 10.6.0.0/24 via 10.77.0.3 metric 2001");
+            set(VIP, true);
+            assertPath("10.6.0.1", "via 10.77.0.3", "src " + VIP);
+            ip("route delete 10.6.0.0/24 metric 2001", "link delete eth2");
         }
 
         /// Each route of protocol 77 or 78 needs two copies. Those do not count as routes of the node.
@@ -251,6 +255,11 @@ class GroupRoutesTest {
             assertThatThrownBy(() -> set(VIP, true)).hasMessageContaining("need more than 2048 routes");
             assertThat(groupRoutes()).isEmpty();
             ip("route flush proto 78");
+            set(VIP, true);
+            // The old and the new copies would not fit together.
+            ip("route flush proto 77");
+            addRoutes(0, 1_000, "via 10.77.0.3 proto 77 metric 3000");
+            set(VIP, true);
             addRoutes(1_000, 8_100, "dev eth1 proto 79");
             set(VIP, true);
             assertThat(set(VIP, true)).as("nothing to restore").isTrue();
