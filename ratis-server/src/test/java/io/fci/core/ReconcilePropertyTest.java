@@ -120,7 +120,8 @@ class ReconcilePropertyTest {
         Orders orders(boolean run) {
             var resources = new TreeMap<ResourceName, ResourceOrder>();
             attempts.forEach(
-                    (name, attempt) -> resources.put(name, new ResourceOrder(attempt, false, false, false, false, 0)));
+                    (name, attempt) -> resources.put(name,
+                            new ResourceOrder(attempt, false, false, false, false, 0, false)));
             return new Orders(List.of(new GroupOrder(KEY.group(), K, KEY.epoch(), run, spec, resources)));
         }
 

@@ -56,6 +56,26 @@ class RemovalReportsTest {
     }
 
     @Test
+    void aResourceThatStartsFirstIsToldTheReservedAddress() {
+        stage.perform("update" + OLD + "disrupt");
+        stage.perform("group new preferred b resources x=10.77.0.50/24 y=10.77.0.53/24");
+        var other = new Upkeep(new NodeName("b"));
+        other.lease(OptionalLong.of(3));
+        var starts = new ArrayList<Deed.Start>();
+        for (int round = 0; round < 4; round++) {
+            for (var deed : other.round(state(), round)) {
+                if (deed instanceof Deed.Start start) {
+                    starts.add(start);
+                } else if (deed instanceof Deed.Begin begin) {
+                    other.ended(begin.number(), DONE, 0, state(), round);
+                }
+            }
+        }
+        assertThat(starts).hasSize(1);
+        assertThat(starts.getFirst().group().ips()).containsExactlyInAnyOrder("10.77.0.50", "10.77.0.53");
+    }
+
+    @Test
     void reservationsAreBounded() {
         for (int i = 0; i < 260; i++) {
             stage.perform("update" + OLD + "x" + i + "=10.77.0.50/24 disrupt");

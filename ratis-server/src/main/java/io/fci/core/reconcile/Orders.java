@@ -44,16 +44,16 @@ public record Orders(List<GroupOrder> groups) {
 
     /// @param attempt the start that is wanted; one that failed before has a lower number
     /// @param abandoned to be left stopped
-    /// @param off to be left offline here: an operator keeps it so, its start waits for probe results or an
-    ///        [AddressReservation], or it is an address of a network that the node is not in
+    /// @param off to be left offline here: an operator keeps it so, its start waits for probe results, or it is an address of a network that the node is not in
     /// @param vacated the last owner had it online until it handed over
     /// @param maintained its health is not to be looked at
     /// @param restarts how many there were of late because it failed: the more, the longer it rests before the next
+    /// @param reserved its start waits for an [AddressReservation]; programs are still told its address
     public record ResourceOrder(int attempt, boolean abandoned, boolean vacated, boolean off, boolean maintained,
-            int restarts) {
+            int restarts, boolean reserved) {
         /// Whatever it is doing, it is to be stopped.
         public boolean down() {
-            return abandoned || off;
+            return abandoned || off || reserved;
         }
     }
 
@@ -105,10 +105,9 @@ public record Orders(List<GroupOrder> groups) {
         var resources = new TreeMap<ResourceName, ResourceOrder>();
         group.resources()
                 .forEach((name, r) -> resources.put(name, new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
-                        group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name)
-                                || AddressReservation.holder(state, group, name).isPresent(),
+                        group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name),
                         here || group.holds().maintains(name),
-                        r.restarts().size())));
+                        r.restarts().size(), AddressReservation.holder(state, group, name).isPresent())));
         return new GroupOrder(group.name(), owner.incarnation(), owner.epoch(), owner.intent() instanceof Intent.Run,
                 group.inEffect(), resources);
     }

@@ -107,7 +107,7 @@ final class EnrolmentRules {
                         other.name().value());
             }
         }
-        state.groups().withAddress(ip).findFirst().ifPresent(group -> {
+        Stream.concat(state.groups().withAddress(ip), state.groups().reserving(ip)).findFirst().ifPresent(group -> {
             throw Refused.because(ADDRESS_IN_USE, "address " + ip + " belongs to group '" + group.name()
                     + "'; a node needs an address of its own", "address", ip, "group", group.name().value());
         });

@@ -49,7 +49,7 @@ class MaintainedTest {
 
     private static Orders orders(boolean maintained, boolean run) {
         var resources = new TreeMap<ResourceName, ResourceOrder>();
-        resources.put(APP.name(), new ResourceOrder(1, false, false, false, maintained, 0));
+        resources.put(APP.name(), new ResourceOrder(1, false, false, false, maintained, 0, false));
         return new Orders(List.of(new GroupOrder(KEY.group(), 2, KEY.epoch(), run, new GroupSpec(List.of(), List.of(),
                 GroupSpec.FailoverPolicy.DEFAULT, List.of(APP), ""), resources)));
     }

@@ -58,7 +58,7 @@ class RestTest {
             var orders = new Orders(List.of(new GroupOrder(KEY.group(), 2, KEY.epoch(), true, new GroupSpec(List.of(),
                     List.of(), GroupSpec.FailoverPolicy.DEFAULT, List.of(app), ""),
                     Sorted.with(Sorted.empty(), APP,
-                            new ResourceOrder(failed + 1, false, false, false, false, failed)))));
+                            new ResourceOrder(failed + 1, false, false, false, false, failed, false)))));
             var held = new TreeMap<EpochKey, Held>();
             held.put(KEY, new Held(2, true, false, Sorted.with(Sorted.empty(), APP,
                     new Observed.Resource(app, failed, Phase.IDLE, true, stopped, 0, false))));

@@ -36,7 +36,7 @@ class StoppedInOrderTest {
     StoppedInOrderTest() {
         specs.forEach(spec -> {
             machine.put(spec.name(), Phase.RUNNING);
-            orders.put(spec.name(), new ResourceOrder(1, false, false, false, false, 0));
+            orders.put(spec.name(), new ResourceOrder(1, false, false, false, false, 0, false));
         });
     }
 
@@ -81,21 +81,21 @@ class StoppedInOrderTest {
 
     @Test
     void whatIsKeptOfflineStopsAfterEverythingThatNeedsIt() {
-        order("name", new ResourceOrder(1, false, false, true, false, 0));
+        order("name", new ResourceOrder(1, false, false, true, false, 0, false));
         assertThat(steps()).containsExactly("Stop api", "Stop db", "Stop name");
     }
 
     @Test
     void whoHasAnotherProviderGoesOn() {
-        order("one", new ResourceOrder(1, false, false, true, false, 0));
+        order("one", new ResourceOrder(1, false, false, true, false, 0, false));
         assertThat(steps()).containsExactly("Stop one");
-        order("two", new ResourceOrder(1, false, false, true, false, 0));
+        order("two", new ResourceOrder(1, false, false, true, false, 0, false));
         assertThat(steps()).containsExactly("Stop api", "Stop db", "Stop name", "Stop two");
     }
 
     @Test
     void aNewerStartIsWantedSoItStopsAndStartsWithWhatNeedsIt() {
-        order("db", new ResourceOrder(2, false, false, false, false, 0));
+        order("db", new ResourceOrder(2, false, false, false, false, 0, false));
         assertThat(steps()).containsExactly("Stop api", "Stop db", "Start db");
     }
 
@@ -104,7 +104,7 @@ class StoppedInOrderTest {
     void whatIsRemovedStopsAfterWhatStartsWithoutIt() {
         wanted = List.of(specs.get(0), specs.get(1), specs.get(2), resource("api", "name"), specs.get(5));
         orders.remove(new ResourceName("db"));
-        order("api", new ResourceOrder(2, false, false, false, false, 0));
+        order("api", new ResourceOrder(2, false, false, false, false, 0, false));
         assertThat(steps()).containsExactly("Stop api", "Stop db", "Start api");
     }
 
@@ -119,7 +119,7 @@ class StoppedInOrderTest {
     void whatRunsOnSomethingThatBrokeComesDownWithIt() {
         machine.put(new ResourceName("one"), Phase.IDLE);
         machine.put(new ResourceName("two"), Phase.BROKEN);
-        order("one", new ResourceOrder(1, true, false, false, false, 0));
+        order("one", new ResourceOrder(1, true, false, false, false, 0, false));
         assertThat(steps()).startsWith("Stop two", "Stop api").endsWith("Start two")
                 .contains("Stop db", "Stop name").doesNotContain("Stop log");
     }
