@@ -59,6 +59,27 @@ public final class ResourceProbes {
         this.leaseFiles = leaseFiles;
         this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos);
         this.processes = new ProcessSearch(machine.processes());
+        chores.after(0, "ending the probes of the previous guard", this::endLeftovers);
+    }
+
+    /// No timeout ends them any more, and their cgroups would collide with those of later runs.
+    private synchronized void endLeftovers() throws IOException {
+        var places = machine.undoing();
+        long firstUnused = PROBE_EPOCH - runs;
+        for (var of : places.open()) {
+            if (of.epoch() > PROBE_EPOCH / 2 && of.epoch() <= firstUnused) {
+                runs = Math.max(runs, PROBE_EPOCH - of.epoch() + 1);
+                var resources = places.resources(of);
+                if (resources.isEmpty()) {
+                    places.remove(of);
+                }
+                for (var resource : resources) {
+                    places.kill(of, resource);
+                    unfinished.merge(List.of(of.group(), resource), 1, Integer::sum);
+                    removeWhenEmpty(of, resource);
+                }
+            }
+        }
     }
 
     public void answer(ProbeRequest request, Consumer<HandsAnswer> reply) throws IOException, RefusedException {
