@@ -2,7 +2,6 @@ package io.fci.guard.executor;
 
 import io.fci.guard.executor.address.AddressHands;
 import io.fci.guard.executor.address.AddressWatch;
-import io.fci.guard.executor.address.PendingAdditions;
 import io.fci.guard.executor.address.TunnelHands;
 import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.executor.ownership.CleanupFiles;
@@ -86,7 +85,7 @@ public final class GuardHands {
     private final Log log;
     private final Optional<Consumer<String>> fence;
     private final Ledger ledger = new Ledger();
-    private final PendingAdditions additions = new PendingAdditions();
+    private final PendingStarts starts = new PendingStarts();
     private final Deeds deeds;
     private final ProcessHands processHands;
     private final Processes processes;
@@ -159,9 +158,9 @@ public final class GuardHands {
     /// @param commands refuses when whoever asked commands no longer: it may be long until the request has its turn
     public void perform(HandsRequest.Claimed request, Check commands, Consumer<HandsAnswer> reply) {
         daemonChange.begins(request);
-        var addition = additions.arrived(request);
-        Check wanted = addition.isPresent() ? addition.get() : () -> {};
-        var finish = reply.andThen(_ -> addition.ifPresent(PendingAdditions.Addition::answered));
+        var start = starts.arrived(request);
+        Check wanted = start.isPresent() ? start.get() : () -> {};
+        var finish = reply.andThen(_ -> start.ifPresent(PendingStarts.Start::answered));
         queue(request.claim().toString(), finish, () -> act(request, commands, wanted, finish));
     }
 
@@ -366,6 +365,7 @@ public final class GuardHands {
             case HandsRequest.Hide hide -> within(of, commands, open -> reply.accept(new HandsAnswer.Said(true,
                     open.secrets().getOrDefault(hide.resource(), SecretValues.NONE).hide(hide.text()))));
             case HandsRequest.Undo undo -> within(of, commands, open -> {
+                processHands.awaitLaunch(of, undo.resource());
                 // What may still be doing it is ended first.
                 var main = open.mains().get(undo.resource());
                 if (main != null && !(main instanceof Completed program && program.isDone())) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,6 +50,8 @@ public final class ProcessHands {
     private final Deeds deeds;
     private final OutputFiles outputs;
     private final Lookout lookout;
+    /// The resource whose main process is being launched and may not be in the ledger yet.
+    private final Map<GroupEpoch, String> launching = new ConcurrentHashMap<>();
 
     public ProcessHands(Processes processes, Deeds deeds, OutputFiles outputs, Lookout lookout) {
         this.processes = processes;
@@ -68,15 +71,34 @@ public final class ProcessHands {
         // One start at a time within a group's epoch: two of the same resource must not both find it free.
         synchronized (open) {
             deeds.requireFree(of, open, request.resource());
-            check.now();
-            var command = processes.joining(of, request.resource(), argv);
-            processes.supervise(of, request.resource(), policy(of, open, request, output));
-            processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
-            check.now();
-            open.secrets().put(request.resource(), SecretValues.in(given));
-            var child = new Launch(command, environment, Optional.of(output), request.directory()).start();
-            open.started(request.resource(), as.apply(child), child.pid());
-            return child;
+            // Before the checks: either they see a stop, or the stop sees this launch.
+            launching.put(of, request.resource());
+            try {
+                check.now();
+                var command = processes.joining(of, request.resource(), argv);
+                processes.supervise(of, request.resource(), policy(of, open, request, output));
+                processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
+                check.now();
+                open.secrets().put(request.resource(), SecretValues.in(given));
+                var child = new Launch(command, environment, Optional.of(output), request.directory()).start();
+                open.started(request.resource(), as.apply(child), child.pid());
+                return child;
+            } finally {
+                launching.remove(of);
+            }
+        }
+    }
+
+    /// Waits for a start that may be past its last check. A stop command that ran first would remove the cleanup record
+    /// of a program that has yet to act. A kill need not wait: it removes the cgroup that the program must join.
+    public void awaitLaunch(GroupEpoch of, String resource) throws RefusedException {
+        long end = BootClock.now() + KILL_NANOS;
+        while (resource.equals(launching.get(of))) {
+            if (BootClock.now() > end) {
+                throw new RefusedException(HandsReason.BUSY,
+                        "the program of resource '" + resource + "' of " + of + " is still being launched");
+            }
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.fci.guard.executor.address;
+package io.fci.guard.executor;
 
 import io.fci.guard.host.Check;
 import io.fci.guard.host.RefusedException;
@@ -9,44 +9,46 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Lets a stop cancel the unanswered requests that add an address to its resource. Requests run in parallel, so a stop
-/// could otherwise succeed during the conflict probe, and the address would appear after it.
-public final class PendingAdditions {
-    private final Set<Addition> unanswered = ConcurrentHashMap.newKeySet();
+/// Lets a stop cancel the unanswered requests that start its resource. Requests run in parallel, so a stop could
+/// otherwise succeed during a conflict probe or file check, and the address or process would appear after it.
+final class PendingStarts {
+    private final Set<Start> unanswered = ConcurrentHashMap.newKeySet();
 
     /// Must be called for every request, in the order of arrival.
-    public Optional<Addition> arrived(HandsRequest.Claimed request) {
+    Optional<Start> arrived(HandsRequest.Claimed request) {
         return switch (request) {
+            case HandsRequest.Spawn spawn -> register(spawn.claim(), spawn.resource());
             case HandsRequest.AddAddress add -> register(add.claim(), add.resource());
             case HandsRequest.OpenTunnel tunnel -> register(tunnel.claim(), tunnel.resource());
             case HandsRequest.RemoveAddress remove -> cancel(remove.claim(), remove.resource());
             case HandsRequest.Kill kill -> cancel(kill.claim(), kill.resource());
+            case HandsRequest.Undo undo -> cancel(undo.claim(), undo.resource());
             default -> Optional.empty();
         };
     }
 
-    private Optional<Addition> register(Claim claim, String resource) {
-        var addition = new Addition(claim, resource);
-        unanswered.add(addition);
-        return Optional.of(addition);
+    private Optional<Start> register(Claim claim, String resource) {
+        var start = new Start(claim, resource);
+        unanswered.add(start);
+        return Optional.of(start);
     }
 
-    private Optional<Addition> cancel(Claim claim, String resource) {
-        for (var addition : unanswered) {
-            if (addition.resource.equals(resource) && addition.claim.equals(claim)) {
-                addition.cancelled = true;
+    private Optional<Start> cancel(Claim claim, String resource) {
+        for (var start : unanswered) {
+            if (start.resource.equals(resource) && start.claim.equals(claim)) {
+                start.cancelled = true;
             }
         }
         return Optional.empty();
     }
 
     /// Refuses once a stop has arrived.
-    public final class Addition implements Check {
+    final class Start implements Check {
         private final Claim claim;
         private final String resource;
         private volatile boolean cancelled;
 
-        private Addition(Claim claim, String resource) {
+        private Start(Claim claim, String resource) {
             this.claim = claim;
             this.resource = resource;
         }
@@ -59,7 +61,7 @@ public final class PendingAdditions {
             }
         }
 
-        public void answered() {
+        void answered() {
             unanswered.remove(this);
         }
     }

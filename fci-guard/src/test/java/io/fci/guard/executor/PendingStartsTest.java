@@ -1,0 +1,100 @@
+package io.fci.guard.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.host.Check;
+import io.fci.guard.host.LoopbackMachine;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Profile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// No program starts after a successful stop that was requested later.
+class PendingStartsTest {
+    private static final Claim CLAIM = new Claim(1, "orders", 7);
+    private static final List<String> PROGRAM = List.of("/bin/true");
+    private static final HandsRequest.Undo UNDO = new HandsRequest.Undo(CLAIM, "data", 60_000);
+    private static final HandsRequest.Completed MOUNT = new HandsRequest.Completed(PROGRAM, 60_000);
+
+    private GuardHands hands;
+
+    @BeforeEach
+    void openGroup(@TempDir Path home) throws IOException {
+        var permission = new Permission();
+        permission.until(1, Long.MAX_VALUE);
+        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+        succeed(new HandsRequest.Open(CLAIM));
+    }
+
+    @Test
+    void aStopCancelsTheStartThatItOvertakes() {
+        for (var stop : List.<HandsRequest.Claimed>of(new HandsRequest.Kill(CLAIM, "data"), UNDO)) {
+            for (var how : List.<HandsRequest.Beginning>of(new HandsRequest.Started(), new HandsRequest.Notified(0),
+                    new HandsRequest.Forked(Optional.empty()), MOUNT, new HandsRequest.Attending(PROGRAM, 60_000))) {
+                var stopped = new CompletableFuture<Void>();
+                var start = send(spawn(how), stopped::join);
+                succeed(stop);
+                stopped.complete(null);
+                assertRefused(start.join(), HandsReason.NOT_RUNNING);
+            }
+        }
+        succeed(new HandsRequest.Close(CLAIM));
+    }
+
+    @Test
+    void theCleanupRecordStaysWhileItsProgramIsBeingLaunched() {
+        var launching = new CompletableFuture<Void>();
+        var resume = new CompletableFuture<Void>();
+        var start = send(spawn(MOUNT), () -> {
+            if (hands.hasUndoings()) {
+                launching.complete(null);
+                resume.join();
+            }
+        });
+        try {
+            launching.orTimeout(1, TimeUnit.MINUTES).join();
+            assertRefused(send(UNDO, () -> {}).join(), HandsReason.BUSY);
+            assertThat(hands.hasUndoings()).isTrue();
+        } finally {
+            resume.complete(null);
+        }
+        assertRefused(start.join(), HandsReason.NOT_RUNNING);
+        succeed(UNDO);
+        succeed(new HandsRequest.Close(CLAIM));
+    }
+
+    private static HandsRequest.Spawn spawn(HandsRequest.Beginning how) {
+        return new HandsRequest.Spawn(CLAIM, "data", PROGRAM, Map.of(), Optional.empty(), Optional.empty(), how,
+                HandsRequest.Terms.usual());
+    }
+
+    private static void assertRefused(HandsAnswer answer, HandsReason reason) {
+        assertThat(answer).isInstanceOfSatisfying(HandsAnswer.Refused.class,
+                refused -> assertThat(refused.reason()).isEqualTo(reason));
+    }
+
+    private void succeed(HandsRequest.Claimed request) {
+        assertThat(send(request, () -> {}).join()).isInstanceOf(HandsAnswer.Done.class);
+    }
+
+    private CompletableFuture<HandsAnswer> send(HandsRequest.Claimed request, Check beforeWork) {
+        var answer = new CompletableFuture<HandsAnswer>();
+        hands.perform(request, beforeWork, answer::complete);
+        return answer.orTimeout(1, TimeUnit.MINUTES);
+    }
+}
