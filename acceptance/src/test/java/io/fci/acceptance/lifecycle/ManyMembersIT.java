@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Timeout;
 @LifecycleScenario
 @Tag("full")
 class ManyMembersIT {
+    /// An idle member can take an eighth of a slow CPU, and the commands need some too.
     private static final int MEMBERS = Integer.getInteger("lifecycle.members",
-            Math.min(64, 8 * Runtime.getRuntime().availableProcessors()));
+            Math.clamp(6L * Runtime.getRuntime().availableProcessors(), 7, 64));
     /// Above the addresses of 64 nodes and of the client.
     private static final int GROUP_HOST = 200;
 
