@@ -57,6 +57,9 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
 
     private void checkAndMount(MountSource source, Optional<Path> file, Optional<Disk> disk, String directory)
             throws IOException {
+        if (disk.isPresent()) {
+            dropCache(disk.get());
+        }
         if (file.isPresent() && repair && !spec.options().readOnly()) {
             try (var _ = new ProgressReporter(backingDevice(source))) {
                 check(file.get());
@@ -64,6 +67,15 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
         }
         try (var _ = new ProgressReporter(backingDevice(source))) {
             mount(file, disk, directory);
+        }
+    }
+
+    /// While any program has the device open, the kernel keeps the blocks that this node read as a standby. fsck would
+    /// replay the journal from those outdated blocks, and lose what the previous owner has written since.
+    private void dropCache(Disk disk) throws IOException {
+        var result = Tool.run("blockdev", List.of("--flushbufs", disk.path().toString()));
+        if (result.status() != 0) {
+            throw new IOException("cannot drop the cached blocks of " + spec.device() + ": " + result.output());
         }
     }
 
