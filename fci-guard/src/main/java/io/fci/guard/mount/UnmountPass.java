@@ -11,6 +11,9 @@ import java.util.Set;
 /// One attempt to remove a resource's mounts, with what is mounted inside them, from every mount namespace. A service
 /// that got a private namespace while the resource was online has a copy of the mount, even if it never uses it.
 final class UnmountPass {
+    /// These types keep the data of closed files in memory, and a forced unmount discards it.
+    private static final Set<String> WRITES_AFTER_CLOSE = Set.of("ceph", "lustre");
+
     interface Ownership {
         boolean owns(Mount mount) throws IOException;
     }
@@ -128,7 +131,7 @@ final class UnmountPass {
     /// so only the last one gets it.
     static List<String> arguments(Mount mount, MountTable table) {
         boolean last = table.mounts().stream().filter(other -> other.device().equals(mount.device())).count() == 1;
-        return NetworkShare.isNetwork(mount.type()) && last
+        return NetworkShare.isNetwork(mount.type()) && !WRITES_AFTER_CLOSE.contains(mount.type()) && last
                 ? List.of("--no-canonicalize", "-f", "--", mount.point())
                 : List.of("--no-canonicalize", "--", mount.point());
     }

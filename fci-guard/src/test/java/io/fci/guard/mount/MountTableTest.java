@@ -95,6 +95,14 @@ class MountTableTest {
     }
 
     @Test
+    void anUnmountIsNotForcedIfThatWouldDiscardClosedFiles() throws IOException {
+        for (String type : new String[] {"ceph", "lustre"}) {
+            String line = "41 1 0:50 / /srv rw - " + type + " nas:/orders rw";
+            assertThat(UnmountPass.arguments(Mount.parse(line), MountTable.parse(line))).doesNotContain("-f");
+        }
+    }
+
+    @Test
     void aStalledDeviceGetsNoMoreTime() {
         var busy = ProgressReporter.Activity.parse("  1 0   8 0 2 0 16 0   3 0 0");
         assertThat(busy).isEqualTo(new ProgressReporter.Activity(24, 3));
