@@ -1,6 +1,7 @@
 package io.fci.guard.mount;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,9 @@ public final class MountProbe {
             var spec = new MountSpec(device, directory, type, new MountOptions(options));
             var source = MountSource.of(spec);
             var name = switch (source) {
-                case MountSource.Image image ->
-                    Stream.of(image.path() + "@" + spec.options().value("offset").orElse("0"));
+                // Hard links and bind mounts give one inode several real paths.
+                case MountSource.Image image -> Stream.of(image.path(), Files.getAttribute(image.path(), "fileKey"))
+                        .map(file -> file + "@" + spec.options().value("offset").orElse("0"));
                 case MountSource.Network network -> Stream.of(network.share().toString());
                 case MountSource.Named _ when type.equals("zfs") -> Stream.of(device);
                 case MountSource.Missing _ -> Stream.of(device);
