@@ -45,14 +45,24 @@ final class ProcessSearch {
                 return Optional.of("runs process " + pid + ", named in " + file + ", outside of the group");
             }
         }
-        var name = bytes(fileName(program.argv().getFirst()));
-        for (int pid : index().getOrDefault(name.substring(0, Math.min(name.length(), COMM_BYTES)), List.of())) {
-            if (isSameProgram(pid, program) && !isManaged(pid)) {
-                return Optional.of("runs " + program.argv().getFirst() + " with the same arguments outside of the group"
-                        + " (process " + pid + ")");
+        for (var command : CommandForms.of(program.argv())) {
+            for (int pid : candidates(command.getFirst())) {
+                if (isSameProgram(pid, command, program) && !isManaged(pid)) {
+                    return Optional.of("runs " + command.getFirst() + " with the same arguments outside of the group"
+                            + " (process " + pid + ")");
+                }
             }
         }
         return Optional.empty();
+    }
+
+    private List<Integer> candidates(String program) throws IOException {
+        var pids = new ArrayList<Integer>();
+        for (var executable : CommandForms.executables(program)) {
+            var name = bytes(fileName(executable));
+            pids.addAll(index().getOrDefault(name.substring(0, Math.min(name.length(), COMM_BYTES)), List.of()));
+        }
+        return pids;
     }
 
     /// A stale pid file, or one that the owner wrote to shared storage, may name an unrelated process. A daemon writes
@@ -74,8 +84,8 @@ final class ProcessSearch {
     }
 
     /// Another instance of the same program is told apart by its container, directory or environment.
-    private static boolean isSameProgram(int pid, HandsRequest.Spawn program) throws IOException {
-        var wanted = program.argv().stream().map(ProcessSearch::bytes).toList();
+    private static boolean isSameProgram(int pid, List<String> command, HandsRequest.Spawn program) throws IOException {
+        var wanted = command.stream().map(ProcessSearch::bytes).toList();
         var actual = List.of(read(pid, "cmdline").split("\0", -1));
         // The kernel puts a script's interpreter in front, and the last terminator yields an empty element.
         int first = actual.size() - 1 - wanted.size();
@@ -89,16 +99,22 @@ final class ProcessSearch {
             return Files.isSameFile(process.resolve("root"), Path.of("/"))
                     && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"))
                     && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(
-                            Path.of(program.argv().getFirst()),
+                            Path.of(command.getFirst()),
                             first == 0 ? process.resolve("exe") : process.resolve("cwd").resolve(actual.get(first))))
-                    && (program.directory().isEmpty()
-                            || Files.isSameFile(process.resolve("cwd"), Path.of(program.directory().get())))
+                    && isSameDirectory(process.resolve("cwd"), program)
                     && program.env().entrySet().stream()
                             .allMatch(each -> environment.contains(bytes(each.getKey() + "=" + each.getValue())));
         } catch (NoSuchFileException e) {
             // The process has exited, or this node does not have the program or its directory.
             return false;
         }
+    }
+
+    /// A daemon that forks usually changes to the root directory, which hides where it started.
+    private static boolean isSameDirectory(Path actual, HandsRequest.Spawn program) throws IOException {
+        return program.directory().isEmpty()
+                || (program.beginning() instanceof HandsRequest.Forked && Files.isSameFile(actual, Path.of("/")))
+                || Files.isSameFile(actual, Path.of(program.directory().get()));
     }
 
     private boolean isManaged(int pid) throws IOException {

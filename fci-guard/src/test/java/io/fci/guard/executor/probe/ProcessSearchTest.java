@@ -30,9 +30,13 @@ class ProcessSearchTest {
 
     @BeforeEach
     void start() throws IOException {
-        var file = Files.writeString(directory.resolve("serve-with-a-long-name"), "#!/bin/sh\necho $$\nread -r _\n");
+        start("#!/bin/sh", ".");
+    }
+
+    private void start(String head, String calledIn) throws IOException {
+        var file = Files.writeString(directory.resolve("serve-with-a-long-name"), head + "\necho $$\nread -r _\n");
         script = Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------")).toString();
-        shell = new ProcessBuilder("/bin/sh", "-c", "PORT=1 ./serve-with-a-long-name orders; :")
+        shell = new ProcessBuilder("/bin/sh", "-c", "PORT=1 " + calledIn + "/serve-with-a-long-name orders; :")
                 .directory(directory.toFile()).start();
         pid = shell.inputReader().readLine();
     }
@@ -64,9 +68,43 @@ class ProcessSearchTest {
         assertThat(find("--daemon", "1", Optional.of(file.toString()))).isEmpty();
     }
 
+    @Test
+    void aScriptIsFoundUnderTheInterpreterThatEnvChose() throws IOException, InterruptedException {
+        for (var head : List.of("#!/usr/bin/env sh", "#! /usr/bin/env -S A=b bash -e")) {
+            stop();
+            start(head, ".");
+            assertThat(find("orders", "1", Optional.empty())).as(head).isPresent();
+            assertThat(find("billing", "1", Optional.empty())).as(head).isEmpty();
+        }
+    }
+
+    @Test
+    void theCommandThatReplacesAShellIsFound() throws IOException {
+        assertThat(findIn(directory, "/bin/sh", "-c", "exec " + script + " orders")).isPresent();
+        assertThat(findIn(directory, "/bin/bash", "-ec", script + "  orders\n")).isPresent();
+        assertThat(findIn(directory, "/bin/sh", "-c", "exec " + script + " billing")).isEmpty();
+    }
+
+    @Test
+    void aDaemonIsFoundAfterItChangesToTheRootDirectory() throws IOException, InterruptedException {
+        assertThat(findIn(directory.getParent(), script, "orders")).isEmpty();
+        stop();
+        start("#!/bin/sh\ncd /", directory.toString());
+        assertThat(findIn(directory, script, "orders")).isPresent();
+    }
+
+    private Optional<String> findIn(Path workingDirectory, String... command) throws IOException {
+        return find(List.of(command), "1", Optional.of(workingDirectory.toString()), Optional.empty());
+    }
+
     private Optional<String> find(String argument, String port, Optional<String> pidFile) throws IOException {
+        return find(List.of(script, argument), port, Optional.empty(), pidFile);
+    }
+
+    private Optional<String> find(List<String> command, String port, Optional<String> workingDirectory,
+            Optional<String> pidFile) throws IOException {
         return new ProcessSearch(LoopbackMachine.in(directory).processes()).find(new HandsRequest.Spawn(
-                new Claim(1, "orders", 1), "db", List.of(script, argument), Map.of("PORT", port), Optional.empty(),
-                Optional.empty(), new HandsRequest.Forked(pidFile), HandsRequest.Terms.usual()));
+                new Claim(1, "orders", 1), "db", command, Map.of("PORT", port), Optional.empty(),
+                workingDirectory, new HandsRequest.Forked(pidFile), HandsRequest.Terms.usual()));
     }
 }
