@@ -215,6 +215,7 @@ final class RatisServer {
     private static LogRecovery recover(NodeConfig config, DataMarker marker, String raftId) throws CannotStart {
         try {
             SnapshotDirectory.putBack(marker.current().getParent());
+            SnapshotDirectory.repairChecksums(marker.current().getParent());
             new TermAndVote(marker.current()).mend(raftId);
             var peers = config.nodes().keySet().stream().map(NodeName::value)
                     .collect(Collectors.toCollection(TreeSet::new));

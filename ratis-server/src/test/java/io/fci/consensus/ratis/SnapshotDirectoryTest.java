@@ -66,6 +66,17 @@ class SnapshotDirectoryTest {
                 .hasMessageContaining("resynchronise this node from the others");
     }
 
+    @Test
+    void emptyChecksumFilesDoNotPreventTheStart() throws IOException, CannotStart {
+        try (var checksums = Files.newDirectoryStream(snapshots, "*.md5")) {
+            for (var checksum : checksums) {
+                Files.write(checksum, new byte[0]);
+            }
+        }
+        lab.start(N1);
+        Lab.await("all groups", () -> lab.node(N1).state().groups().size() == 40);
+    }
+
     private static void delete(Path directory) throws IOException {
         try (var files = Files.walk(directory)) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -1,8 +1,8 @@
 package io.fci.consensus.ratis.storage;
 
-import io.fci.config.DurableFiles;
 import io.fci.consensus.codec.StateCodec.Snapshot;
 import io.fci.consensus.ratis.support.Causes;
+import io.fci.consensus.ratis.workaround.SnapshotDirectory;
 import io.fci.time.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -140,8 +140,8 @@ public final class SnapshotWriter implements AutoCloseable {
         var file = storage.getSnapshotFile(position.getTerm(), position.getIndex()).toPath();
         snapshotBytes = Files.size(staging);
         Files.move(staging, file, StandardCopyOption.ATOMIC_MOVE);
-        MD5FileUtil.saveMD5File(file.toFile(), checksum);
-        DurableFiles.syncDirectory(file.getParent());
+        // Also syncs the directory, which makes the move durable.
+        SnapshotDirectory.writeChecksum(file, checksum);
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, checksum), position));
         snapshotIndex = position.getIndex();
         logBytes -= finished.logBytes();

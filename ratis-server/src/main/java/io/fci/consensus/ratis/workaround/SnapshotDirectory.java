@@ -5,12 +5,14 @@ import io.fci.consensus.ratis.support.Causes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
@@ -41,6 +43,31 @@ public final class SnapshotDirectory {
             DurableFiles.syncDirectory(group);
             LOG.info("Restored the snapshot directory after a crash during snapshot installation: directory={}",
                     snapshots);
+        }
+    }
+
+    /// Ratis' own method leaves an empty MD5 file on a full disk. While any MD5 file is unreadable, Ratis loads no
+    /// snapshot and never purges the log.
+    public static void writeChecksum(Path snapshot, MD5Hash checksum) throws IOException {
+        DurableFiles.write(MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath(),
+                (checksum + " *" + snapshot.getFileName() + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Replaces unreadable MD5 files. This hides no damage: a snapshot's own SHA-256 is verified when it is loaded.
+    ///
+    /// @param group the directory of log and snapshots
+    public static void repairChecksums(Path group) throws IOException {
+        var snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        if (!Files.exists(snapshots)) {
+            return;
+        }
+        for (var file : named(snapshots, "")) {
+            try {
+                MD5FileUtil.readStoredMd5ForFile(file.toFile());
+            } catch (IOException e) {
+                LOG.warn("Replacing the unreadable MD5 file of a snapshot: snapshot={}", file);
+                writeChecksum(file, MD5FileUtil.computeMd5ForFile(file.toFile()));
+            }
         }
     }
 
