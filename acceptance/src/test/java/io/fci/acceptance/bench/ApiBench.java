@@ -42,6 +42,11 @@ final class ApiBench implements Runnable {
             }
         }
         System.out.println(results.table(List.of(new Results.Ratio("FCI", "etcd"))));
+        var targets = new Targets(results);
+        var throughput = "64 clients: writes a second";
+        targets.ratioAtLeast(throughput + ", against etcd", new Results.Cell(throughput, "FCI"),
+                new Results.Cell(throughput, "etcd"), 0.75);
+        System.out.println(targets.table());
         System.out.println(profile.table(List.of()));
         System.out.printf("""
                 A write is UpdateGroup of an offline group with three resources, or Put of the same bytes (%s).

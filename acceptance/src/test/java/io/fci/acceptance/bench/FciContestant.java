@@ -1,9 +1,23 @@
 package io.fci.acceptance.bench;
 
-/// FCI with the service as an instance: an address, a name and a process.
+import io.fci.client.FailoverInstance;
+import java.util.stream.Stream;
+
+/// FCI with the service in one group.
 record FciContestant(FciCluster cluster) implements Contestant {
+    /// An address, a name and a process.
     static FciContestant create(FciCluster cluster) {
         cluster.client.groups().create(Workload.instance(cluster.testbed.plan(), 0, Service.command()).toGroup());
+        return new FciContestant(cluster);
+    }
+
+    /// As with keepalived, the server runs on every node outside the cluster. It ends with its node.
+    static FciContestant createAddressOnly(FciCluster cluster) {
+        var detached = Stream.concat(Stream.of("setsid", "--fork"), Stream.of(Service.command()))
+                .toArray(String[]::new);
+        cluster.testbed.nodes().forEach(node -> cluster.testbed.on(node, detached).orFail());
+        cluster.client.groups()
+                .create(FailoverInstance.named(Service.GROUP).address(Service.ADDRESS + "/16").toGroup());
         return new FciContestant(cluster);
     }
 

@@ -8,6 +8,8 @@ import java.util.stream.IntStream;
 
 /// The cost of nodes that nobody asks anything. It is their mean, since the median would leave out the leader or master.
 record Idle(Duration settle, Duration window) {
+    static final String CPU = "idle node: % of a processor";
+
     private record Reading(Usage usage, long nanos, double processorMillis, long packets) {
         Reading(Usage usage) {
             this(usage, System.nanoTime(), usage.processorMillis(), usage.packetsSent());
@@ -27,7 +29,7 @@ record Idle(Duration settle, Duration window) {
                 .sum() / 1e9;
         double processor = sum(after, Reading::processorMillis) - sum(before, Reading::processorMillis);
         double packets = sum(after, Reading::packets) - sum(before, Reading::packets);
-        results.add("idle node: % of a processor", subject, processor / 10 / nodeSeconds);
+        results.add(CPU, subject, processor / 10 / nodeSeconds);
         results.add("idle node: PSS, MB", subject, sum(after, node -> node.usage.megabytes("Pss")) / after.size());
         results.add("idle node: RSS, MB", subject, sum(after, node -> node.usage.megabytes("Rss")) / after.size());
         results.add("idle node: packets sent a second", subject, packets / nodeSeconds);

@@ -40,8 +40,12 @@ record Outage(String from, double millis, boolean twoOwners, double stalledMilli
         }
     }
 
+    static String measure(String what) {
+        return what + ": outage, ms";
+    }
+
     void addTo(Results results, String what, String subject) {
-        var measure = what + ": outage, ms";
+        var measure = measure(what);
         results.add(measure, subject, millis);
         if (twoOwners) {
             results.flaw(measure, subject, "two owners");

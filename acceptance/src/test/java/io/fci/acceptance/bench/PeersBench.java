@@ -1,5 +1,6 @@
 package io.fci.acceptance.bench;
 
+import io.fci.acceptance.bench.Results.Cell;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,6 +14,9 @@ final class PeersBench implements Runnable {
     private static final Duration AFTER_A_START = Duration.ofSeconds(3);
     private static final String KEEPALIVED = "keepalived";
     private static final String PACEMAKER = "Pacemaker";
+    private static final String ADDRESS_ONLY = ", address only";
+    private static final String LATER_MOVE = "later move";
+    private static final String HOST_LOST = "host lost";
 
     private final Results results = new Results();
     private final Results profile = new Results();
@@ -24,8 +28,8 @@ final class PeersBench implements Runnable {
 
     PeersBench(Options options) {
         systems = options.someOf("--only", "fci", "fci-lan", "fci-fast", "keepalived", "pacemaker");
-        cases = options.someOf("--case", "start", "idle", "move", "killed", "host-lost");
-        runs = options.number("--runs", 3);
+        cases = options.someOf("--case", "start", "idle", "move", "move-address", "killed", "host-lost");
+        runs = options.number("--runs", 10);
         moves = options.number("--moves", 5);
         idle = new Idle(options.seconds("--settle", 30), options.seconds("--seconds", 10));
     }
@@ -41,6 +45,7 @@ final class PeersBench implements Runnable {
         }
         System.out.println(results.table(Stream.of(KEEPALIVED, PACEMAKER)
                 .flatMap(peer -> Stream.of("FCI lan", "FCI fast").map(fci -> new Results.Ratio(fci, peer))).toList()));
+        System.out.println(targets().table());
         if (!profile.subjects().isEmpty()) {
             System.out.println(profile.table(List.of()));
         }
@@ -49,22 +54,48 @@ final class PeersBench implements Runnable {
                         %s
                         Two owners: after that, the old server still answered a call sent to its machine's hardware address.
                         %s advertises every 0.1 s and moves only the address. FCI and Pacemaker also stop and start the server.
+                        Address only: FCI moves just the address, and the server runs on every node.
                         %s has a token of 0.5 s and no fencing. Of killed processes only FCI's are started again, as by its unit.
                         %s
                         """,
                 Outage.METHOD, Machine.version("keepalived"), Machine.version("pacemakerd"), idle.method());
     }
 
+    private Targets targets() {
+        var targets = new Targets(results);
+        var lost = Outage.measure(HOST_LOST);
+        targets.ratioAtMost("FCI fast: host lost, ms, against keepalived", new Cell(lost, "FCI fast"),
+                new Cell(lost, KEEPALIVED), 0.9);
+        var move = Outage.measure(LATER_MOVE);
+        for (var fci : List.of("FCI lan", "FCI fast")) {
+            targets.ratioAtMost(fci + ": later move of an address alone, ms, against keepalived",
+                    new Cell(move, fci + ADDRESS_ONLY), new Cell(move, KEEPALIVED), 1.0);
+            targets.ratioAtMost(fci + ": later move with a process, ms, against keepalived", new Cell(move, fci),
+                    new Cell(move, KEEPALIVED), 1.3);
+        }
+        targets.ratioAtMost("FCI lan: idle CPU, %, against Pacemaker", new Cell(Idle.CPU, "FCI lan"),
+                new Cell(Idle.CPU, PACEMAKER), 1.5);
+        return targets;
+    }
+
     private void round(List<String> wanted) {
+        boolean withProcess = !wanted.equals(List.of("move-address"));
         for (var times : List.of("lan", "fast")) {
             if (systems.contains("fci") || systems.contains("fci-" + times)) {
-                Testbed.withFci(3, times, testbed -> fci("FCI " + times, testbed, wanted));
+                if (withProcess) {
+                    Testbed.withFci(3, times, testbed -> fci("FCI " + times, testbed, wanted));
+                }
+                if (wanted.contains("move-address")) {
+                    Testbed.withFci(3, times, testbed -> moveAddress("FCI " + times + ADDRESS_ONLY, testbed));
+                }
             }
         }
         if (systems.contains("keepalived")) {
-            Testbed.withPeer("keepalived", testbed -> turn(KEEPALIVED, new Keepalived(testbed), wanted));
+            // Every move of keepalived is that of an address alone.
+            var own = wanted.stream().map(name -> name.equals("move-address") ? "move" : name).toList();
+            Testbed.withPeer("keepalived", testbed -> turn(KEEPALIVED, new Keepalived(testbed), own));
         }
-        if (systems.contains("pacemaker")) {
+        if (systems.contains("pacemaker") && withProcess) {
             Testbed.withPeer("pacemaker", testbed -> turn(PACEMAKER, new Pacemaker(testbed), wanted));
         }
     }
@@ -84,12 +115,18 @@ final class PeersBench implements Runnable {
         }
     }
 
+    private void moveAddress(String subject, Testbed testbed) {
+        try (var cluster = new FciCluster(testbed)) {
+            turn(subject, FciContestant.createAddressOnly(cluster), List.of("move"));
+        }
+    }
+
     private void turn(String subject, Contestant contestant, List<String> wanted) {
         var testbed = contestant.testbed();
         for (int move = 0; wanted.contains("move") && move < moves; move++) {
             contestant.settle();
             Outage.of(testbed, contestant::moveFrom).addTo(results,
-                    move == 0 ? "first move after a start" : "later move", subject);
+                    move == 0 ? "first move after a start" : LATER_MOVE, subject);
         }
         if (wanted.contains("idle")) {
             contestant.settle();
@@ -100,7 +137,7 @@ final class PeersBench implements Runnable {
         }
         if (wanted.contains("host-lost")) {
             var outage = fault(contestant, testbed::crash);
-            outage.addTo(results, "host lost", subject);
+            outage.addTo(results, HOST_LOST, subject);
             if (wanted.contains("killed")) {
                 testbed.boot(outage.from());
             }

@@ -16,7 +16,7 @@ final class Results {
     /// A column with the quotient of the medians of two subjects.
     record Ratio(String of, String to) {}
 
-    private record Cell(String measure, String subject) {}
+    record Cell(String measure, String subject) {}
 
     private final Map<Cell, List<Double>> cells = new LinkedHashMap<>();
     private final Map<Cell, List<String>> flaws = new HashMap<>();
@@ -42,7 +42,7 @@ final class Results {
         System.err.println(subject + ": " + measure + ": " + Samples.figure(value));
     }
 
-    /// Says why a sample cannot be compared. Its cell is then left out of ratios.
+    /// Says why a sample cannot be compared. Its cell is then left out of this table's ratios.
     void flaw(String measure, String subject, String flaw) {
         flaws.computeIfAbsent(new Cell(measure, subject), _ -> new ArrayList<>()).add(flaw);
         System.err.println(subject + ": " + measure + ": " + flaw);
@@ -71,17 +71,21 @@ final class Results {
     }
 
     private Optional<Double> comparable(Cell cell) {
-        return flaws.containsKey(cell) ? Optional.empty() : samples(cell).map(Samples::median);
+        return isFlawed(cell) ? Optional.empty() : samples(cell).map(Samples::median);
     }
 
-    private String text(Cell cell) {
+    String text(Cell cell) {
         var found = flaws.getOrDefault(cell, List.of());
         return samples(cell).map(summary).orElse("-") + found.stream().distinct()
                 .map(flaw -> ", **" + flaw + "** in " + Collections.frequency(found, flaw))
                 .collect(Collectors.joining());
     }
 
-    private Optional<Samples> samples(Cell cell) {
+    boolean isFlawed(Cell cell) {
+        return flaws.containsKey(cell);
+    }
+
+    Optional<Samples> samples(Cell cell) {
         return Optional.ofNullable(cells.get(cell)).map(values -> new Samples(values.stream().mapToDouble(v -> v)));
     }
 
