@@ -11,7 +11,6 @@ sealed interface Contestant permits FciContestant, Keepalived, Pacemaker {
     void moveFrom(String owner);
 
     default String nodeAfter(String node) {
-        var nodes = testbed().nodes();
-        return nodes.get((nodes.indexOf(node) + 1) % nodes.size());
+        return testbed().nodeAfter(node);
     }
 }

@@ -9,6 +9,7 @@ import io.fci.v1.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// FCI on a testbed, through the Java client.
 final class FciCluster implements AutoCloseable {
@@ -45,6 +46,23 @@ final class FciCluster implements AutoCloseable {
 
     String owner(String group) {
         return bare(awaitOnline(group).getOwner());
+    }
+
+    /// Waits until the node can take the group, and then until the group is online there.
+    GroupStatus move(String group, String node) {
+        var before = eventually(node + " can take " + group, PATIENCE, () -> awaitOnline(group),
+                status -> bare(status.getOwner()).equals(node)
+                        || status.getStandbyNodesList().contains("nodes/" + node));
+        if (!bare(before.getOwner()).equals(node)) {
+            client.groups().move(group, move -> move.setNode(node)).await(PATIENCE);
+        }
+        return awaitOnline(group);
+    }
+
+    /// Of the nodes that are up. A node that loses its lease returns with another incarnation.
+    Map<String, Long> incarnations() {
+        return client.nodes().list().stream().filter(node -> node.getStatus().getState() == NodeStatus.State.STATE_UP)
+                .collect(Collectors.toMap(node -> bare(node.getName()), node -> node.getStatus().getIncarnation()));
     }
 
     /// A node is called up before it has the whole log; it answers a linearizable read only after.

@@ -19,20 +19,24 @@ record Idle(Duration settle, Duration window) {
     void measure(Testbed testbed, Results results, String subject) {
         Machine.pass(settle);
         var serving = Service.await();
-        var before = testbed.nodes().stream().map(Usage::new).map(Reading::new).toList();
+        var before = read(testbed);
         Machine.pass(window);
-        var after = before.stream().map(Reading::usage).map(Reading::new).toList();
+        var after = read(testbed);
         if (!Service.await().equals(serving)) {
             throw new AssertionError(subject + " was not idle: its service moved or started anew");
         }
-        double nodeSeconds = IntStream.range(0, before.size()).mapToLong(i -> after.get(i).nanos - before.get(i).nanos)
-                .sum() / 1e9;
-        double processor = sum(after, Reading::processorMillis) - sum(before, Reading::processorMillis);
-        double packets = sum(after, Reading::packets) - sum(before, Reading::packets);
-        results.add(CPU, subject, processor / 10 / nodeSeconds);
+        results.add(CPU, subject, perNodeSecond(before, after, Reading::processorMillis) / 10);
         results.add("idle node: PSS, MB", subject, sum(after, node -> node.usage.megabytes("Pss")) / after.size());
         results.add("idle node: RSS, MB", subject, sum(after, node -> node.usage.megabytes("Rss")) / after.size());
-        results.add("idle node: packets sent a second", subject, packets / nodeSeconds);
+        results.add("idle node: packets sent a second", subject, perNodeSecond(before, after, Reading::packets));
+    }
+
+    /// For a cluster without the [Service].
+    double cpuPercent(Testbed testbed) {
+        Machine.pass(settle);
+        var before = read(testbed);
+        Machine.pass(window);
+        return perNodeSecond(before, read(testbed), Reading::processorMillis) / 10;
     }
 
     /// Where the processor time and the memory of FCI's nodes go.
@@ -50,6 +54,16 @@ record Idle(Duration settle, Duration window) {
                             Double::sum)));
         }
         megabytes.forEach((what, size) -> profile.add(what, column, size / testbed.nodes().size()));
+    }
+
+    private static List<Reading> read(Testbed testbed) {
+        return testbed.nodes().stream().map(Usage::new).map(Reading::new).toList();
+    }
+
+    private static double perNodeSecond(List<Reading> before, List<Reading> after, ToDoubleFunction<Reading> counter) {
+        double nodeSeconds = IntStream.range(0, before.size()).mapToLong(i -> after.get(i).nanos - before.get(i).nanos)
+                .sum() / 1e9;
+        return (sum(after, counter) - sum(before, counter)) / nodeSeconds;
     }
 
     private static double sum(List<Reading> nodes, ToDoubleFunction<Reading> value) {

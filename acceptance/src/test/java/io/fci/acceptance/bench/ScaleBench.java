@@ -1,6 +1,8 @@
 package io.fci.acceptance.bench;
 
+import io.fci.acceptance.bench.Results.Cell;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,44 +16,73 @@ final class ScaleBench implements Runnable {
             "ratis-server/target/classes", "fci-guard/target/classes", "proto/target/classes",
             "ratis-server/target/core-lib/*");
 
+    private static final BiConsumer<Targets, String> NO_TARGETS = (_, _) -> {};
+
     private final List<String> parts;
     private final List<Integer> simulated;
     private final List<Integer> groups;
     private final int online;
+    private final List<Integer> allOnline;
     private final List<Integer> nodes;
     private final int runs;
-    private final ScaleTrial trial;
+    private final ScaleTrial shortTrial;
+    private final ScaleTrial settledTrial;
 
     ScaleBench(Options options) {
-        parts = options.someOf("--only", "sim", "groups", "nodes");
+        parts = options.someOf("--only", "sim", "groups", "nodes", "online");
         simulated = options.numbers("--sim-nodes", 3, 8, 16, 32, 64);
         groups = options.numbers("--groups", 100, 1_000, 10_000);
         online = options.number("--online", 100);
+        allOnline = options.numbers("--all-online", 100, 600, 1_000);
         nodes = options.someOf("--nodes", "3", "5", "7").stream().map(Integer::valueOf).toList();
         runs = options.number("--runs", 1);
         var window = options.seconds("--seconds", 3);
-        trial = new ScaleTrial(options.someOf("--case", "idle", "write", "status", "failover"),
-                new Idle(options.seconds("--settle", 5), window), window);
+        var cases = options.someOf("--case", "idle", "write", "status", "failover");
+        int failovers = options.number("--failovers", 10);
+        shortTrial = new ScaleTrial(cases, new Idle(options.seconds("--settle", 5), window), window, failovers);
+        // A node that has just started is still compiling, which would flatter the ratio to an empty node.
+        settledTrial = new ScaleTrial(cases,
+                new Idle(options.seconds("--settle", 30), options.seconds("--seconds", 10)), window, failovers);
     }
 
     @Override
     public void run() {
         Service.install();
         if (parts.contains("sim")) {
-            series(this::simulate);
+            series(this::simulate, NO_TARGETS);
             System.out.println(
                     "Simulated idle nodes, up to five voters, profile lan. Datagrams are those of the guards; the log is a model.");
         }
         if (parts.contains("groups")) {
-            real(groups.stream().map(n -> new ScaleTrial.Size(n + " groups", 3, n, Math.min(n, online))).toList());
+            real(shortTrial, ScaleBench::statusTarget,
+                    groups.stream().map(n -> new ScaleTrial.Size(n + " groups", 3, n, Math.min(n, online))).toList());
             System.out.println("Three real nodes. At most " + online + " groups are online, the others offline.");
+            System.out.println("The target is set for 10,000 groups.");
         }
         if (parts.contains("nodes")) {
-            real(nodes.stream().map(n -> new ScaleTrial.Size(n + " nodes", n, GROUPS_BESIDE_NODES, GROUPS_BESIDE_NODES))
+            real(shortTrial, NO_TARGETS, nodes.stream()
+                    .map(n -> new ScaleTrial.Size(n + " nodes", n, GROUPS_BESIDE_NODES, GROUPS_BESIDE_NODES))
                     .toList());
             System.out.println(
                     "Real nodes, of which a node file admits seven. " + GROUPS_BESIDE_NODES + " groups, all online.");
         }
+        if (parts.contains("online")) {
+            real(settledTrial, ScaleBench::onlineTargets,
+                    allOnline.stream().map(n -> new ScaleTrial.Size(n + " online", 3, n, n)).toList());
+            System.out.println("Three real nodes, all groups online. The targets are set for 600 groups.");
+        }
+    }
+
+    private static void statusTarget(Targets targets, String size) {
+        targets.atMost(size + ": " + ScaleTrial.STATUS, new Cell(ScaleTrial.STATUS, size), 1_000);
+    }
+
+    private static void onlineTargets(Targets targets, String size) {
+        targets.ratioAtMost(size + ": host lost, last group back, ms, against the floor",
+                new Cell(ScaleTrial.LAST_GROUP, size), new Cell(ScaleTrial.FLOOR, size), 1.25);
+        targets.ratioAtMost(size + ": idle CPU, %, against an empty node", new Cell(Idle.CPU, size),
+                new Cell(ScaleTrial.EMPTY_CPU, size), 2);
+        targets.atMost(size + ": restart of a node, ms", new Cell(ScaleTrial.RESTART, size), 3_000);
     }
 
     private void simulate(Results results) {
@@ -62,13 +93,13 @@ final class ScaleBench implements Runnable {
                 .forEach(cells -> results.add(cells[1], cells[0] + " nodes", Double.parseDouble(cells[2])));
     }
 
-    private void real(List<ScaleTrial.Size> sizes) {
-        series(results -> sizes.forEach(size -> trial.run(size, results)));
+    private void real(ScaleTrial trial, BiConsumer<Targets, String> targetsOfSize, List<ScaleTrial.Size> sizes) {
+        series(results -> sizes.forEach(size -> trial.run(size, results)), targetsOfSize);
         System.out.println(trial.method());
     }
 
     /// The smaller sizes are printed even when the product fails at a larger one.
-    private void series(Consumer<Results> round) {
+    private void series(Consumer<Results> round, BiConsumer<Targets, String> targetsOfSize) {
         var results = new Results();
         try {
             IntStream.range(0, runs).forEach(_ -> round.accept(results));
@@ -76,6 +107,9 @@ final class ScaleBench implements Runnable {
             var sizes = results.subjects();
             System.out.println(results.table(IntStream.range(1, sizes.size())
                     .mapToObj(i -> new Results.Ratio(sizes.get(i), sizes.get(i - 1))).toList()));
+            var targets = new Targets(results);
+            sizes.forEach(size -> targetsOfSize.accept(targets, size));
+            System.out.println(targets.table());
         }
     }
 }

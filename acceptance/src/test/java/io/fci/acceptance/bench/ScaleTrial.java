@@ -1,7 +1,10 @@
 package io.fci.acceptance.bench;
 
+import io.fci.acceptance.Tool;
 import io.fci.v1.GroupStatus;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -9,20 +12,42 @@ import java.util.stream.Stream;
 /// What is measured on a real cluster of one size.
 ///
 /// @param writing for how long one client writes
-record ScaleTrial(List<String> cases, Idle idle, Duration writing) {
+/// @param failovers how many hosts crash, one after another
+record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers) {
+    static final String EMPTY_CPU = "empty node: % of a processor";
+    static final String STATUS = "`fci status`, ms";
+    static final String LAST_GROUP = "host lost, the last of its groups: outage by FCI's record, ms";
+    static final String FLOOR = "host lost: floor, ms";
+    static final String RESTART = "start of that node until it is up, ms";
+
     private static final int CREATORS = 32;
+    /// As many as a drain uses.
+    private static final int MOVERS = 4;
+    /// Lets the announcements of moved addresses end.
+    private static final Duration AFTER_MOVES = Duration.ofSeconds(3);
+    /// Lease, reaction time and drift margin of the profile `lan`.
+    private static final int LEASE_WAIT_MILLIS = 402;
+    /// See [Workload#ofFiveResources].
+    private static final int PROCESSES_PER_GROUP = 3;
 
     /// @param online how many of the groups
     record Size(String name, int nodes, int groups, int online) {}
 
     String method() {
         return String.join("\n", Outage.METHOD, idle.method(),
-                "Profile lan. A group is an address, a name and three processes. Writes go to the leader.");
+                "Profile lan. A group is an address, a name and three processes. Writes go to the leader.",
+                "The nodes crash in turn. Each restarts and gets its share of the groups back before the next crash.",
+                "Floor: the lease wait of " + LEASE_WAIT_MILLIS + " ms, plus starting as many processes as were lost,"
+                        + " with posix_spawn on all CPUs after the cluster has stopped.");
     }
 
     void run(Size size, Results results) {
+        var lostGroups = new ArrayList<Integer>();
         Testbed.withFci(size.nodes, "lan", testbed -> {
             try (var cluster = new FciCluster(testbed)) {
+                if (cases.contains("idle")) {
+                    results.add(EMPTY_CPU, size.name, idle.cpuPercent(testbed));
+                }
                 populate(cluster, size, results);
                 if (cases.contains("idle")) {
                     idle.measure(testbed, results, size.name);
@@ -32,13 +57,15 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing) {
                 }
                 if (cases.contains("status")) {
                     IntStream.range(0, 3)
-                            .forEach(_ -> results.add("`fci status`, ms", size.name, cluster.statusMillis()));
+                            .forEach(_ -> results.add(STATUS, size.name, cluster.statusMillis()));
                 }
                 if (cases.contains("failover")) {
-                    restart(cluster, failOver(cluster, size, results), size, results);
+                    lostGroups.addAll(failOverRepeatedly(cluster, size, results));
                 }
             }
         });
+        // Beside a running cluster, FCI's own CPU use would raise its floor.
+        lostGroups.forEach(count -> results.add(FLOOR, size.name, LEASE_WAIT_MILLIS + directStartMillis(count)));
     }
 
     private static void populate(FciCluster cluster, Size size, Results results) {
@@ -66,17 +93,55 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing) {
         }
     }
 
-    /// Returns the node that was crashed.
-    private static String failOver(FciCluster cluster, Size size, Results results) {
-        var owner = cluster.owner(Service.GROUP);
-        var lost = online(size).filter(group -> cluster.owner(group).equals(owner)).toList();
+    /// Crashes the nodes in turn, and returns how many groups each crash affected.
+    private List<Integer> failOverRepeatedly(FciCluster cluster, Size size, Results results) {
+        var counts = new ArrayList<Integer>();
+        for (int sample = 1; sample <= failovers; sample++) {
+            var owner = cluster.owner(Service.GROUP);
+            var lost = groupsOn(cluster, size, owner).toList();
+            counts.add(lost.size());
+            failOver(cluster, owner, lost, size, results);
+            restart(cluster, owner, size, results);
+            if (sample < failovers) {
+                rebalance(cluster, owner, lost, size);
+            }
+        }
+        return counts;
+    }
+
+    /// Restores the distribution of groups, except that the service changes places with a group of the next node.
+    private static void rebalance(FciCluster cluster, String restarted, List<String> lost, Size size) {
+        Parallel.map(MOVERS, lost.size(), i -> cluster.move(lost.get(i), restarted));
+        var next = cluster.testbed.nodeAfter(restarted);
+        groupsOn(cluster, size, next).findFirst().ifPresent(group -> cluster.move(group, restarted));
+        cluster.move(Service.GROUP, next);
+        Machine.pass(AFTER_MOVES);
+    }
+
+    private static Stream<String> groupsOn(FciCluster cluster, Size size, String node) {
+        return online(size).filter(group -> cluster.owner(group).equals(node));
+    }
+
+    private static void failOver(FciCluster cluster, String owner, List<String> lost, Size size, Results results) {
+        var survivors = new HashMap<>(cluster.incarnations());
+        survivors.remove(owner);
+        var profile = cluster.client.nodes().get(owner).getStatus().getProfile();
         System.err.println(size.name + ": " + owner + " is to crash, " + cluster.leader() + " leads");
         results.add("host lost: groups on it", size.name, lost.size());
         Outage.of(cluster.testbed, cluster.testbed::crash).addTo(results, "host lost, one of its groups", size.name);
-        results.add("host lost, the last of its groups: outage by FCI's record, ms", size.name,
-                lost.stream().map(group -> cluster.awaitOnline(group))
-                        .mapToDouble(ScaleTrial::recordedOutageMillis).max().orElseThrow());
-        return owner;
+        results.add(LAST_GROUP, size.name, lost.stream().map(cluster::awaitOnline)
+                .mapToDouble(ScaleTrial::recordedOutageMillis).max().orElseThrow());
+        if (!cluster.incarnations().equals(survivors)) {
+            results.flaw(LAST_GROUP, size.name, "another node lost its lease");
+        }
+        if (!profile.equals("lan")) {
+            results.flaw(LAST_GROUP, size.name, "profile " + profile);
+        }
+    }
+
+    private static double directStartMillis(int groups) {
+        return Double.parseDouble(Machine.run(Tool.python(), Service.PROGRAMS + "spawn_time.py",
+                "" + groups * PROCESSES_PER_GROUP, "/bin/sleep", "infinity").out());
     }
 
     private static double recordedOutageMillis(GroupStatus status) {
@@ -91,7 +156,7 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing) {
         long begun = System.nanoTime();
         cluster.testbed.boot(node);
         cluster.awaitNodes();
-        results.add("start of that node until it is up, ms", size.name, millisSince(begun));
+        results.add(RESTART, size.name, millisSince(begun));
         cluster.awaitCaughtUp(node);
         results.add("start of that node until it answers, ms", size.name, millisSince(begun));
     }

@@ -56,6 +56,10 @@ record Testbed(Plan plan, Duration startup) {
         return plan.nodes();
     }
 
+    String nodeAfter(String node) {
+        return nodes().get((nodes().indexOf(node) + 1) % nodes().size());
+    }
+
     static Path home(String node) {
         return DIRECTORY.resolve("nodes").resolve(node);
     }
