@@ -17,6 +17,7 @@ final class Bench {
                 case "keepalived" -> new KeepalivedBench(options);
                 case "peers" -> new PeersBench(options);
                 case "scale" -> new ScaleBench(options);
+                case "soak" -> new SoakBench(options);
                 default -> throw new IllegalArgumentException("no benchmark '" + arguments[0] + "'");
             };
             options.refuseUnknown();

@@ -81,7 +81,7 @@ final class HttpBench implements Runnable {
         for (var node : testbed.nodes()) {
             awaitListener(testbed, node);
             for (int run = 0; run <= runs; run++) {
-                var lines = scrape(testbed, node);
+                var lines = scrape(testbed, node, groups);
                 results.add(run == 0 ? "first scrape, ms" : "scrape, ms", groups + " groups",
                         Double.parseDouble(lines.getLast()) * 1e3);
                 if (run == 0) {
@@ -93,7 +93,7 @@ final class HttpBench implements Runnable {
     }
 
     /// The response, and a last line with the seconds that it took.
-    private List<String> scrape(Testbed testbed, String node) {
+    static List<String> scrape(Testbed testbed, String node, int groups) {
         var lines = Machine.run("curl", "--silent", "--show-error", "--fail", "--write-out", "%{time_total}",
                 url(testbed, node, "/metrics")).out().lines().toList();
         long reported = lines.stream().filter(line -> line.startsWith("fci_group_state{")).count();
@@ -138,7 +138,8 @@ final class HttpBench implements Runnable {
         reboot(testbed, true);
         idle.measure(testbed, results, WITH);
         try (var scraper = Executors.newSingleThreadScheduledExecutor()) {
-            var scrapes = scraper.scheduleAtFixedRate(() -> testbed.nodes().forEach(node -> scrape(testbed, node)), 0,
+            var scrapes = scraper.scheduleAtFixedRate(
+                    () -> testbed.nodes().forEach(node -> scrape(testbed, node, groups)), 0,
                     SCRAPE_INTERVAL.toSeconds(), TimeUnit.SECONDS);
             idle.measure(testbed, results, SCRAPED);
             if (scrapes.isDone()) {
@@ -173,7 +174,7 @@ final class HttpBench implements Runnable {
         }
     }
 
-    private static void awaitListener(Testbed testbed, String node) {
+    static void awaitListener(Testbed testbed, String node) {
         eventually(node + " is ready", FciCluster.PATIENCE,
                 () -> Machine.attempt(List.of("curl", "--silent", "--fail", url(testbed, node, "/readyz"))),
                 ran -> ran.code() == 0);

@@ -1,0 +1,144 @@
+package io.fci.acceptance.bench;
+
+import static io.fci.acceptance.Eventually.eventually;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Runs the [SoakLoad] for a long time, and fails if memory, threads, descriptors or disk use keep growing.
+final class SoakBench implements Runnable {
+    private static final Duration ROUND = Duration.ofSeconds(5);
+    /// In rounds. It spans the 10,000 log entries between snapshots. The shortest warm-up is twice as long, and fills
+    /// the histories of operations, events, request IDs and watches.
+    private static final int WINDOW = 11_250 / SoakLoad.WRITES_PER_ROUND;
+    private static final int MIN_ROUNDS = Trend.MIN_WINDOWS * WINDOW;
+    private static final int KIB_PER_MIB = 1_024;
+
+    private record Gauge(String name, long allowance, LongSupplier source, List<Long> samples) {
+        Trend trend() {
+            return Trend.of(samples, WINDOW, allowance);
+        }
+    }
+
+    private final Duration length;
+    private final List<Gauge> gauges = new ArrayList<>();
+    private int rounds;
+
+    SoakBench(Options options) {
+        length = Duration.ofMinutes(options.number("--minutes", 60));
+    }
+
+    @Override
+    public void run() {
+        Service.install();
+        Testbed.withFci(3, "lan", this::soak);
+        printTable();
+        var growing = gauges.stream().filter(gauge -> gauge.trend().verdict() == Trend.Verdict.GROWS)
+                .map(Gauge::name).toList();
+        if (!growing.isEmpty()) {
+            throw new AssertionError("growth after warm-up: " + String.join("; ", growing));
+        }
+        System.out.println(rounds >= MIN_ROUNDS
+                ? "No growth beyond the allowances after warm-up."
+                : "**This run is too short to judge growth.** That needs %d rounds, which take at least %d minutes."
+                        .formatted(MIN_ROUNDS, ROUND.multipliedBy(MIN_ROUNDS).toMinutes()));
+    }
+
+    private void soak(Testbed testbed) {
+        testbed.nodes().forEach(this::addGauges);
+        System.err.println("round\t" + gauges.stream().map(Gauge::name).collect(Collectors.joining("\t")));
+        try (var cluster = new FciCluster(testbed); var load = new SoakLoad(cluster)) {
+            long begun = System.nanoTime();
+            while (since(begun).compareTo(length) < 0) {
+                load.round();
+                gauges.forEach(gauge -> gauge.samples.add(gauge.source.getAsLong()));
+                rounds++;
+                System.err.println(rounds + gauges.stream().map(gauge -> "\t" + gauge.samples.getLast())
+                        .collect(Collectors.joining()));
+                Machine.pass(ROUND.multipliedBy(rounds).minus(since(begun)));
+            }
+        }
+    }
+
+    private void addGauges(String node) {
+        var programs = new Usage(node).programsOfFci();
+        if (!programs.keySet().containsAll(List.of("daemon", "guard"))) {
+            throw new AssertionError(node + " runs only " + programs);
+        }
+        programs.forEach((program, pid) -> {
+            var name = node + " " + program;
+            add(name + ": RSS, KiB", (program.equals("daemon") ? 16 : 4) * KIB_PER_MIB,
+                    () -> status(name, pid, "VmRSS"));
+            add(name + ": threads", 4, () -> status(name, pid, "Threads"));
+            add(name + ": descriptors", 4, () -> descriptors(pid));
+        });
+        var data = Testbed.DIRECTORY + "/data/" + node;
+        // A compaction leaves the open segment, which has up to 8 MiB and grows in steps of 1 MiB.
+        add(node + ": Raft files, KiB", 10 * KIB_PER_MIB, () -> diskUse(data + "/raft"));
+        add(node + ": other files, KiB", KIB_PER_MIB,
+                () -> diskUse("--exclude=raft", data, Testbed.home(node) + "/run"));
+    }
+
+    private void add(String name, int allowance, LongSupplier source) {
+        gauges.add(new Gauge(name, allowance, source, new ArrayList<>()));
+    }
+
+    private static long status(String name, long pid, String key) {
+        try {
+            return Machine.number(Machine.read(Path.of("/proc/" + pid + "/status")), key);
+        } catch (UncheckedIOException e) {
+            throw new AssertionError(name + " ended during the soak", e);
+        }
+    }
+
+    private static long descriptors(long pid) {
+        try (var open = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+            return open.count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Retries, because `du` fails if a file disappears while it runs.
+    private static long diskUse(String... arguments) {
+        var command = Stream.concat(Stream.of("du", "-skc"), Stream.of(arguments)).toList();
+        var ran = eventually("du succeeds", ROUND, () -> Machine.attempt(command), each -> each.code() == 0);
+        return Long.parseLong(ran.out().lines().toList().getLast().split("\t", 2)[0]);
+    }
+
+    private void printTable() {
+        System.out.println("\n| minimum of a window | after warm-up | at the end | allowed rise | result |");
+        System.out.println("|---|---|---|---|---|");
+        for (var gauge : gauges) {
+            var trend = gauge.trend();
+            var result = switch (trend.verdict()) {
+                case STEADY -> "steady";
+                case GROWS -> "**grows**";
+                case TOO_SHORT -> "not judged";
+            };
+            System.out.printf(Locale.ROOT, "| %s | %,d | %,d | %,d | %s |%n", gauge.name, trend.early(), trend.late(),
+                    gauge.allowance, result);
+        }
+        System.out.printf(Locale.ROOT, """
+
+                Three nodes, profile lan, %d online groups with a TCP and an exec check, and a lasting watch per node.
+                %d rounds in %d min, each with %d moves, %d writes, and a new watch and a scrape per node.
+                The first half is warm-up. A window has up to %d rounds.
+                No false failover.
+                """, SoakLoad.GROUPS, rounds, length.toMinutes(), SoakLoad.MOVES_PER_ROUND, SoakLoad.WRITES_PER_ROUND,
+                WINDOW);
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+}
