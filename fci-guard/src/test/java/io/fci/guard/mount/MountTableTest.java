@@ -96,7 +96,7 @@ class MountTableTest {
 
     @Test
     void anUnmountIsNotForcedIfThatWouldDiscardClosedFiles() throws IOException {
-        for (String type : new String[] {"ceph", "lustre"}) {
+        for (String type : new String[]{"ceph", "lustre"}) {
             String line = "41 1 0:50 / /srv rw - " + type + " nas:/orders rw";
             assertThat(UnmountPass.arguments(Mount.parse(line), MountTable.parse(line))).doesNotContain("-f");
         }
