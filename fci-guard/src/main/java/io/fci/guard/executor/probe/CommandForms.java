@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 /// How a command can appear in `/proc` after a shell or `env` has replaced itself with another program.
 final class CommandForms {
     private static final Pattern SHELL = Pattern.compile(".*/(?:ba|da|k|z)?sh");
-    /// One command without quotes, expansions or redirections, so that its words are its arguments.
-    private static final Pattern SIMPLE = Pattern.compile("(?:exec ++)?([\\p{L}\\p{N} /._:,=+@%-]++)");
+    /// One command with an absolute path and without quotes, expansions or redirections, so that its words are its arguments.
+    private static final Pattern SIMPLE = Pattern.compile("(?:exec ++)?(/[\\p{L}\\p{N} /._:,=+@%-]++)");
     private static final Pattern ENV_LINE = Pattern.compile("#![ \\t]*\\S*/env[ \\t]+(?:-S)?(.+)");
     /// The kernel reads no more of a script's first line.
     private static final int MAX_LINE_BYTES = 256;

@@ -110,10 +110,12 @@ final class ProcessSearch {
         }
     }
 
-    /// A daemon that forks usually changes to the root directory, which hides where it started.
+    /// A daemon that forks usually changes to the root directory, which hides where it started. Only a pid file
+    /// then tells its instances apart.
     private static boolean isSameDirectory(Path actual, HandsRequest.Spawn program) throws IOException {
         return program.directory().isEmpty()
-                || (program.beginning() instanceof HandsRequest.Forked && Files.isSameFile(actual, Path.of("/")))
+                || (program.beginning() instanceof HandsRequest.Forked(var pidFile) && pidFile.isEmpty()
+                        && Files.isSameFile(actual, Path.of("/")))
                 || Files.isSameFile(actual, Path.of(program.directory().get()));
     }
 

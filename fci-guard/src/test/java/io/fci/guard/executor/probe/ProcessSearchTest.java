@@ -83,6 +83,8 @@ class ProcessSearchTest {
         assertThat(findIn(directory, "/bin/sh", "-c", "exec " + script + " orders")).isPresent();
         assertThat(findIn(directory, "/bin/bash", "-ec", script + "  orders\n")).isPresent();
         assertThat(findIn(directory, "/bin/sh", "-c", "exec " + script + " billing")).isEmpty();
+        assertThat(find(List.of("/bin/sh", "-c", "exec ./serve-with-a-long-name orders"), "1", Optional.empty(),
+                Optional.empty())).as("a relative path names another file").isEmpty();
     }
 
     @Test
@@ -91,6 +93,8 @@ class ProcessSearchTest {
         stop();
         start("#!/bin/sh\ncd /", directory.toString());
         assertThat(findIn(directory, script, "orders")).isPresent();
+        assertThat(find(List.of(script, "orders"), "1", Optional.of(directory.getParent().toString()),
+                Optional.of(directory + "/other.pid"))).as("an instance with its own pid file").isEmpty();
     }
 
     private Optional<String> findIn(Path workingDirectory, String... command) throws IOException {
