@@ -7,9 +7,11 @@ import os
 import signal
 import sys
 import time
+from multiprocessing.queues import SimpleQueue
+from multiprocessing.synchronize import Barrier
 
 
-def spawn(count, command, barrier, times):
+def spawn(count: int, command: list[str], barrier: Barrier, times: "SimpleQueue[tuple[float, float]]") -> None:
     children = []
     try:
         barrier.wait()
@@ -25,7 +27,7 @@ def spawn(count, command, barrier, times):
             os.waitpid(child, 0)
 
 
-def main():
+def main() -> None:
     count, cpus = int(sys.argv[1]), len(os.sched_getaffinity(0))
     context = multiprocessing.get_context("fork")
     barrier, times = context.Barrier(cpus, timeout=60), context.SimpleQueue()
