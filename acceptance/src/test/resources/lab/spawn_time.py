@@ -17,7 +17,7 @@ def spawn(count: int, command: list[str], barrier: Barrier, times: "SimpleQueue[
         barrier.wait()
         begun = time.monotonic()
         for _ in range(count):
-            children.append(os.posix_spawn(command[0], command, {}))
+            children.append(os.posix_spawn(command[0], command, dict[str, str]()))
         times.put((begun, time.monotonic()))
         # Killing would take CPU time from the workers that have not finished.
         barrier.wait()
