@@ -1,5 +1,7 @@
 package io.fci.cli;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
@@ -7,6 +9,7 @@ import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import io.fci.cli.option.NettyChannels;
+import io.fci.client.NotFoundException;
 import io.fci.v1.BringGroupOnlineRequest;
 import io.fci.v1.BringGroupOnlineResponse;
 import io.fci.v1.CancelVoterChangeRequest;
@@ -185,7 +188,7 @@ public final class FakeCluster implements AutoCloseable {
         warmUp();
     }
 
-    /// The first call in a JVM loads the server and the command's own transport. On a busy machine that takes
+    /// The first calls in a JVM load the server, the transport and the messages. On a busy machine that takes
     /// longer than a command waits for its answer, so it must not happen inside one.
     private void warmUp() {
         synchronized (FakeCluster.class) {
@@ -196,6 +199,11 @@ public final class FakeCluster implements AutoCloseable {
                     client.nodes().list();
                     client.groups().list();
                     client.groups().move("orders").await(patience);
+                    client.groups().create(group());
+                    client.groups().update(group());
+                    gone = Optional.of(refusal(Code.NOT_FOUND, ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "gone"));
+                    assertThatThrownBy(() -> client.groups().get("orders")).isInstanceOf(NotFoundException.class);
+                    gone = Optional.empty();
                 }
                 asked.clear();
                 warm = true;
