@@ -38,7 +38,7 @@ public final class MountProbe {
             var name = switch (source) {
                 // Hard links and bind mounts give one inode several real paths.
                 case MountSource.Image image -> Stream.of(image.path(), Files.getAttribute(image.path(), "fileKey"))
-                        .map(file -> file + "@" + spec.options().value("offset").orElse("0"));
+                        .map(file -> file + "@" + ImageOffset.of(spec.options()));
                 case MountSource.Network network -> Stream.of(network.share().toString());
                 case MountSource.Named _ when type.equals("zfs") -> Stream.of(device);
                 case MountSource.Missing _ -> Stream.of(device);

@@ -53,7 +53,7 @@ sealed interface MountSource {
         var loops = new HashSet<DeviceNumber>();
         for (var loop : BlockDevices.loops(path)) {
             if (!offset.chars().allMatch(Character::isDigit)
-                    || offset.equals(Long.toString(BlockDevices.loopOffset(loop)))) {
+                    || ImageOffset.of(options).equals(Long.toString(BlockDevices.loopOffset(loop)))) {
                 loops.add(loop);
             }
         }
