@@ -7,6 +7,7 @@ import io.fci.guard.executor.process.Examinations;
 import io.fci.guard.executor.service.TimeoutExtensions;
 import io.fci.guard.host.Check;
 import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.BootClock;
@@ -177,12 +178,12 @@ final class Undoings {
         }
 
         @Override
-        public List<String> joining(List<String> argv) throws IOException {
+        public List<String> joining(Invocation invocation) throws IOException {
             // One of an earlier guard may still be at it.
             places.kill(of, resource);
             synchronized (Undoings.this) {
                 places.open(of);
-                return places.joining(of, resource, argv);
+                return places.joining(of, resource, invocation);
             }
         }
 

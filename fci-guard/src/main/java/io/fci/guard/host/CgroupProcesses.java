@@ -217,6 +217,6 @@ final class CgroupProcesses extends PlaceTree {
     @Override
     String joinScript(Path place) {
         return "echo 0 > \"$0/cgroup.procs\" || exit 125; { echo 0 > /proc/self/oom_score_adj; } 2>/dev/null; "
-                + (containment.isPresent() ? containment.get().markingScript(place) : "") + "exec \"$@\"";
+                + (containment.isPresent() ? containment.get().markingScript(place) : "");
     }
 }

@@ -48,7 +48,7 @@ abstract class PlaceTree implements Processes {
     /// Removes one directory of a resource with whatever the system or the resource put into it.
     abstract void removeLeaf(Path place) throws IOException;
 
-    /// The shell's part: joins the place given as `$0`, or fails; then becomes the rest.
+    /// The shell's part: joins the place given as `$0`, or exits. Ends with a semicolon and a blank.
     abstract String joinScript(Path place);
 
     @Override
@@ -91,8 +91,8 @@ abstract class PlaceTree implements Processes {
     }
 
     @Override
-    public final List<String> joining(GroupEpoch of, String resource, List<String> argv) throws IOException {
-        return joining(place(of, resource), argv);
+    public final List<String> joining(GroupEpoch of, String resource, Invocation invocation) throws IOException {
+        return joining(place(of, resource), invocation);
     }
 
     @Override
@@ -144,17 +144,17 @@ abstract class PlaceTree implements Processes {
     }
 
     @Override
-    public final List<String> examining(GroupEpoch of, String resource, List<String> argv) throws IOException {
+    public final List<String> examining(GroupEpoch of, String resource, Invocation invocation) throws IOException {
         var place = place(of, resource).resolve(EXAMINATION);
         if (Files.isDirectory(place) && !isReusable(place)) {
             try {
                 removeLeaf(place);
             } catch (IOException e) {
                 // Something of the last one is still ending there: it may do so beside the next.
-                return joining(place, argv);
+                return joining(place, invocation);
             }
         }
-        return joining(place, argv);
+        return joining(place, invocation);
     }
 
     @Override
@@ -163,12 +163,13 @@ abstract class PlaceTree implements Processes {
     }
 
     /// Not with parents: the epoch's own place is made by open alone, and once removed stays removed.
-    private List<String> joining(Path place, List<String> argv) throws IOException {
+    private List<String> joining(Path place, Invocation invocation) throws IOException {
         if (!Files.isDirectory(place)) {
             Files.createDirectory(place);
         }
-        var command = new ArrayList<>(List.of("/bin/sh", "-c", joinScript(place), place.toString()));
-        command.addAll(argv);
+        var script = joinScript(place) + invocation.setup() + "exec \"$@\"";
+        var command = new ArrayList<>(List.of("/bin/sh", "-c", script, place.toString()));
+        command.addAll(invocation.argv());
         return command;
     }
 

@@ -9,8 +9,12 @@ import java.util.function.Consumer;
 
 /// Places, and how a process gets into one.
 public interface Processes extends Places {
-    /// Makes a place for the resource and answers the command line that joins it, then becomes `argv`.
-    List<String> joining(GroupEpoch of, String resource, List<String> argv) throws IOException;
+    /// Makes a place for the resource and answers the command line that joins it, then becomes the program.
+    List<String> joining(GroupEpoch of, String resource, Invocation invocation) throws IOException;
+
+    default List<String> joining(GroupEpoch of, String resource, List<String> argv) throws IOException {
+        return joining(of, resource, Invocation.of(argv));
+    }
 
     /// Lets all processes of the resource together have no more than that. Its place has to be there.
     ///
@@ -37,7 +41,7 @@ public interface Processes extends Places {
 
     /// The same for a program that looks whether the resource is well: in a place of its own within that of the resource, which has to be
     /// there.
-    List<String> examining(GroupEpoch of, String resource, List<String> argv) throws IOException;
+    List<String> examining(GroupEpoch of, String resource, Invocation invocation) throws IOException;
 
     /// Ends that program, with whatever it has started.
     void endExamination(GroupEpoch of, String resource) throws IOException;

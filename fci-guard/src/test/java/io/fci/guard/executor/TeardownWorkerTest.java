@@ -8,6 +8,7 @@ import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Addresses;
 import io.fci.guard.host.Gate;
 import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Invocation;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.NoTunnels;
@@ -140,7 +141,7 @@ class TeardownWorkerTest {
         }
 
         @Override
-        public List<String> joining(GroupEpoch of, String resource, List<String> argv) {
+        public List<String> joining(GroupEpoch of, String resource, Invocation invocation) {
             return argv;
         }
 
@@ -158,7 +159,7 @@ class TeardownWorkerTest {
         }
 
         @Override
-        public List<String> examining(GroupEpoch of, String resource, List<String> argv) {
+        public List<String> examining(GroupEpoch of, String resource, Invocation invocation) {
             return argv;
         }
 

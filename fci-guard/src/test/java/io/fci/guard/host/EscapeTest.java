@@ -150,7 +150,7 @@ class EscapeTest {
     @Test
     void whatEscapesFromACheckEndsWithTheCheck() throws Exception {
         int main = escape("db", "own.scope");
-        start(processes.examining(ORDERS, "db", daemonIn("check.scope")));
+        start(processes.examining(ORDERS, "db", Invocation.of(daemonIn("check.scope"))));
         processes.endExamination(ORDERS, "db");
         Deadline.until("the check is gone", TIMEOUT_MILLIS, () -> in("check.scope").isEmpty());
         assertThat(processes.members(ORDERS, "db")).containsExactly(main);

@@ -5,6 +5,7 @@ import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.process.Examinations;
 import io.fci.guard.executor.process.Lookout;
 import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Invocation;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.RefusedException;
@@ -171,9 +172,9 @@ public final class ResourceProbes {
         var of = nextPlace(command.claim().group(), resource);
         var place = new Examinations.Place() {
             @Override
-            public List<String> joining(List<String> argv) throws IOException {
+            public List<String> joining(Invocation invocation) throws IOException {
                 places.open(of);
-                return places.joining(of, resource, argv);
+                return places.joining(of, resource, invocation);
             }
 
             @Override

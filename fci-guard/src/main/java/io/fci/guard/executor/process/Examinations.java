@@ -5,6 +5,7 @@ import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.executor.ownership.SecretValues;
 import io.fci.guard.host.Check;
 import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.Child;
@@ -48,8 +49,8 @@ public final class Examinations {
 
     /// Where such a program runs with all that it starts.
     public interface Place {
-        /// The command line that joins it, then becomes `argv`.
-        List<String> joining(List<String> argv) throws IOException;
+        /// The command line that joins it, then becomes the program.
+        List<String> joining(Invocation invocation) throws IOException;
 
         /// Ends everything there.
         void end() throws IOException;
@@ -136,8 +137,8 @@ public final class Examinations {
         }
         run(of, request, new Place() {
             @Override
-            public List<String> joining(List<String> argv) throws IOException {
-                return processes.examining(of, program.resource(), argv);
+            public List<String> joining(Invocation invocation) throws IOException {
+                return processes.examining(of, program.resource(), invocation);
             }
 
             @Override

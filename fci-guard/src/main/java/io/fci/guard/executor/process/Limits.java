@@ -1,5 +1,6 @@
 package io.fci.guard.executor.process;
 
+import io.fci.guard.host.Invocation;
 import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Gives a process the limits that a service has under systemd, and not those of this guard, whose are high: it locks its memory and runs
-/// in real time. `prlimit` sets them and then becomes the command, in the same process.
+/// in real time. The shell that joins the cgroup sets the usual ones, which saves an exec. Others need `prlimit`.
 final class Limits {
     private static final long INFINITY = Long.MAX_VALUE;
     /// What systemd-system.conf(5) says of DefaultLimitNOFILE= and DefaultLimitMEMLOCK=. The others are the kernel's for everybody, and
@@ -51,6 +52,10 @@ final class Limits {
     private static final class Allowed {
         /// A container may have been given less than is usual, and nobody in it more than that.
         private static final Map<String, Limit> USUAL = within(own());
+        /// Without -S, ulimit sets the hard limit too. Locked memory is in KiB.
+        private static final String SCRIPT = "ulimit -n " + USUAL.get("nofile").hard() + " && ulimit -S -n "
+                + USUAL.get("nofile").soft() + " && ulimit -l " + USUAL.get("memlock").hard() / 1_024
+                + " && ulimit -r " + USUAL.get("rtprio").hard() + " || exit 125; ";
 
         private static Map<String, Limit> within(String own) {
             var limits = new TreeMap<String, Limit>();
@@ -70,18 +75,21 @@ final class Limits {
     private Limits() {}
 
     /// The command with its limits and its niceness.
-    static List<String> on(HandsRequest.Terms terms, List<String> argv) throws IOException {
-        var limits = new TreeMap<>(Allowed.USUAL);
-        terms.limits().forEach((name, value) -> limits.put(name, Limit.of(value)));
+    static Invocation on(HandsRequest.Terms terms, List<String> argv) throws IOException {
         var command = new ArrayList<String>();
-        command.add("/usr/bin/prlimit");
-        limits.forEach((name, limit) -> command.add("--" + name + "=" + limit));
-        command.add("--");
+        if (!terms.limits().isEmpty()) {
+            // All at once, because a hard limit that the shell has lowered may not be raised again.
+            var limits = new TreeMap<>(Allowed.USUAL);
+            terms.limits().forEach((name, value) -> limits.put(name, Limit.of(value)));
+            command.add("/usr/bin/prlimit");
+            limits.forEach((name, limit) -> command.add("--" + name + "=" + limit));
+            command.add("--");
+        }
         if (terms.nice().isPresent()) {
             command.addAll(List.of("/usr/bin/nice", "-n", Integer.toString(terms.nice().getAsInt() - niceness())));
         }
         command.addAll(argv);
-        return command;
+        return new Invocation(terms.limits().isEmpty() ? Allowed.SCRIPT : "", command);
     }
 
     private static long hard(String limits, String name) {

@@ -6,6 +6,7 @@ import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.executor.ownership.SecretValues;
 import io.fci.guard.host.Check;
 import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.BootClock;
@@ -66,7 +67,7 @@ public final class ProcessHands {
         var user = user(request.user());
         var given = given(request);
         var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
-        var argv = command(request, user, given);
+        var invocation = command(request, user, given);
         var output = outputs.prepare(of.group(), request.resource());
         // One start at a time within a group's epoch: two of the same resource must not both find it free.
         synchronized (open) {
@@ -75,7 +76,7 @@ public final class ProcessHands {
             launching.put(of, request.resource());
             try {
                 check.now();
-                var command = processes.joining(of, request.resource(), argv);
+                var command = processes.joining(of, request.resource(), invocation);
                 processes.supervise(of, request.resource(), policy(of, open, request, output));
                 processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
                 check.now();
@@ -248,7 +249,7 @@ public final class ProcessHands {
     }
 
     /// The command line that applies the limits, changes the user and becomes the program.
-    static List<String> command(HandsRequest.Spawn program, Optional<Users.User> user, Map<String, String> given)
+    static Invocation command(HandsRequest.Spawn program, Optional<Users.User> user, Map<String, String> given)
             throws IOException {
         return Limits.on(program.terms(), as(user, LoaderVariables.setting(given, program.argv())));
     }
