@@ -133,7 +133,7 @@ public final class GuardHands {
         this.daemonChange = new DaemonChange(ledger, deeds, records, log);
         this.needs = new Needs(machine.processes(), machine.addresses(), reaper,
                 new Lookout(LOOKING_FOR_NEEDS, 1, PATIENCE_NANOS));
-        this.probes = new ResourceProbes(machine, examinations, chores, leaseFiles, PATIENCE_NANOS);
+        this.probes = new ResourceProbes(machine, examinations, chores, leaseFiles, reaper, PATIENCE_NANOS);
         chores.every(KEEP_MILLIS, "keeper", this::keepAddresses);
         chores.every(BOUND_MILLIS, "outputs", () -> outputs.tidy(this::isHere));
         chores.every(SHORTEN_MILLIS, "words", words::shorten);

@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /// Finds a copy of a process resource that runs on this node outside FCI, by its pid file or its command line.
 final class ProcessSearch {
@@ -29,10 +31,13 @@ final class ProcessSearch {
     private static final Duration START_TIME_ERROR = Duration.ofSeconds(2);
 
     private final Processes managed;
+    private final Supplier<Set<Integer>> supervised;
     private Map<String, List<Integer>> byName = Map.of();
     private long indexedAt = Long.MIN_VALUE / 2;
 
-    ProcessSearch(Processes managed) {
+    /// @param supervised the pids of the guard's own processes, which the scan need not read
+    ProcessSearch(Processes managed, Supplier<Set<Integer>> supervised) {
+        this.supervised = supervised;
         this.managed = managed;
     }
 
@@ -134,10 +139,11 @@ final class ProcessSearch {
     private synchronized Map<String, List<Integer>> index() throws IOException {
         if (BootClock.now() - indexedAt > MAX_INDEX_AGE_NANOS) {
             var next = new HashMap<String, List<Integer>>();
+            var own = supervised.get();
             try (var entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
                 for (var entry : entries) {
                     int pid = Integer.parseInt(entry.getFileName().toString());
-                    var stat = read(pid, "stat");
+                    var stat = own.contains(pid) ? "" : read(pid, "stat");
                     if (!stat.isEmpty() && !isChildOfGuard(stat)) {
                         next.computeIfAbsent(stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
                                 _ -> new ArrayList<>()).add(pid);

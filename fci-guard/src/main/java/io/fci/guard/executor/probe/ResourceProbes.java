@@ -4,6 +4,7 @@ import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.process.Examinations;
 import io.fci.guard.executor.process.Lookout;
+import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Invocation;
 import io.fci.guard.host.LoopbackMachine;
@@ -53,13 +54,13 @@ public final class ResourceProbes {
     }
 
     public ResourceProbes(Machine machine, Examinations programs, Chores chores, LeaseFiles leaseFiles,
-            long timeoutNanos) {
+            Reaper reaper, long timeoutNanos) {
         this.machine = machine;
         this.programs = programs;
         this.chores = chores;
         this.leaseFiles = leaseFiles;
         this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos);
-        this.processes = new ProcessSearch(machine.processes());
+        this.processes = new ProcessSearch(machine.processes(), reaper::pids);
         chores.after(0, "ending the probes of the previous guard", this::endLeftovers);
     }
 

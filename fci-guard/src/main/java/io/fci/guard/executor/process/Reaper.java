@@ -4,6 +4,7 @@ import io.fci.guard.linux.Child;
 import io.fci.guard.linux.News;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.log.Log;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +50,13 @@ public final class Reaper {
                     "error", e.getMessage());
             late.add(number);
         }
+    }
+
+    /// The processes that are being watched.
+    public Set<Integer> pids() {
+        var pids = new HashSet<Integer>();
+        watched.values().forEach(each -> pids.add(each.child().pid()));
+        return pids;
     }
 
     private void run() {

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,7 +108,7 @@ class ProcessSearchTest {
 
     private Optional<String> find(List<String> command, String port, Optional<String> workingDirectory,
             Optional<String> pidFile) throws IOException {
-        return new ProcessSearch(LoopbackMachine.in(directory).processes()).find(new HandsRequest.Spawn(
+        return new ProcessSearch(LoopbackMachine.in(directory).processes(), Set::of).find(new HandsRequest.Spawn(
                 new Claim(1, "orders", 1), "db", command, Map.of("PORT", port), Optional.empty(),
                 workingDirectory, new HandsRequest.Forked(pidFile), HandsRequest.Terms.usual()));
     }
