@@ -53,6 +53,11 @@ final class Netlink implements AutoCloseable {
         Sockets.bind(socket, name);
     }
 
+    /// Makes the kernel drop notifications of this type instead of waking the reader.
+    void ignore(int type) throws SystemCallException {
+        Sockets.filter(socket, FrameFilter.netlinkExcept(type));
+    }
+
     /// Makes the kernel return its explanation with an error, in place of a copy of the request.
     void explainErrors() throws SystemCallException {
         var on = arena.allocateFrom(JAVA_INT, 1);
@@ -101,6 +106,11 @@ final class Netlink implements AutoCloseable {
     }
 
     private int receive(String doing) throws SystemCallException {
+        // The kernel has usually answered by the time that send returns.
+        int length = Sockets.receive(socket, in, Sockets.DONT_WAIT);
+        if (length >= 0) {
+            return length;
+        }
         if (!socket.readable(ANSWER_MILLIS)) {
             throw new SystemCallException(doing, 110); // ETIMEDOUT
         }

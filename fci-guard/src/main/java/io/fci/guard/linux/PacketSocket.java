@@ -1,6 +1,5 @@
 package io.fci.guard.linux;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
@@ -13,8 +12,6 @@ import java.util.Optional;
 /// Raw frames on one link. Opening is cheap, closing waits for the kernel (7 to 15 ms): keep them. One thread at a time.
 public final class PacketSocket implements AutoCloseable {
     private static final int AF_PACKET = 17;
-    private static final int SOL_SOCKET = 1;
-    private static final int ATTACH_FILTER = 26;
     private static final int RECEIVE_BUFFER_FORCE = 33;
     /// More than a thousand frames: who asks for hundreds of addresses hears as many others do the same.
     private static final int BUFFER_BYTES = 1 << 20;
@@ -45,14 +42,10 @@ public final class PacketSocket implements AutoCloseable {
     private void prepare(boolean filters) throws SystemCallException {
         try {
             buffer.set(JAVA_INT, 0, BUFFER_BYTES);
-            Sockets.option(socket, SOL_SOCKET, RECEIVE_BUFFER_FORCE, buffer.asSlice(0, 4));
+            Sockets.option(socket, Sockets.SOL_SOCKET, RECEIVE_BUFFER_FORCE, buffer.asSlice(0, 4));
             if (filters) {
                 // All that a machine receives over IPv6 would come here otherwise.
-                byte[] program = FrameFilter.neighbourDiscovery();
-                buffer.asSlice(16, program.length).copyFrom(MemorySegment.ofArray(program));
-                buffer.set(JAVA_SHORT, 0, (short) (program.length / 8));
-                buffer.set(ADDRESS, 8, buffer.asSlice(16));
-                Sockets.option(socket, SOL_SOCKET, ATTACH_FILTER, buffer.asSlice(0, 16));
+                Sockets.filter(socket, FrameFilter.neighbourDiscovery());
             }
         } catch (SystemCallException e) {
             close();

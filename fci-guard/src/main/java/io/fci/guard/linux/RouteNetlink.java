@@ -75,6 +75,8 @@ public final class RouteNetlink implements AutoCloseable {
     /// A socket that only hears of changes of addresses and links: see [#awaitChanges].
     public static RouteNetlink monitor() throws SystemCallException {
         var netlink = Netlink.open(ROUTE);
+        // The kernel reports each refresh of an address as a new address.
+        netlink.ignore(NEW_ADDRESS);
         netlink.join(GROUP_LINKS | GROUP_IPV4_ADDRESSES | GROUP_IPV6_ADDRESSES);
         return new RouteNetlink(netlink);
     }
@@ -239,7 +241,7 @@ public final class RouteNetlink implements AutoCloseable {
                 case DELETE_ADDRESS -> changes.removed().add(address(message, at));
                 case NEW_LINK -> changes.links().add(link(message, at));
                 default -> {
-                    // An address that came, or a link that went and took its addresses along: they are told of one by one.
+                    // A link that went and took its addresses along: they are told of one by one.
                 }
             }
         });

@@ -4,14 +4,18 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /// The socket calls that netlink and packet sockets share.
 final class Sockets {
     static final int RAW = 3;
     static final int DONT_WAIT = 0x40;
+    static final int SOL_SOCKET = 1;
+    private static final int ATTACH_FILTER = 26;
     private static final int CLOSE_ON_EXEC = 0x80000;
 
     private static final MethodHandle SOCKET = Libc.call("socket",
@@ -63,6 +67,16 @@ final class Sockets {
             throw e;
         } catch (Throwable e) {
             throw Libc.impossible(e);
+        }
+    }
+
+    /// @param program from [FrameFilter]
+    static void filter(Descriptor socket, byte[] program) throws SystemCallException {
+        try (var arena = Arena.ofConfined()) {
+            var header = arena.allocate(16, 8);
+            header.set(ValueLayout.JAVA_SHORT, 0, (short) (program.length / 8));
+            header.set(ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_BYTE, program));
+            option(socket, SOL_SOCKET, ATTACH_FILTER, header);
         }
     }
 

@@ -42,16 +42,30 @@ public final class LeaseFiles {
             this.incarnation = incarnation;
         }
 
-        synchronized void refresh() {
+        synchronized void refresh(Conversion conversion) {
             if (!ended) {
-                long until = permission.until(incarnation);
-                file.until(until == 0 ? 0 : SteeredClock.before(until));
+                file.until(conversion.steered(permission.until(incarnation)));
             }
         }
 
         synchronized void end() {
             ended = true;
             file.until(0);
+        }
+    }
+
+    /// Converts a deadline once for all files, because each conversion reads the clocks five times. The result stays
+    /// valid however the clock is steered afterwards.
+    private static final class Conversion {
+        private long deadline;
+        private long steered;
+
+        long steered(long until) {
+            if (until != deadline) {
+                deadline = until;
+                steered = until == 0 ? 0 : SteeredClock.before(until);
+            }
+            return steered;
         }
     }
 
@@ -100,7 +114,7 @@ public final class LeaseFiles {
         var path = path(of);
         var entry = new Entry(path, LeaseFile.create(path, of.epoch()), incarnation);
         if (entries.putIfAbsent(of, entry) == null) {
-            entry.refresh();
+            entry.refresh(new Conversion());
         }
     }
 
@@ -128,7 +142,8 @@ public final class LeaseFiles {
 
     private void run() {
         while (true) {
-            entries.values().forEach(Entry::refresh);
+            var conversion = new Conversion();
+            entries.values().forEach(entry -> entry.refresh(conversion));
             LockSupport.park(this);
         }
     }

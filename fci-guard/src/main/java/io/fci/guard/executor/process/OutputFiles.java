@@ -103,7 +103,10 @@ public final class OutputFiles {
     private void bound() {
         for (var file : used) {
             try {
-                bound(file);
+                // Most files are small, and one stat is far cheaper than opening them.
+                if (file.toFile().length() > LIMIT) {
+                    bound(file);
+                }
             } catch (IOException e) {
                 used.remove(file);
                 log.warn("Cannot rotate an output file, so its size is no longer limited", "file", file, "error", e);
