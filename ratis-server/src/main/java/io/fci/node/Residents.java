@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +35,8 @@ final class Residents {
     private final Agents agents;
     private final Ends ends;
     private final Map<Subject, Resident> all = new HashMap<>();
+    /// Includes every resident whose main process has exited. Any thread adds to it.
+    private final Set<Subject> exited = ConcurrentHashMap.newKeySet();
 
     /// A resource since its last start.
     private record Resident(Agent agent, Ending ending, long started, AtomicBoolean stopBegun) {}
@@ -73,10 +77,15 @@ final class Residents {
 
     private Resident add(GroupClaim claim, EpochKey key, GroupSpec group, ResourceSpec resource, int attempt,
             boolean vacated, long now) {
-        var ending = new Ending(how -> ends.ended(key, resource.name(), attempt, how));
+        var subject = Subject.of(key, resource.name());
+        exited.remove(subject);
+        var ending = new Ending(how -> {
+            exited.add(subject);
+            ends.ended(key, resource.name(), attempt, how);
+        });
         var resident = new Resident(agents.agent(claim, group, resource, vacated, ending), ending, now,
                 new AtomicBoolean());
-        all.put(Subject.of(key, resource.name()), resident);
+        all.put(subject, resident);
         return resident;
     }
 
@@ -129,11 +138,10 @@ final class Residents {
 
     /// The resources that exited during maintenance, in a stable order.
     List<Conditions.Exit> overlooked(Function<EpochKey, Orders> orders) {
-        return all.entrySet().stream().filter(each -> each.getValue().ending().how().isPresent())
-                .filter(each -> orders.apply(each.getKey().key()).maintains(each.getKey().key(),
-                        each.getKey().resource().orElseThrow()))
-                .flatMap(each -> each.getValue().ending().how().stream().map(how -> new Conditions.Exit(
-                        each.getKey().key().group(), each.getKey().resource().orElseThrow(), how)))
+        exited.retainAll(all.keySet());
+        return exited.stream().filter(each -> orders.apply(each.key()).maintains(each.key(), each.resource().orElseThrow()))
+                .flatMap(each -> Optional.ofNullable(all.get(each)).flatMap(it -> it.ending().how())
+                        .map(how -> new Conditions.Exit(each.key().group(), each.resource().orElseThrow(), how)).stream())
                 .sorted(Comparator.comparing(Conditions.Exit::group).thenComparing(Conditions.Exit::resource)).toList();
     }
 }

@@ -65,6 +65,9 @@ final class Checkup {
 
     /// The specification with those checks only that were ever passed.
     ResourceSpec passedOf(ResourceSpec spec) {
+        if (all.isEmpty() && spec.checks().isEmpty()) {
+            return spec;
+        }
         // What it says itself follows from what it is.
         var passed = all.stream().filter(Series::passed).map(Series::check)
                 .filter(check -> !(check.way() instanceof HealthCheck.Itself)).toList();
@@ -75,6 +78,9 @@ final class Checkup {
 
     /// What is asked from now on. Of a check that stays what it was, all is remembered.
     void expect(List<HealthCheck> checks, long now) {
+        if (all.isEmpty() && checks.isEmpty()) {
+            return;
+        }
         if (!checks.equals(all.stream().map(Series::check).toList())) {
             all = checks.stream().map(check -> all.stream().filter(old -> old.check().equals(check)).findFirst()
                     .orElseGet(() -> new Series(check, false, 0, Optional.empty(), now))).toList();
@@ -146,6 +152,10 @@ final class Checkup {
     /// Whether everything was passed once, or nothing is asked.
     boolean isReady() {
         return ready || all.isEmpty();
+    }
+
+    boolean isEmpty() {
+        return all.isEmpty();
     }
 
     private boolean isWell() {

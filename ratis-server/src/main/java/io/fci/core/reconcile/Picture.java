@@ -4,6 +4,7 @@ import io.fci.core.reconcile.Observed.Phase;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.HealthCheck;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import java.util.List;
@@ -84,6 +85,13 @@ final class Picture {
                     : Optional.empty();
         }
 
+        /// The guard reports the exit of a process, and a name has nothing to check, so neither is polled without cause.
+        long checkDue() {
+            boolean passive = spec.kind() instanceof ResourceKind.Process
+                    || spec.kind() instanceof ResourceKind.NetworkName;
+            return passive && checkup.isEmpty() && !suspected && ended.isEmpty() ? Long.MAX_VALUE : nextCheck;
+        }
+
         void checkAfter(long now, long millis) {
             nextCheck = suspected ? now : checkup.next().orElse(now + millis);
         }
@@ -153,7 +161,7 @@ final class Picture {
         for (Map.Entry<EpochKey, Held> e : held.entrySet()) {
             var resources = new TreeMap<ResourceName, Observed.Resource>();
             e.getValue().resources.forEach((name, r) -> resources.put(name,
-                    new Observed.Resource(r.spec, r.attempt, r.phase, r.failed, r.since, r.nextCheck, r.checking)));
+                    new Observed.Resource(r.spec, r.attempt, r.phase, r.failed, r.since, r.checkDue(), r.checking)));
             copy.put(e.getKey(),
                     new Observed.Held(e.getValue().incarnation, e.getValue().opened, e.getValue().busy, resources));
         }
