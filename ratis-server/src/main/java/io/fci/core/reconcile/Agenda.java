@@ -5,6 +5,8 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -42,7 +44,7 @@ final class Agenda {
         seen = State.EMPTY;
     }
 
-    /// The groups to look at now. Each of which anything is here or ordered is to be planned again then.
+    /// The groups to look at now, highest priority first. Each of which anything is here or ordered is to be planned again then.
     List<GroupName> take(State state, long now) {
         if (isAnotherMachine(state)) {
             newsOfAll();
@@ -57,7 +59,10 @@ final class Agenda {
         while (!byTime.isEmpty() && byTime.first().at() <= now) {
             news.add(byTime.removeFirst().group());
         }
-        var due = List.copyOf(news);
+        var due = new ArrayList<>(news);
+        // The guard starts requests in their order, and a takeover sends hundreds at once.
+        due.sort(Comparator.comparing(name -> state.group(name).map(group -> group.spec().priority()).orElse(0),
+                Comparator.reverseOrder()));
         news.clear();
         due.forEach(name -> Optional.ofNullable(planned.remove(name)).ifPresent(byTime::remove));
         return due;
