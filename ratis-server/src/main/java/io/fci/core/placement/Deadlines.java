@@ -46,10 +46,11 @@ public final class Deadlines {
     }
 
     private static LongStream retries(State state, Group group) {
-        return group.resources().keySet().stream()
-                .map(name -> retryAnywhere(state, group, name))
-                .filter(OptionalLong::isPresent)
-                .mapToLong(OptionalLong::getAsLong);
+        var deadlines = LongStream.builder();
+        for (var name : group.resources().keySet()) {
+            retryAnywhere(state, group, name).ifPresent(deadlines);
+        }
+        return deadlines.build();
     }
 
     /// A window opens by the time of day, which the leader looks at itself.

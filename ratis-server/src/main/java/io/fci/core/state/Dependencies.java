@@ -46,9 +46,30 @@ public final class Dependencies {
 
     /// Whether the resource may run, given what is online.
     public boolean satisfied(ResourceName resource, Predicate<ResourceName> online) {
-        return clauses.getOrDefault(resource, List.of())
-                .stream()
-                .allMatch(clause -> clause.members().stream().anyMatch(online));
+        for (var clause : clauses.getOrDefault(resource, List.of())) {
+            if (!any(clause, online)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean any(AnyOf clause, Predicate<ResourceName> test) {
+        for (var member : clause.members()) {
+            if (test.test(member)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean namesAny(ResourceName resource, Predicate<ResourceName> test) {
+        for (var clause : clauses.getOrDefault(resource, List.of())) {
+            if (any(clause, test)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Resources that name this one in a clause.
@@ -95,13 +116,14 @@ public final class Dependencies {
     public List<ResourceName> startOrder() {
         var order = new ArrayList<ResourceName>();
         var remaining = new TreeSet<>(clauses.keySet());
+        Predicate<ResourceName> waiting = remaining::contains;
         while (!remaining.isEmpty()) {
-            var ready = remaining.stream()
-                    .filter(name -> clauses.get(name)
-                            .stream()
-                            .flatMap(clause -> clause.members().stream())
-                            .noneMatch(remaining::contains))
-                    .toList();
+            var ready = new ArrayList<ResourceName>();
+            for (var name : remaining) {
+                if (!namesAny(name, waiting)) {
+                    ready.add(name);
+                }
+            }
             if (ready.isEmpty()) {
                 throw new IllegalStateException("dependency cycle among " + remaining);
             }

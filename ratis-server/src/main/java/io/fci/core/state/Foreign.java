@@ -16,8 +16,11 @@ public final class Foreign {
     public static SortedSet<ResourceName> on(Node node, GroupSpec spec) {
         var foreign = new TreeSet<ResourceName>();
         if (!node.networks().isEmpty()) {
-            spec.resources().stream().filter(resource -> isForeign(node, resource)).map(ResourceSpec::name)
-                    .forEach(foreign::add);
+            for (var resource : spec.resources()) {
+                if (isForeign(node, resource)) {
+                    foreign.add(resource.name());
+                }
+            }
         }
         return foreign.isEmpty() ? foreign : Dependencies.of(spec.resources()).lostWith(foreign);
     }
@@ -26,13 +29,23 @@ public final class Foreign {
     /// first. Nor is anything while its node is cut off from all its networks: it stays as it is until it goes, or the network comes
     /// back.
     public static SortedSet<ResourceName> where(State state, Group group) {
-        if (group.inEffect().resources().stream()
-                .allMatch(resource -> resource.dependsOn().stream().allMatch(clause -> clause.members().size() < 2))) {
+        if (!hasAlternatives(group.inEffect())) {
             return new TreeSet<>();
         }
         return group.owner().flatMap(owner -> state.node(owner.node()))
                 .filter(node -> obstacle(node, group.inEffect()).isEmpty())
                 .map(node -> on(node, group.inEffect())).orElseGet(TreeSet::new);
+    }
+
+    private static boolean hasAlternatives(GroupSpec spec) {
+        for (var resource : spec.resources()) {
+            for (var clause : resource.dependsOn()) {
+                if (clause.members().size() > 1) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// Why the node is no place for the group; empty: it is, with some of its addresses at least.
@@ -78,10 +91,16 @@ public final class Foreign {
 
     /// What is to be on an interface by its name is taken there: which interfaces a node has, it does not tell.
     private static boolean isForeign(Node node, ResourceSpec resource) {
-        return resource.kind() instanceof ResourceKind.Address address
-                && (address.iface().isEmpty() || address.ifaceNetwork().isPresent())
-                && node.networks().stream().noneMatch(network -> address.ifaceNetwork()
-                        .map(named -> Networks.same(network, named))
-                        .orElseGet(() -> Networks.contains(network, address.ip())));
+        if (!(resource.kind() instanceof ResourceKind.Address address)
+                || (address.iface().isPresent() && address.ifaceNetwork().isEmpty())) {
+            return false;
+        }
+        var named = address.ifaceNetwork();
+        for (var network : node.networks()) {
+            if (named.isPresent() ? Networks.same(network, named.get()) : Networks.contains(network, address.ip())) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -107,7 +107,12 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
     }
 
     public Optional<ResourceSpec> resource(ResourceName name) {
-        return resources.stream().filter(r -> r.name().equals(name)).findFirst();
+        for (var resource : resources) {
+            if (resource.name().value().equals(name.value())) {
+                return Optional.of(resource);
+            }
+        }
+        return Optional.empty();
     }
 
     /// The address that a resource is, as text; empty when it is none.

@@ -1,8 +1,8 @@
 package io.fci.core.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// A resource as configured.
 ///
@@ -46,10 +46,14 @@ public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePol
 
     /// What is asked of it while it runs: what it says itself, and its checks.
     public List<HealthCheck> asked() {
-        return kind instanceof ResourceKind.Program program
-                ? Stream.of(itself(program.process().readiness()).stream(), program.ownChecks(policy).stream(),
-                        checks.stream()).flatMap(all -> all).toList()
-                : checks;
+        if (!(kind instanceof ResourceKind.Program program)) {
+            return checks;
+        }
+        var all = new ArrayList<HealthCheck>();
+        itself(program.process().readiness()).ifPresent(all::add);
+        all.addAll(program.ownChecks(policy));
+        all.addAll(checks);
+        return List.copyOf(all);
     }
 
     private Optional<HealthCheck> itself(Readiness readiness) {
