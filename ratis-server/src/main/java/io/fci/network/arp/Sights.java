@@ -4,6 +4,7 @@ import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.GroupTable;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
@@ -54,6 +55,7 @@ public final class Sights implements AutoCloseable {
     private final Thread loop;
     private final Map<Sought, Open> open = new HashMap<>();
     private final Set<Sought> done = new HashSet<>();
+    private GroupTable seenGroups = State.EMPTY.groups();
 
     /// One that is not settled yet.
     private record Open(long sinceNanos, int round, long notBeforeNanos) {
@@ -111,6 +113,10 @@ public final class Sights implements AutoCloseable {
     }
 
     private void look(State state) throws InterruptedException {
+        if (open.isEmpty() && state.groups() == seenGroups) {
+            return;
+        }
+        seenGroups = state.groups();
         var online = Sought.on(self, state);
         open.keySet().retainAll(online);
         done.retainAll(online);

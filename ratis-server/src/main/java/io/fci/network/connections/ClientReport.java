@@ -27,6 +27,7 @@ final class ClientReport {
     private Set<ClientConnection> previous = Set.of();
     private List<HeldAddress> leaving = List.of();
     private List<HeldAddress> staying = List.of();
+    private List<Object> previousInputs = List.of();
 
     private record LastHeld(HeldAddress held, long nanos) {}
 
@@ -45,6 +46,13 @@ final class ClientReport {
 
     /// @param hosts neighbours of this machine, the most important first
     Set<ClientConnection> next(List<ClientConnection> connections, List<InetAddress> routers, List<InetAddress> hosts) {
+        // On an idle node nothing changes, and pairing every address with every neighbour is slow.
+        List<Object> inputs = List.of(leaving, staying, List.copyOf(tracked.keySet()), List.copyOf(connections),
+                List.copyOf(routers), List.copyOf(hosts));
+        if (inputs.equals(previousInputs)) {
+            return previous;
+        }
+        previousInputs = inputs;
         var moving = addresses(leaving);
         var online = addresses(staying);
         var candidates = new LinkedHashSet<>(neighbours(leaving, routers, hosts));

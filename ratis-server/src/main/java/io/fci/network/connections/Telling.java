@@ -1,6 +1,7 @@
 package io.fci.network.connections;
 
 import io.fci.consensus.Journal;
+import io.fci.core.state.GroupTable;
 import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -57,6 +58,7 @@ public final class Telling implements AutoCloseable {
     private List<HeldAddress> held = List.of();
     private Map<NodeName, Long> incarnations = Map.of();
     private List<InetAddress> ipv6Hosts = List.of();
+    private GroupTable seenGroups = State.EMPTY.groups();
     private long ipv6ReadAt;
     private long saidAt;
     private boolean failed;
@@ -106,6 +108,10 @@ public final class Telling implements AutoCloseable {
 
     /// @return whether an address has come, begun to stop or left
     private boolean trackAddresses(State state) {
+        if (state.groups() == seenGroups) {
+            return false;
+        }
+        seenGroups = state.groups();
         var before = held;
         held = HeldAddress.on(self, state);
         return !held.equals(before);
