@@ -29,7 +29,7 @@ public final class RatisSettings {
     /// On the disk of the log, for a replica to start.
     public static final String LEAST_FREE = "100MB";
 
-    /// Entries after which a snapshot is taken: replaying so many small entries takes a few seconds.
+    /// Entries after which a snapshot is taken at the latest: replaying so many small entries takes a few seconds.
     public static final int SNAPSHOT_EVERY = 10_000;
 
     private static final int SNAPSHOTS_KEPT = 2;

@@ -36,6 +36,10 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /// A snapshot is due after this much log, or after the size of the last snapshot if that is larger.
     static final long MAX_LOG_BYTES = 32 << 20;
+    /// A restarting node replays this many entries in well under a second.
+    private static final long MIN_ENTRIES = 1_000;
+    /// A larger state is written less often, so that snapshots stay a small part of the cost of an entry.
+    private static final long SNAPSHOT_BYTES_PER_ENTRY = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -92,7 +96,8 @@ public final class SnapshotWriter implements AutoCloseable {
         if (write != null) {
             return write.checksum().isDone();
         }
-        return (appliedIndex - snapshotIndex >= maxEntries || logBytes >= Math.max(MAX_LOG_BYTES, snapshotBytes))
+        long entries = Math.min(maxEntries, Math.max(MIN_ENTRIES, snapshotBytes / SNAPSHOT_BYTES_PER_ENTRY));
+        return (appliedIndex - snapshotIndex >= entries || logBytes >= Math.max(MAX_LOG_BYTES, snapshotBytes))
                 && clock.monotonicNanos() - notBeforeNanos >= 0;
     }
 

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotWriterTest {
     @TempDir
@@ -64,6 +66,16 @@ class SnapshotWriterTest {
         stage(100);
         assertThat(writer.advance(at(100))).isNegative();
         assertThat(writer.needsCall(101)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1000", "3072000,3000", "50000000,10000"})
+    void aSmallStateIsWrittenMoreOftenThanALargeOne(long snapshotBytes, long entries) {
+        try (var sized = new SnapshotWriter(new SimpleStateMachineStorage(), data, 10_000, new SystemClock())) {
+            sized.restored(0, snapshotBytes);
+            assertThat(sized.needsCall(entries - 1)).isFalse();
+            assertThat(sized.needsCall(entries)).isTrue();
+        }
     }
 
     private void stage(long index) {
