@@ -3,6 +3,7 @@ package io.fci.server.warmup;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -74,6 +75,8 @@ public final class Rehearsal {
                 .map(name -> new Command.ClusterInit.Member(name,
                         new Node.Addresses(name + ":1", name + ":2", name + ":3"), true))
                 .toList()));
+        // Real clusters run the newest rules.
+        decide(new Command.RaiseLevel(Feature.NEWEST));
         var machine = new NoMachine();
         try (var monitor = new Monitor(SELF, journal, machine, address -> List.of(new Peer(0, address, 0)),
                 Printed.nowhere(clock), clock,
