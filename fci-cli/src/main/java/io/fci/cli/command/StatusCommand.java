@@ -137,7 +137,7 @@ public final class StatusCommand implements Callable<Integer> {
         switch (output.format()) {
             case JSON -> terminal.line(screen.json());
             case NAME -> screen.groups().forEach(group -> terminal.line(ShortNames.of(group.getName())));
-            case TABLE -> screen.lines(!names.isEmpty()).forEach(terminal::line);
+            case TABLE -> terminal.line(String.join("\n", screen.lines(!names.isEmpty())));
         }
     }
 

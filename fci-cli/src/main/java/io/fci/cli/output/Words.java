@@ -94,6 +94,7 @@ public final class Words {
     }
 
     private static String word(ProtocolMessageEnum value, String prefix) {
-        return value.toString().replaceFirst("^" + prefix, "").toLowerCase(Locale.ROOT).replace('_', ' ');
+        var name = value.toString();
+        return name.substring(name.startsWith(prefix) ? prefix.length() : 0).toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

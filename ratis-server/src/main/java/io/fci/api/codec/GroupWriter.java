@@ -40,6 +40,15 @@ public final class GroupWriter {
         return wanted(group).setMeta(meta(state, group)).setStatus(status(state, group)).build();
     }
 
+    /// Without labels, and with only the addresses among the specified resources.
+    public static io.fci.v1.Group summary(State state, Group group) {
+        var addresses = group.spec().resources().stream().filter(each -> each.kind() instanceof ResourceKind.Address
+                || each.kind() instanceof ResourceKind.Ipv6Tunnel).toList();
+        return io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name()))
+                .setSpec(SpecWriter.write(group.spec(), group.desired(), addresses))
+                .setMeta(meta(state, group)).setStatus(status(state, group)).build();
+    }
+
     /// What callers may change of it.
     public static io.fci.v1.Group.Builder wanted(Group group) {
         return io.fci.v1.Group.newBuilder()

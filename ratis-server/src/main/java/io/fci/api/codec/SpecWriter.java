@@ -22,6 +22,7 @@ import io.fci.v1.Resource;
 import io.fci.v1.ResourcePolicy.OnFailure;
 import io.fci.v1.SafetyPolicy;
 import io.fci.v1.SystemdUnit;
+import java.util.List;
 import java.util.Optional;
 
 /// A specification with all that was left to defaults when it was given.
@@ -29,6 +30,11 @@ public final class SpecWriter {
     private SpecWriter() {}
 
     public static io.fci.v1.GroupSpec write(GroupSpec spec, Group.Desired desired) {
+        return write(spec, desired, spec.resources());
+    }
+
+    /// @param resources those of the specification that are included
+    static io.fci.v1.GroupSpec write(GroupSpec spec, Group.Desired desired, List<ResourceSpec> resources) {
         var message = io.fci.v1.GroupSpec.newBuilder().setDesiredState(switch (desired) {
             case ONLINE -> DesiredState.DESIRED_STATE_ONLINE;
             case OFFLINE -> DesiredState.DESIRED_STATE_OFFLINE;
@@ -42,7 +48,7 @@ public final class SpecWriter {
         placement.addAllAntiAffinityKeys(spec.apart().keys()).setSoftAntiAffinity(spec.apart().soft());
         message.setFailback(FailbackWriter.write(spec.failback())).setPriority(spec.priority());
         message.getSafetyBuilder().setTakeover(write(spec.takeover()));
-        spec.resources().forEach(resource -> message.addResources(write(spec, resource)));
+        resources.forEach(resource -> message.addResources(write(spec, resource)));
         return message.build();
     }
 

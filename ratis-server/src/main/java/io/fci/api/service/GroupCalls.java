@@ -131,7 +131,7 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .limit(Pages.ENOUGH)
                     .toList();
             var page = Pages.of(request.getPage(), matching, g -> tokens.after(g.name()),
-                    g -> request.getSummary() ? summary(GroupWriter.write(state, g)) : GroupWriter.write(state, g),
+                    g -> request.getSummary() ? GroupWriter.summary(state, g) : GroupWriter.write(state, g),
                     Pages.MAX_BYTES);
             var response = ListGroupsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
@@ -139,13 +139,6 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .setLabelSelector(selector.text());
             return response.addAllGroups(page.items()).build();
         });
-    }
-
-    private static io.fci.v1.Group summary(io.fci.v1.Group group) {
-        var summary = group.toBuilder().clearLabels();
-        summary.getSpecBuilder().clearResources().addAllResources(group.getSpec().getResourcesList().stream()
-                .filter(resource -> resource.hasIpAddress() || resource.hasIpv6TunnelAddress()).toList());
-        return summary.build();
     }
 
     @Override
