@@ -459,4 +459,8 @@ final class Stage {
             }
         }
     }
+
+    State state() {
+        return state;
+    }
 }

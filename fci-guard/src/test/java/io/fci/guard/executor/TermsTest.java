@@ -69,6 +69,15 @@ class TermsTest {
     }
 
     @Test
+    void theShellAndPrlimitSetTheSameUsualLimits() throws Exception {
+        var script = "grep -E 'open files|locked memory|realtime priority' /proc/self/limits";
+        var byShell = said(HandsRequest.Terms.usual(), script);
+        Files.delete(home.resolve("output/orders/web.log"));
+        assertThat(said(new HandsRequest.Terms(List.of(), Map.of("core", "0"), OptionalInt.empty(), 0, 0), script))
+                .hasSize(3).isEqualTo(byShell);
+    }
+
+    @Test
     void itHasWhatWasSpecified() throws Exception {
         var file = Files.writeString(home.resolve("environment"), "COLOR='dark blue'\nFCI_EPOCH=8\n");
         assertThat(said(new HandsRequest.Terms(List.of(file.toString()), Map.of("nofile", "100:200", "core", "0"),

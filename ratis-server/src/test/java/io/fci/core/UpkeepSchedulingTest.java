@@ -1,0 +1,70 @@
+package io.fci.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.reconcile.Deed;
+import io.fci.core.reconcile.Result;
+import io.fci.core.reconcile.Upkeep;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The order in which a node starts groups, and the resources that it polls.
+class UpkeepSchedulingTest {
+    private final Stage stage = new Stage();
+    private final Upkeep upkeep = new Upkeep(new NodeName("a"));
+    private long now;
+
+    @BeforeEach
+    void startNodes() {
+        List.of("nodes a b", "up a b").forEach(stage::perform);
+        upkeep.lease(OptionalLong.of(2));
+    }
+
+    @Test
+    void groupsStartByPriorityAndThenByName() {
+        List.of("batch preferred a priority 100", "web preferred a priority 900", "mail preferred a", "dns preferred a")
+                .forEach(group -> stage.perform("group " + group + " resources app"));
+        assertThat(inOneMinute(Deed.Start.class)).extracting(start -> start.step().owned().group().value())
+                .containsExactly("web", "dns", "mail", "batch");
+    }
+
+    @Test
+    void aPlainProcessAndANameAreNotPolled() {
+        stage.perform("group sql preferred a resources ip=10.77.0.50/24 name=sql.example.com<-ip app db=notify");
+        assertThat(inOneMinute(Deed.Check.class)).extracting(check -> check.step().resource().name().value())
+                .containsOnly("ip", "db");
+    }
+
+    @Test
+    void aProcessThatExitedDuringMaintenanceIsCheckedAfterwards() {
+        stage.perform("group sql preferred a resources app");
+        var start = inOneMinute(Deed.Start.class).getFirst().step();
+        List.of("online-all sql", "maintain sql").forEach(stage::perform);
+        upkeep.exited(start.owned(), start.resource().name(), start.attempt(), "it exited", stage.state(), now);
+        assertThat(inOneMinute(Deed.Check.class)).isEmpty();
+        stage.perform("maintain sql off");
+        assertThat(inOneMinute(Deed.Check.class)).isNotEmpty();
+    }
+
+    /// Every step succeeds at once.
+    private <T extends Deed> List<T> inOneMinute(Class<T> type) {
+        State state = stage.state();
+        var deeds = new ArrayList<Deed>();
+        for (long end = now + 60_000; now < end; now += 500) {
+            for (var deed : upkeep.round(state, now)) {
+                deeds.add(deed);
+                if (deed instanceof Deed.Begin begin) {
+                    upkeep.ended(begin.number(), deed instanceof Deed.Check check && check.asks().isPresent()
+                            ? new Result.Answered(true, "ready")
+                            : Result.done(), 0, state, now);
+                }
+            }
+        }
+        return deeds.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+}
