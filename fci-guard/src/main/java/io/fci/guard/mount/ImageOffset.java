@@ -1,6 +1,5 @@
 package io.fci.guard.mount;
 
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -10,7 +9,7 @@ final class ImageOffset {
     private static final String UNITS = "kmgtpezy";
     private static final Pattern SIZE = Pattern.compile("\"?\\s*\\+?"
             + "(?:0x(?<hex>[0-9a-f]++)|(?<octal>0[0-7]*+)|(?<decimal>[1-9][0-9]*+))"
-            + "(?:(?<fraction>\\.[0-9]*)?(?<unit>[" + UNITS + "])(?<suffix>ib|b)?)?\"?");
+            + "(?:(?:\\.(?<zeros>0*+)(?<fraction>[0-9]*))?(?<unit>[" + UNITS + "])(?<suffix>ib|b)?)?\"?");
 
     private ImageOffset() {}
 
@@ -32,9 +31,24 @@ final class ImageOffset {
         if (size.group("unit") == null) {
             return whole.toString();
         }
-        var unit = BigDecimal.valueOf("b".equals(size.group("suffix")) ? 1_000 : 1_024)
+        var unit = BigInteger.valueOf("b".equals(size.group("suffix")) ? 1_000 : 1_024)
                 .pow(UNITS.indexOf(size.group("unit")) + 1);
-        return new BigDecimal(whole + (size.group("fraction") == null ? "" : size.group("fraction"))).multiply(unit)
-                .toBigInteger().toString();
+        var digits = size.group("fraction");
+        return whole.multiply(unit).add(digits == null || digits.isEmpty()
+                ? BigInteger.ZERO
+                : fraction(size.group("zeros").length(), digits, unit)).toString();
+    }
+
+    /// util-linux rounds the reciprocal of each digit's value down, and reads .10 as ten tenths. So 0.75M is over 1M.
+    private static BigInteger fraction(int zeros, String digits, BigInteger unit) {
+        int position = zeros + (digits.matches("10+") ? 0 : 1);
+        var bytes = BigInteger.ZERO;
+        for (int i = 0; i < digits.length(); i++) {
+            int digit = digits.charAt(i) - '0';
+            if (digit > 0) {
+                bytes = bytes.add(unit.divide(BigInteger.TEN.pow(position + i).divide(BigInteger.valueOf(digit))));
+            }
+        }
+        return bytes;
     }
 }

@@ -49,11 +49,12 @@ sealed interface MountSource {
 
     /// One image may hold several file systems, at different offsets.
     private static Image image(Path path, MountOptions options) throws IOException {
-        String offset = options.value("offset").orElse("0");
+        String offset = ImageOffset.of(options);
+        // The value of a fraction depends on the version of mount, so every loop device of the image counts.
+        boolean uncertain = !offset.matches("[0-9]+") || options.value("offset").orElse("").contains(".");
         var loops = new HashSet<DeviceNumber>();
         for (var loop : BlockDevices.loops(path)) {
-            if (!offset.chars().allMatch(Character::isDigit)
-                    || ImageOffset.of(options).equals(Long.toString(BlockDevices.loopOffset(loop)))) {
+            if (uncertain || offset.equals(Long.toString(BlockDevices.loopOffset(loop)))) {
                 loops.add(loop);
             }
         }

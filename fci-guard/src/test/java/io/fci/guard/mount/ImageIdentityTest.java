@@ -24,7 +24,8 @@ class ImageIdentityTest {
 
     @ParameterizedTest
     @CsvSource({"1M,1048576", "1mib,1048576", "1024K,1048576", "0x100000,1048576", "04000000,1048576", "1MB,1000000",
-            "1.5M,1572864", "0.5G,536870912", "0x1e,30", "0x10K,16384", "+512,512", "00,0"})
+            "1.5M,1572864", "0.5G,536870912", "0x1e,30", "0x10K,16384", "+512,512", "00,0",
+            "1.25M,1310719", "0.75M,1101004", "1.10M,2097152", "0.8MB,1000000", "1.05M,1101004", "1.0M,1048576"})
     void everySpellingOfAnOffsetIsTheSameStorage(String written, long bytes, @TempDir Path home) throws IOException {
         var image = Files.createFile(home.resolve("image"));
         assertThat(identities(image, "offset=" + written)).isEqualTo(identities(image, "offset=" + bytes))
