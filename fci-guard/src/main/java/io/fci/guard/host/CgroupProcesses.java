@@ -216,7 +216,7 @@ final class CgroupProcesses extends PlaceTree {
     /// front of `exec` is what keeps a process out that could not join.
     @Override
     String joinScript(Path place) {
-        return "echo 0 > \"$0/cgroup.procs\" || exit 125; { echo 0 > /proc/self/oom_score_adj; } 2>/dev/null; "
+        return "echo 0 > \"$1/cgroup.procs\" || exit 125; { echo 0 > /proc/self/oom_score_adj; } 2>/dev/null; "
                 + (containment.isPresent() ? containment.get().markingScript(place) : "");
     }
 }

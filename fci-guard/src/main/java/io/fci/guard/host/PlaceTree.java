@@ -48,7 +48,7 @@ abstract class PlaceTree implements Processes {
     /// Removes one directory of a resource with whatever the system or the resource put into it.
     abstract void removeLeaf(Path place) throws IOException;
 
-    /// The shell's part: joins the place given as `$0`, or exits. Ends with a semicolon and a blank.
+    /// The shell's part: joins the place given as `$1`, or exits. Ends with a semicolon and a blank.
     abstract String joinScript(Path place);
 
     @Override
@@ -167,8 +167,9 @@ abstract class PlaceTree implements Processes {
         if (!Files.isDirectory(place)) {
             Files.createDirectory(place);
         }
-        var script = joinScript(place) + invocation.setup() + "exec \"$@\"";
-        var command = new ArrayList<>(List.of("/bin/sh", "-c", script, place.toString()));
+        var script = joinScript(place) + invocation.setup() + "shift; exec \"$@\"";
+        // The shell begins its error messages with $0, and they become the reason of a failure.
+        var command = new ArrayList<>(List.of("/bin/sh", "-c", script, "sh", place.toString()));
         command.addAll(invocation.argv());
         return command;
     }

@@ -116,7 +116,7 @@ final class SessionProcesses extends PlaceTree {
 
     @Override
     String joinScript(Path place) {
-        return "read -r me < /proc/self/stat && echo \"$me\" > \"$0/$$\" || exit 125; ";
+        return "read -r me < /proc/self/stat && echo \"$me\" > \"$1/$$\" || exit 125; ";
     }
 
     private List<Path> files(Path place) throws IOException {

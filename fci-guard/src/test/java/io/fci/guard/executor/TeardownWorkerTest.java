@@ -142,7 +142,7 @@ class TeardownWorkerTest {
 
         @Override
         public List<String> joining(GroupEpoch of, String resource, Invocation invocation) {
-            return argv;
+            return invocation.argv();
         }
 
         @Override
@@ -160,7 +160,7 @@ class TeardownWorkerTest {
 
         @Override
         public List<String> examining(GroupEpoch of, String resource, Invocation invocation) {
-            return argv;
+            return invocation.argv();
         }
 
         @Override
