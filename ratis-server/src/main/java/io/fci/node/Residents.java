@@ -139,9 +139,11 @@ final class Residents {
     /// The resources that exited during maintenance, in a stable order.
     List<Conditions.Exit> overlooked(Function<EpochKey, Orders> orders) {
         exited.retainAll(all.keySet());
-        return exited.stream().filter(each -> orders.apply(each.key()).maintains(each.key(), each.resource().orElseThrow()))
+        return exited.stream()
+                .filter(each -> orders.apply(each.key()).maintains(each.key(), each.resource().orElseThrow()))
                 .flatMap(each -> Optional.ofNullable(all.get(each)).flatMap(it -> it.ending().how())
-                        .map(how -> new Conditions.Exit(each.key().group(), each.resource().orElseThrow(), how)).stream())
+                        .map(how -> new Conditions.Exit(each.key().group(), each.resource().orElseThrow(), how))
+                        .stream())
                 .sorted(Comparator.comparing(Conditions.Exit::group).thenComparing(Conditions.Exit::resource)).toList();
     }
 }

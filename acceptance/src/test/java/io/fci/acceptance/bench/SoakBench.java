@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Runs the [SoakLoad] for a long time, and fails if memory, threads, descriptors or disk use keep growing.
 final class SoakBench implements Runnable {
     private static final Duration ROUND = Duration.ofSeconds(5);
-    /// In rounds. It spans the 10,000 log entries between snapshots. The shortest warm-up is twice as long, and fills
+    /// In rounds. It spans the time in which a log segment fills. The shortest warm-up is twice as long, and fills
     /// the histories of operations, events, request IDs and watches.
     private static final int WINDOW = 11_250 / SoakLoad.WRITES_PER_ROUND;
     private static final int MIN_ROUNDS = Trend.MIN_WINDOWS * WINDOW;

@@ -22,7 +22,7 @@ final class SoakLoad implements AutoCloseable {
 
     /// The others stay, so that no move releases what their checks may leak.
     private static final int MOVING_GROUPS = GROUPS / 2;
-    /// Fills a log segment between two snapshots, because compaction deletes only closed segments.
+    /// Fills a log segment within each window, because compaction deletes only closed segments.
     private static final String PADDING = "x".repeat(1_000);
     private static final WatchRequest EVERYTHING = WatchRequest.getDefaultInstance();
 
