@@ -35,8 +35,10 @@ class UpkeepSchedulingTest {
 
     @Test
     void aPlainProcessAndANameAreNotPolled() {
-        stage.perform("group sql preferred a resources ip=10.77.0.50/24 name=sql.example.com<-ip app db=notify");
-        assertThat(inOneMinute(Deed.Check.class)).extracting(check -> check.step().resource().name().value())
+        stage.perform(
+                "group sql preferred a resources ip=10.77.0.50/24 name=sql.fci.test<-ip app<-name db=notify<-name");
+        assertThat(inOneMinute(Deed.Check.class)).as(stage.transcript())
+                .extracting(check -> check.step().resource().name().value())
                 .containsOnly("ip", "db");
     }
 
