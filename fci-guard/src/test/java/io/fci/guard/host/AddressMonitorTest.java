@@ -24,6 +24,10 @@ class AddressMonitorTest {
     static final class InNamespace {
         private static final int LOOPBACK = 1;
 
+        private static InetAddress address(int number) {
+            return InetAddress.ofLiteral("10.6." + number / 200 + "." + number % 200);
+        }
+
         public static void main(String[] args) throws Exception {
             for (var link : new String[]{"lo", "here", "there"}) {
                 if (link.equals("here")) {
@@ -41,7 +45,11 @@ class AddressMonitorTest {
                 news = monitor.await(0);
             } while (read++ < 100);
             for (int i = 0; i < 3_000; i++) {
-                kernel.add(InetAddress.ofLiteral("10.6." + i / 200 + "." + i % 200), LOOPBACK, 60);
+                kernel.add(address(i), LOOPBACK, 600);
+            }
+            assertThat(monitor.await(0).lost()).as("additions are filtered out, so they overflow nothing").isFalse();
+            for (int i = 0; i < 3_000; i++) {
+                kernel.remove(address(i), LOOPBACK);
             }
             Shell.run("ip", "link", "set", "there", "down");
             for (int i = 0; i < 5_000 && !news.lost(); i++) {
