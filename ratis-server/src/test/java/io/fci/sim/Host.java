@@ -10,6 +10,7 @@ import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.lease.Walls;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Steering;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -551,6 +552,8 @@ public final class Host {
     /// The guard sleeps past its deadline. Places are removed as well, so that nothing can be started in them when it wakes.
     private void passed() {
         world.note(this + ": its guard is past the deadline; the launcher ends the groups");
+        // The limit in docs/ownership.md: the launcher's delay and the exits together take half of the reaction time.
+        kernel.killAllWithin(profile.reactionNanos() / 2 - Steering.longest(WALL_LATE));
         end();
         again(deadline);
     }

@@ -145,16 +145,24 @@ public final class Kernel {
     }
 
     void killAll() {
-        places.values().forEach(place -> place.forEach(this::kill));
+        killAllWithin(slowestDeath);
+    }
+
+    void killAllWithin(long nanos) {
+        places.values().forEach(place -> place.forEach(process -> killWithin(process, nanos)));
     }
 
     void kill(Process process) {
+        killWithin(process, slowestDeath);
+    }
+
+    private void killWithin(Process process, long nanos) {
         if (!process.dying) {
             process.dying = true;
             if (process.stuck) {
                 return;
             }
-            clock.after(dice.delay(slowestDeath / 8, slowestDeath), () -> end(process));
+            clock.after(Math.min(nanos, dice.delay(slowestDeath / 8, slowestDeath)), () -> end(process));
         }
     }
 
