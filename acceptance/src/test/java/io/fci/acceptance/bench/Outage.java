@@ -44,6 +44,14 @@ record Outage(String from, double millis, boolean twoOwners, double stalledMilli
         return what + ": outage, ms";
     }
 
+    /// Other products are allowed two owners, which their figures then show.
+    Outage requireOneOwner() {
+        if (twoOwners) {
+            throw new AssertionError("split-brain: " + from + " still answered after its successor had");
+        }
+        return this;
+    }
+
     void addTo(Results results, String what, String subject) {
         var measure = measure(what);
         results.add(measure, subject, millis);

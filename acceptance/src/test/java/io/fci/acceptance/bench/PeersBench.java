@@ -125,7 +125,7 @@ final class PeersBench implements Runnable {
         var testbed = contestant.testbed();
         for (int move = 0; wanted.contains("move") && move < moves; move++) {
             contestant.settle();
-            Outage.of(testbed, contestant::moveFrom).addTo(results,
+            outage(contestant, contestant::moveFrom).addTo(results,
                     move == 0 ? "first move after a start" : LATER_MOVE, subject);
         }
         if (wanted.contains("idle")) {
@@ -150,7 +150,12 @@ final class PeersBench implements Runnable {
     private static Outage fault(Contestant contestant, Consumer<String> fault) {
         contestant.settle();
         Machine.pass(AFTER_A_START);
-        return Outage.of(contestant.testbed(), fault);
+        return outage(contestant, fault);
+    }
+
+    private static Outage outage(Contestant contestant, Consumer<String> action) {
+        var outage = Outage.of(contestant.testbed(), action);
+        return contestant instanceof FciContestant ? outage.requireOneOwner() : outage;
     }
 
     /// All are stopped first, so that none of them sees another one die and tidies up. One that has ended meanwhile needs no signal.

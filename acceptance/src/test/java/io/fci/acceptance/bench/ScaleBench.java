@@ -41,8 +41,9 @@ final class ScaleBench implements Runnable {
         int failovers = options.number("--failovers", 10);
         shortTrial = new ScaleTrial(cases, new Idle(options.seconds("--settle", 5), window), window, failovers);
         // A node that has just started is still compiling, which would flatter the ratio to an empty node.
+        // A minute spans whole periods of conflict checks (20 s) and announcements (30 s).
         settledTrial = new ScaleTrial(cases,
-                new Idle(options.seconds("--settle", 30), options.seconds("--seconds", 10)), window, failovers);
+                new Idle(options.seconds("--settle", 30), options.seconds("--seconds", 60)), window, failovers);
     }
 
     @Override

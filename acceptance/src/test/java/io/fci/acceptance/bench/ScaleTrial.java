@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,11 +19,10 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
     static final String STATUS = "`fci status`, ms";
     static final String LAST_GROUP = "host lost, the last of its groups: outage by FCI's record, ms";
     static final String FLOOR = "host lost: floor, ms";
-    static final String RESTART = "start of that node until it is up, ms";
+    static final String RESTART = "start of that node until it answers, ms";
 
     private static final int CREATORS = 32;
-    /// As many as a drain uses.
-    private static final int MOVERS = 4;
+    private static final int MOVERS = 16;
     /// Lets the announcements of moved addresses end.
     private static final Duration AFTER_MOVES = Duration.ofSeconds(3);
     /// Lease, reaction time and drift margin of the profile `lan`.
@@ -78,9 +78,10 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
         results.add("creating all with " + CREATORS + " clients, ms a group", size.name,
                 millisSince(begun) / size.groups);
         begun = System.nanoTime();
-        online(size).forEach(groups::online);
+        Parallel.map(MOVERS, size.online, i -> groups.online(Workload.name(i)));
         online(size).forEach(cluster::awaitOnline);
-        results.add("bringing online, ms a group", size.name, millisSince(begun) / size.online);
+        results.add("bringing online with " + MOVERS + " clients, ms a group", size.name,
+                millisSince(begun) / size.online);
     }
 
     private void write(FciCluster cluster, Size size, Results results) {
@@ -119,7 +120,8 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
     }
 
     private static Stream<String> groupsOn(FciCluster cluster, Size size, String node) {
-        return online(size).filter(group -> cluster.owner(group).equals(node));
+        var owned = Set.copyOf(cluster.client.nodes().get(node).getStatus().getOwnedGroupsList());
+        return online(size).filter(group -> owned.contains("groups/" + group));
     }
 
     private static void failOver(FciCluster cluster, String owner, List<String> lost, Size size, Results results) {
@@ -128,7 +130,8 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
         var profile = cluster.client.nodes().get(owner).getStatus().getProfile();
         System.err.println(size.name + ": " + owner + " is to crash, " + cluster.leader() + " leads");
         results.add("host lost: groups on it", size.name, lost.size());
-        Outage.of(cluster.testbed, cluster.testbed::crash).addTo(results, "host lost, one of its groups", size.name);
+        Outage.of(cluster.testbed, cluster.testbed::crash).requireOneOwner().addTo(results,
+                "host lost, one of its groups", size.name);
         results.add(LAST_GROUP, size.name, lost.stream().map(cluster::awaitOnline)
                 .mapToDouble(ScaleTrial::recordedOutageMillis).max().orElseThrow());
         if (!cluster.incarnations().equals(survivors)) {
@@ -156,9 +159,9 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
         long begun = System.nanoTime();
         cluster.testbed.boot(node);
         cluster.awaitNodes();
-        results.add(RESTART, size.name, millisSince(begun));
+        results.add("start of that node until it is up, ms", size.name, millisSince(begun));
         cluster.awaitCaughtUp(node);
-        results.add("start of that node until it answers, ms", size.name, millisSince(begun));
+        results.add(RESTART, size.name, millisSince(begun));
     }
 
     private static Stream<String> online(Size size) {

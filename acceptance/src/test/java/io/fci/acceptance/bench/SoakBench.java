@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,13 +26,15 @@ final class SoakBench implements Runnable {
     private static final int KIB_PER_MIB = 1_024;
 
     private record Gauge(String name, long allowance, LongSupplier source, List<Long> samples) {
-        Trend trend() {
-            return Trend.of(samples, WINDOW, allowance);
+        void sample() {
+            samples.add(source.getAsLong());
         }
     }
 
     private final Duration length;
     private final List<Gauge> gauges = new ArrayList<>();
+    /// RSS hides a leak that fits into the heap. These force a collection, so they are read only twice.
+    private final List<Gauge> heaps = new ArrayList<>();
     private int rounds;
 
     SoakBench(Options options) {
@@ -42,10 +46,13 @@ final class SoakBench implements Runnable {
         Service.install();
         Testbed.withFci(3, "lan", this::soak);
         printTable();
-        var growing = gauges.stream().filter(gauge -> gauge.trend().verdict() == Trend.Verdict.GROWS)
-                .map(Gauge::name).toList();
+        var growing = trends().entrySet().stream().filter(each -> each.getValue().verdict() == Trend.Verdict.GROWS)
+                .map(each -> each.getKey().name).toList();
         if (!growing.isEmpty()) {
             throw new AssertionError("growth after warm-up: " + String.join("; ", growing));
+        }
+        if (rounds < MIN_ROUNDS && length.compareTo(ROUND.multipliedBy(MIN_ROUNDS)) >= 0) {
+            throw new AssertionError("too slow to judge growth: " + rounds + " of " + MIN_ROUNDS + " rounds");
         }
         System.out.println(rounds >= MIN_ROUNDS
                 ? "No growth beyond the allowances after warm-up."
@@ -60,13 +67,31 @@ final class SoakBench implements Runnable {
             long begun = System.nanoTime();
             while (since(begun).compareTo(length) < 0) {
                 load.round();
-                gauges.forEach(gauge -> gauge.samples.add(gauge.source.getAsLong()));
+                if (heaps.getFirst().samples.isEmpty() && since(begun).compareTo(length.dividedBy(2)) >= 0) {
+                    heaps.forEach(Gauge::sample);
+                }
+                gauges.forEach(Gauge::sample);
                 rounds++;
                 System.err.println(rounds + gauges.stream().map(gauge -> "\t" + gauge.samples.getLast())
                         .collect(Collectors.joining()));
                 Machine.pass(ROUND.multipliedBy(rounds).minus(since(begun)));
             }
+            heaps.forEach(Gauge::sample);
         }
+    }
+
+    private Map<Gauge, Trend> trends() {
+        var trends = new LinkedHashMap<Gauge, Trend>();
+        gauges.forEach(gauge -> trends.put(gauge, Trend.of(gauge.samples, WINDOW, gauge.allowance)));
+        heaps.forEach(heap -> trends.put(heap,
+                Trend.between(heap.samples.getFirst(), heap.samples.getLast(), heap.allowance, rounds >= MIN_ROUNDS)));
+        return trends;
+    }
+
+    private static long liveHeap(long pid) {
+        var total = Machine.run(System.getProperty("java.home") + "/bin/jcmd", "" + pid, "GC.class_histogram").out()
+                .strip();
+        return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / 1_024;
     }
 
     private void addGauges(String node) {
@@ -80,6 +105,11 @@ final class SoakBench implements Runnable {
                     () -> status(name, pid, "VmRSS"));
             add(name + ": threads", 4, () -> status(name, pid, "Threads"));
             add(name + ": descriptors", 4, () -> descriptors(pid));
+            if (!program.equals("launcher")) {
+                // The daemon caches the open log segment, which takes up to about twice its 8 MiB on the heap.
+                heaps.add(new Gauge(name + ": live heap, KiB", program.equals("daemon") ? 16 * KIB_PER_MIB : 256,
+                        () -> liveHeap(pid), new ArrayList<>()));
+            }
         });
         var data = Testbed.DIRECTORY + "/data/" + node;
         // A compaction leaves the open segment, which has up to 8 MiB and grows in steps of 1 MiB.
@@ -118,8 +148,9 @@ final class SoakBench implements Runnable {
     private void printTable() {
         System.out.println("\n| minimum of a window | after warm-up | at the end | allowed rise | result |");
         System.out.println("|---|---|---|---|---|");
-        for (var gauge : gauges) {
-            var trend = gauge.trend();
+        for (var each : trends().entrySet()) {
+            var gauge = each.getKey();
+            var trend = each.getValue();
             var result = switch (trend.verdict()) {
                 case STEADY -> "steady";
                 case GROWS -> "**grows**";
@@ -132,7 +163,7 @@ final class SoakBench implements Runnable {
 
                 Three nodes, profile lan, %d online groups with a TCP and an exec check, and a lasting watch per node.
                 %d rounds in %d min, each with %d moves, %d writes, and a new watch and a scrape per node.
-                The first half is warm-up. A window has up to %d rounds.
+                The first half is warm-up. A window has up to %d rounds; a live heap is a single reading.
                 No false failover.
                 """, SoakLoad.GROUPS, rounds, length.toMinutes(), SoakLoad.MOVES_PER_ROUND, SoakLoad.WRITES_PER_ROUND,
                 WINDOW);

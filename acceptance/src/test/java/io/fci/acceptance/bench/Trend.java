@@ -21,7 +21,11 @@ record Trend(long early, long late, Verdict verdict) {
         int width = Math.clamp(count / MIN_WINDOWS, 1, window);
         long early = Collections.min(samples.subList(count / 2, count / 2 + width));
         long late = Collections.min(samples.subList(count - width, count));
-        if (count < MIN_WINDOWS * window) {
+        return between(early, late, allowance, count >= MIN_WINDOWS * window);
+    }
+
+    static Trend between(long early, long late, long allowance, boolean longEnough) {
+        if (!longEnough) {
             return new Trend(early, late, Verdict.TOO_SHORT);
         }
         return new Trend(early, late, late - early > allowance ? Verdict.GROWS : Verdict.STEADY);
