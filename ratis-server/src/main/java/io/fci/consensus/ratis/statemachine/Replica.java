@@ -144,9 +144,11 @@ public final class Replica extends BaseStateMachine {
         }
         recovery.ifPresent(present -> present.commit(log.getTerm(), log.getIndex()));
         snapshots().applied(log.getSerializedSize());
+        long revision = applier.current().state().revision();
         var outcomes = applier.apply(log.getTerm(), log.getIndex(),
                 log.getStateMachineLogEntry().getLogData().toByteArray());
         updateLastAppliedTermIndex(log.getTerm(), log.getIndex());
+        snapshots().changed(applier.current().state().revision() - revision);
         return outcomes.map(UnsafeByteOperations::unsafeWrap).map(Message::valueOf).orElse(Message.EMPTY);
     }
 

@@ -41,6 +41,10 @@ public final class SnapshotWriter implements AutoCloseable {
     /// A larger state is written less often, so that snapshots stay a small part of the cost of an entry.
     private static final long SNAPSHOT_BYTES_PER_ENTRY = 1_024;
 
+    /// One entry can hold hundreds of changes, and replay time follows their number. A snapshot for that reason waits
+    /// for this long a pause, so that it does not compete with the failover that made the changes.
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -57,11 +61,13 @@ public final class SnapshotWriter implements AutoCloseable {
     private long snapshotIndex = -1;
     private long snapshotBytes;
     private long logBytes;
+    private long changes;
+    private long lastChangeNanos;
     private long notBeforeNanos;
     private boolean suspended;
 
     /// @param logBytes the part of the log that this snapshot covers
-    private record Write(TermIndex position, long logBytes, CompletableFuture<MD5Hash> checksum) {}
+    private record Write(TermIndex position, long logBytes, long changes, CompletableFuture<MD5Hash> checksum) {}
 
     /// @param staging a file outside the snapshot directory, which Ratis replaces when it installs a leader's snapshot
     public SnapshotWriter(SimpleStateMachineStorage storage, Path staging, long maxEntries, Clock clock) {
@@ -76,6 +82,14 @@ public final class SnapshotWriter implements AutoCloseable {
         logBytes += entryBytes;
     }
 
+    /// @param revisions by how many an entry has advanced the state
+    public synchronized void changed(long revisions) {
+        if (revisions > 0) {
+            changes += revisions;
+            lastChangeNanos = clock.monotonicNanos();
+        }
+    }
+
     /// Leaves the snapshot directory alone until [#restored].
     public synchronized void suspend() {
         suspended = true;
@@ -86,6 +100,7 @@ public final class SnapshotWriter implements AutoCloseable {
         snapshotIndex = index;
         snapshotBytes = bytes;
         logBytes = 0;
+        changes = 0;
     }
 
     /// Whether [#advance] has work to do.
@@ -97,7 +112,9 @@ public final class SnapshotWriter implements AutoCloseable {
             return write.checksum().isDone();
         }
         long entries = Math.min(maxEntries, Math.max(MIN_ENTRIES, snapshotBytes / SNAPSHOT_BYTES_PER_ENTRY));
-        return (appliedIndex - snapshotIndex >= entries || logBytes >= Math.max(MAX_LOG_BYTES, snapshotBytes))
+        boolean slowReplay = changes >= entries && clock.monotonicNanos() - lastChangeNanos >= QUIET_PERIOD.toNanos();
+        return (slowReplay || appliedIndex - snapshotIndex >= entries
+                || logBytes >= Math.max(MAX_LOG_BYTES, snapshotBytes))
                 && clock.monotonicNanos() - notBeforeNanos >= 0;
     }
 
@@ -110,7 +127,7 @@ public final class SnapshotWriter implements AutoCloseable {
         }
         var finished = write;
         if (finished == null) {
-            write = new Write(TermIndex.valueOf(current.term(), current.index()), logBytes,
+            write = new Write(TermIndex.valueOf(current.term(), current.index()), logBytes, changes,
                     CompletableFuture.supplyAsync(() -> stage(current), thread));
             return -1;
         }
@@ -150,6 +167,7 @@ public final class SnapshotWriter implements AutoCloseable {
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, checksum), position));
         snapshotIndex = position.getIndex();
         logBytes -= finished.logBytes();
+        changes -= finished.changes();
         return snapshotIndex;
     }
 

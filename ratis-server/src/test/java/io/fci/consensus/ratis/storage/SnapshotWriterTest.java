@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.consensus.codec.StateCodec.Snapshot;
 import io.fci.consensus.ratis.Lab;
 import io.fci.core.state.State;
+import io.fci.time.ManualClock;
 import io.fci.time.SystemClock;
 import java.io.File;
 import java.io.IOException;
@@ -22,6 +23,7 @@ class SnapshotWriterTest {
     @TempDir
     Path data;
 
+    private final ManualClock clock = new ManualClock();
     private SnapshotWriter writer;
 
     @BeforeEach
@@ -31,7 +33,7 @@ class SnapshotWriterTest {
             public File getSnapshotFile(long term, long index) {
                 return data.resolve(getSnapshotFileName(term, index)).toFile();
             }
-        }, data.resolve("staging"), 100, new SystemClock());
+        }, data.resolve("staging"), 100, clock);
     }
 
     @AfterEach
@@ -76,6 +78,23 @@ class SnapshotWriterTest {
             assertThat(sized.needsCall(entries - 1)).isFalse();
             assertThat(sized.needsCall(entries)).isTrue();
         }
+    }
+
+    @Test
+    void manyChangesInFewEntriesTriggerOneSnapshotAfterAPause() {
+        writer.changed(99);
+        clock.advance(1_000);
+        assertThat(writer.needsCall(1)).isFalse();
+        writer.changed(1);
+        clock.advance(999);
+        assertThat(writer.needsCall(2)).isFalse();
+
+        // The entry of a linearizable read changes nothing.
+        writer.changed(0);
+        clock.advance(1);
+        stage(3);
+        assertThat(writer.advance(at(3))).isEqualTo(3);
+        assertThat(writer.needsCall(3)).isFalse();
     }
 
     private void stage(long index) {
