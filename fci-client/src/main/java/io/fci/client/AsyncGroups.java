@@ -108,6 +108,15 @@ public final class AsyncGroups {
         return calls.async(groups.summariesAction(read, labelSelector));
     }
 
+    /// Asynchronous form of [Groups#overview(ReadOptions, String)].
+    ///
+    /// @param read the consistency of the read
+    /// @param labelSelector in Kubernetes syntax; empty for all groups
+    /// @return a future of all pages as one response, with the header of the first page; no later page is older
+    public CompletableFuture<ListGroupsResponse> overview(ReadOptions read, String labelSelector) {
+        return calls.async(groups.overviewAction(read, labelSelector));
+    }
+
     /// Asynchronous form of [Groups#validate(Group)].
     ///
     /// @param group the group

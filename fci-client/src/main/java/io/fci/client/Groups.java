@@ -133,6 +133,16 @@ public final class Groups {
         return calls.block(summariesAction(read, labelSelector));
     }
 
+    /// Like [#summaries(ReadOptions, String)], but faster for thousands of groups. It omits most details of a group
+    /// that is offline, or online with a standby; `ListGroupsRequest.overview` lists them.
+    ///
+    /// @param read the consistency of the read
+    /// @param labelSelector in Kubernetes syntax; empty for all groups
+    /// @return all pages as one response, with the header of the first page; no later page is older
+    public ListGroupsResponse overview(ReadOptions read, String labelSelector) {
+        return calls.block(overviewAction(read, labelSelector));
+    }
+
     /// Checks a group as if it were created or updated. Changes nothing.
     ///
     /// @param group the group
@@ -322,6 +332,11 @@ public final class Groups {
 
     Action<ListGroupsResponse> summariesAction(ReadOptions read, String labelSelector) {
         return allPages(ListGroupsRequest.newBuilder().setRead(read).setLabelSelector(labelSelector).setSummary(true));
+    }
+
+    Action<ListGroupsResponse> overviewAction(ReadOptions read, String labelSelector) {
+        return allPages(ListGroupsRequest.newBuilder().setRead(read).setLabelSelector(labelSelector).setSummary(true)
+                .setOverview(true));
     }
 
     Action<ValidateGroupResponse> validateAction(Group group) {

@@ -124,7 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
         var groups = client.groups();
         return (output.format() == Format.JSON
                 ? groups.list(read, selector.text())
-                : groups.summaries(read, selector.text())).getGroupsList();
+                : groups.overview(read, selector.text())).getGroupsList();
     }
 
     private static Group group(FciClient client, String name, ReadOptions read) {

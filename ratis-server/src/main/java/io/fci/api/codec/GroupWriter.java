@@ -29,6 +29,7 @@ import io.fci.v1.Instance;
 import io.fci.v1.ObjectMeta;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.Stop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,11 +43,44 @@ public final class GroupWriter {
 
     /// Without labels, and with only the addresses among the specified resources.
     public static io.fci.v1.Group summary(State state, Group group) {
-        var addresses = group.spec().resources().stream().filter(each -> each.kind() instanceof ResourceKind.Address
-                || each.kind() instanceof ResourceKind.Ipv6Tunnel).toList();
-        return io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name()))
-                .setSpec(SpecWriter.write(group.spec(), group.desired(), addresses))
+        return io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name())).setSpec(addressesOnly(group))
                 .setMeta(meta(state, group)).setStatus(status(state, group)).build();
+    }
+
+    private static io.fci.v1.GroupSpec addressesOnly(Group group) {
+        return SpecWriter.write(group.spec(), group.desired(), group.spec().resources().stream()
+                .filter(each -> each.kind() instanceof ResourceKind.Address
+                        || each.kind() instanceof ResourceKind.Ipv6Tunnel)
+                .toList());
+    }
+
+    /// Enough for one row of a table, or a [#summary] if the group may need an explanation.
+    public static io.fci.v1.Group overview(State state, Group group) {
+        var status = status(state, group, notableResources(state, group));
+        if (status.getState() != GroupStatus.State.STATE_OFFLINE
+                && (status.getState() != GroupStatus.State.STATE_ONLINE || status.getStandbyNodesCount() == 0)) {
+            return summary(state, group);
+        }
+        var message = io.fci.v1.Group.newBuilder().setName(ApiNames.of(group.name())).setStatus(status);
+        return (status.hasInstance() ? message : message.setSpec(addressesOnly(group))).build();
+    }
+
+    private static List<ResourceSpec> notableResources(State state, Group group) {
+        long lastChange = Long.MIN_VALUE;
+        for (var resource : group.resources().values()) {
+            lastChange = Math.max(lastChange, resource.sinceWall());
+        }
+        var notable = new ArrayList<ResourceSpec>();
+        boolean dated = false;
+        for (var resource : group.spec().resources()) {
+            boolean latest = !dated && group.resource(resource.name()).sinceWall() == lastChange;
+            dated |= latest;
+            if (latest || group.holds().locked().containsKey(resource.name())
+                    || Overlooked.of(state, group, resource.name()).isPresent()) {
+                notable.add(resource);
+            }
+        }
+        return notable;
     }
 
     /// What callers may change of it.
@@ -83,19 +117,22 @@ public final class GroupWriter {
     }
 
     private static GroupStatus status(State state, Group group) {
+        return status(state, group, group.spec().resources())
+                .addAllObstacles(obstacles(state, group.name(), group.spec())).build();
+    }
+
+    private static GroupStatus.Builder status(State state, Group group, List<ResourceSpec> resources) {
         var unknown = GroupStates.unknown(state, group);
         var summary = GroupStates.of(state, group);
         var message = GroupStatus.newBuilder()
                 .setState(stateOf(summary))
                 .setRecentFailovers(group.failovers().size());
         group.owner().ifPresent(o -> message.setOwner(ApiNames.of(o.node())).setOwnerEpoch(o.epoch()));
-        group.spec().resources()
-                .forEach(resource -> message.addResources(resource(state, group, resource, unknown.isPresent())));
+        resources.forEach(resource -> message.addResources(resource(state, group, resource, unknown.isPresent())));
         if (unknown.isEmpty()) {
             stops(state, group, message);
         }
         Placement.standby(state, group).forEach(node -> message.addStandbyNodes(ApiNames.of(node)));
-        message.addAllObstacles(obstacles(state, group.name(), group.spec()));
         lastChange(state, group).ifPresent(operation -> {
             message.setLastChange(OperationWriter.write(operation));
             if (operation.isRunning()) {
@@ -109,7 +146,7 @@ public final class GroupWriter {
         safety(state, group, message);
         RequirementWriter.status(state, group, message);
         instance(state, group, summary).ifPresent(message::setInstance);
-        return message.build();
+        return message;
     }
 
     private static void safety(State state, Group group, GroupStatus.Builder message) {

@@ -131,7 +131,7 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .limit(Pages.ENOUGH)
                     .toList();
             var page = Pages.of(request.getPage(), matching, g -> tokens.after(g.name()),
-                    g -> request.getSummary() ? GroupWriter.summary(state, g) : GroupWriter.write(state, g),
+                    g -> listed(request, state, g),
                     Pages.MAX_BYTES);
             var response = ListGroupsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
@@ -139,6 +139,13 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .setLabelSelector(selector.text());
             return response.addAllGroups(page.items()).build();
         });
+    }
+
+    private static io.fci.v1.Group listed(ListGroupsRequest request, State state, io.fci.core.state.Group group) {
+        if (request.getOverview()) {
+            return GroupWriter.overview(state, group);
+        }
+        return request.getSummary() ? GroupWriter.summary(state, group) : GroupWriter.write(state, group);
     }
 
     @Override
