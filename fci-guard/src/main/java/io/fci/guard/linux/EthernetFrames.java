@@ -66,7 +66,7 @@ final class EthernetFrames {
     static Optional<byte[]> holder(byte[] frame, InetAddress address, Collection<byte[]> own) {
         byte[] ip = address.getAddress();
         boolean says = ip.length == 4
-                ? isArp(frame) && Arrays.equals(senderIp(frame), ip)
+                ? isArp(frame) && Arrays.equals(frame, 28, 32, ip, 0, 4)
                 : isAbout(frame, ip) && frame[54] == ADVERTISEMENT;
         return says ? other(frame, ip, own) : Optional.empty();
     }
@@ -75,8 +75,9 @@ final class EthernetFrames {
         return frame.length >= 42 && type(frame) == ARP;
     }
 
-    private static byte[] senderIp(byte[] frame) {
-        return Arrays.copyOfRange(frame, 28, 32);
+    /// Whether the frame is an ARP probe, whose sender has no address and so claims none.
+    static boolean isArpProbe(byte[] frame) {
+        return isArp(frame) && (frame[28] | frame[29] | frame[30] | frame[31]) == 0;
     }
 
     /// Neighbour discovery, or another message of ICMP that has the address where that has it.

@@ -134,6 +134,10 @@ public final class Wire {
                 if (frame.isEmpty()) {
                     return;
                 }
+                // In a takeover, each other node sends hundreds of these.
+                if (EthernetFrames.isArpProbe(frame.get())) {
+                    continue;
+                }
                 for (var question : open) {
                     if (question.answer.isEmpty()) {
                         question.answer = question.reading.apply(frame.get());

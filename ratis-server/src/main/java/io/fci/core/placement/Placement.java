@@ -42,8 +42,13 @@ public final class Placement {
 
     private static List<NodeName> bestFirst(State state, GroupName group, GroupSpec spec, List<NodeName> avoid) {
         var candidates = candidates(state, group, spec, avoid);
-        var order = new ArrayList<>(spec.preferredNodes().stream().filter(candidates::contains).toList());
-        fewestGroupsFirst(state, group, candidates).stream().filter(n -> !order.contains(n)).forEach(order::add);
+        var order = new ArrayList<>(spec.preferredNodes());
+        order.retainAll(candidates);
+        for (var node : fewestGroupsFirst(state, group, candidates)) {
+            if (!order.contains(node)) {
+                order.add(node);
+            }
+        }
         return lastResortsLast(state, group, spec, order);
     }
 
@@ -123,11 +128,13 @@ public final class Placement {
     }
 
     private static List<NodeName> candidates(State state, GroupName group, GroupSpec spec, List<NodeName> avoid) {
-        return Verdicts.of(state, group, spec).stream()
-                .filter(Verdict::eligible)
-                .map(Verdict::node)
-                .filter(node -> !avoid.contains(node))
-                .toList();
+        var candidates = new ArrayList<NodeName>();
+        for (var node : state.nodes().values()) {
+            if (!avoid.contains(node.name()) && Verdicts.of(state, node, group, spec).eligible()) {
+                candidates.add(node.name());
+            }
+        }
+        return candidates;
     }
 
     /// Nodes beside whose groups it should not run come after all others, in the same order.

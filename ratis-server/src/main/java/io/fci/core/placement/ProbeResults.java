@@ -58,6 +58,9 @@ public final class ProbeResults {
 
     /// Why no node is eligible. A finding that is left out here still holds the start after the assignment.
     public static Optional<Message> obstacle(State state, Group group) {
+        if (all(state, group).isEmpty()) {
+            return Optional.empty();
+        }
         var confirmed = blocking(state, group).stream().filter(report -> isConfirmed(state, group, report)).toList();
         return confirmed.isEmpty() ? Optional.empty() : Optional.of(describe(confirmed));
     }

@@ -12,7 +12,7 @@ public record Verdict(NodeName node, List<Finding> findings) {
     }
 
     public boolean eligible() {
-        return findings.stream().noneMatch(Finding::blocks);
+        return findings.isEmpty() || findings.stream().noneMatch(Finding::blocks);
     }
 
     /// Whether it is only taken when there is no other.

@@ -49,9 +49,11 @@ public final class Verdicts {
         if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
             findings.add(new Finding(Rule.NO_TUNNEL, MessageCode.NO_TUNNELS.of(), ""));
         }
-        activity(state, group).ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
-                MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));
-        lacks(state, node, group, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
+        var stored = state.group(group);
+        stored.flatMap(its -> ProbeResults.obstacle(state, its))
+                .ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
+                        MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));
+        lacks(stored, node, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
         findings.addAll(RequirementResults.findings(state, node, group, spec));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
                 spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other)
@@ -70,8 +72,8 @@ public final class Verdicts {
     }
 
     /// As the node said of the group as it is stored: of another specification only what that needs, too.
-    private static Optional<Message> lacks(State state, Node node, GroupName name, GroupSpec spec) {
-        var lacks = state.group(name).map(group -> group.lacksOf(node.name())).orElse(List.of());
+    private static Optional<Message> lacks(Optional<Group> stored, Node node, GroupSpec spec) {
+        var lacks = stored.map(group -> group.lacksOf(node.name())).orElse(List.of());
         if (lacks.isEmpty()) {
             return Optional.empty();
         }

@@ -106,6 +106,9 @@ public final class Reconcile {
 
     /// What is of the group no more stops, and nothing else for it. What was started on it and has to stop as well does so first.
     private static void remove(List<Step> steps, GroupOrder order, Held held, SortedSet<ResourceName> providing) {
+        if (order.resources().keySet().containsAll(held.resources().keySet())) {
+            return;
+        }
         var needed = new TreeSet<ResourceName>();
         held.resources().values().stream()
                 .filter(there -> order.resources().containsKey(there.spec().name()) && there.phase() != Phase.IDLE

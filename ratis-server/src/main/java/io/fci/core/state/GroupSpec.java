@@ -1,5 +1,6 @@
 package io.fci.core.state;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +128,11 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     /// Of all its resources.
     public List<String> ips() {
-        return resources.stream().flatMap(resource -> ip(resource).stream()).toList();
+        var ips = new ArrayList<String>();
+        for (var resource : resources) {
+            ip(resource).ifPresent(ips::add);
+        }
+        return List.copyOf(ips);
     }
 
     /// Whether both have the same resources and possible nodes, which determine their prerequisites.
@@ -148,7 +153,12 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     /// Whether a node has to make tunnels for it.
     public boolean hasTunnels() {
-        return resources.stream().anyMatch(resource -> resource.kind() instanceof ResourceKind.Ipv6Tunnel);
+        for (var resource : resources) {
+            if (resource.kind() instanceof ResourceKind.Ipv6Tunnel) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Whether the cluster puts it on a node without being asked: when its owner is lost, when its resources fail, or when a

@@ -122,13 +122,15 @@ public final class Networks {
     }
 
     private static byte[] v4(String literal) {
-        var parts = literal.split("\\.", -1);
-        if (parts.length != 4) {
-            throw notLiteral(literal);
-        }
         var bytes = new byte[4];
+        int from = 0;
         for (int i = 0; i < 4; i++) {
-            bytes[i] = (byte) number(literal, parts[i], 10, 255);
+            int dot = literal.indexOf('.', from);
+            if ((dot < 0) != (i == 3)) {
+                throw notLiteral(literal);
+            }
+            bytes[i] = (byte) number(literal, literal.substring(from, dot < 0 ? literal.length() : dot), 10, 255);
+            from = dot + 1;
         }
         return bytes;
     }

@@ -97,8 +97,16 @@ public final class GroupStates {
         if (states.isEmpty()) {
             return GroupState.OFFLINE;
         }
-        if (states.stream().anyMatch(ResourceState::abandoned)) {
-            return GroupState.FAILED;
+        boolean allOnline = true;
+        for (var state : states) {
+            if (state.abandoned()) {
+                return GroupState.FAILED;
+            }
+            allOnline &= state.phase() == ResourceState.Phase.ONLINE;
+        }
+        // The usual case needs no dependency graph.
+        if (allOnline && group.kept().isEmpty()) {
+            return GroupState.ONLINE;
         }
         var dependencies = Dependencies.of(group.spec().resources());
         var down = down(group, dependencies);

@@ -48,8 +48,13 @@ public final class OutputFiles {
     /// The file for a process that is about to start.
     synchronized Path prepare(String group, String resource) throws IOException {
         var file = directory.resolve(group).resolve(resource + ".log");
-        Files.createDirectories(file.getParent());
-        bound(file);
+        // Tested first, because both calls would usually throw and catch an exception under the lock.
+        if (!Files.isDirectory(file.getParent())) {
+            Files.createDirectories(file.getParent());
+        }
+        if (file.toFile().length() > LIMIT) {
+            bound(file);
+        }
         used.add(file);
         return file;
     }
