@@ -160,6 +160,7 @@ final class DaemonLine implements Daemon {
             case ToDaemon.Attest m ->
                 Optional.of(new Kind(m.getClass(), List.of(m.acceptor(), m.node(), m.incarnation())));
             case ToDaemon.Heard m -> Optional.of(new Kind(m.getClass(), List.of(m.acceptor(), m.node())));
+            case ToDaemon.Overdue m -> Optional.of(new Kind(m.getClass(), List.of(m.node())));
             case ToDaemon.Dead m -> Optional.of(new Kind(m.getClass(), List.of(m.node())));
             case ToDaemon.TimeoutExtended m ->
                 Optional.of(new Kind(m.getClass(), List.of(m.group(), m.epoch(), m.resource())));

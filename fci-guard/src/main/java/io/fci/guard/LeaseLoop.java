@@ -5,6 +5,7 @@ import io.fci.guard.executor.ownership.Permission;
 import io.fci.guard.host.Machine;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.OverdueHolders;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.log.Log;
@@ -44,6 +45,8 @@ final class LeaseLoop {
     private final LeaseOrders orders;
     private final DeadlineWatch deadline;
     private final LeasePlane.Receiver receiver = this::receive;
+    private final OverdueHolders overdue = new OverdueHolders();
+    private final Consumer<ToDaemon.Overdue> overdueReporter = this::reportOverdue;
     private Consumer<TeardownWorker.Loss> teardown = _ -> {};
     private Runnable daemonSilent = () -> {};
     private Runnable launcherGone = () -> {};
@@ -135,6 +138,7 @@ final class LeaseLoop {
         if (launcher.gone()) {
             perform(keeper.unwatched(now));
         }
+        overdue.check(keeper.acceptor(), now, overdueReporter);
         tellPaths(now);
         tellHealth(now);
         long until = more ? now : Math.min(keeper.next(), now + LONGEST_SLEEP_NANOS);
@@ -163,6 +167,10 @@ final class LeaseLoop {
                 tellPlane(now);
             }
         }
+    }
+
+    private void reportOverdue(ToDaemon.Overdue message) {
+        perform(keeper.report(BootClock.now(), message));
     }
 
     private void tellPlane(long now) {

@@ -72,6 +72,7 @@ class ThreeGuardsTest extends ThreeGuardsFixture {
                     silent -> silent.node().equals("a") && silent.incarnation() == incarnation
                             && silent.acceptor().equals(acceptor));
         }
+        leader.await(ToDaemon.Overdue.class, overdue -> overdue.node().equals("a"));
         leader.send(new ToGuard.Ask("a", incarnation));
         for (var acceptor : List.of("b", "c")) {
             var attest = leader.await(ToDaemon.Attest.class,

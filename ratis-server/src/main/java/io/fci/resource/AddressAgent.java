@@ -40,7 +40,7 @@ final class AddressAgent implements Agent {
         this.claim = claim;
         this.resource = resource;
         this.kind = kind;
-        this.care = new AddressCare(kind, vacated);
+        this.care = new AddressCare(kind, surroundings.takeEarlyProbe(kind) || vacated);
         this.surroundings = surroundings;
         this.routes = new RouteUpkeep(hands, claim, resource, kind, surroundings, clock);
         this.connections = new Connections(hands, claim, resource, address(), kind.clients().resets(),

@@ -68,7 +68,7 @@ public final class AddressCare {
         record Failed(String why, Optional<Reason> reason) implements Next {}
     }
 
-    /// @param vacated the last owner had it until it handed over
+    /// @param vacated the last owner had it until it handed over, or a probe during the lease wait found it unused
     public AddressCare(ResourceKind.Address kind, boolean vacated) {
         this.kind = kind;
         this.askLater = vacated && kind.conflictCheck();

@@ -22,6 +22,11 @@ public interface Surroundings {
 
     default void unfollowClients(InetAddress address) {}
 
+    /// Whether the conflict check for this start was done in advance and found nothing. Does not block.
+    default boolean takeEarlyProbe(ResourceKind.Address address) {
+        return false;
+    }
+
     /// The hosts whose traffic the routes of a group must not change. Does not block.
     default List<InetAddress> clusterHosts() {
         return List.of();

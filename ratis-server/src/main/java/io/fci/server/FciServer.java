@@ -36,6 +36,7 @@ import io.fci.network.ClusterHosts;
 import io.fci.network.Interfaces;
 import io.fci.network.Near;
 import io.fci.network.Settling;
+import io.fci.network.arp.EarlyProbes;
 import io.fci.network.arp.Hardware;
 import io.fci.network.arp.MemberMachines;
 import io.fci.network.arp.Others;
@@ -153,7 +154,10 @@ public final class FciServer implements AutoCloseable {
             var neighbours = new Neighbours(shared.guard(),
                     new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
                     new Remembered(), shared.networks(),
-                    new ClusterHosts(shared.network().directory(), shared.journal()::state));
+                    new ClusterHosts(shared.network().directory(), shared.journal()::state),
+                    new EarlyProbes(config.node(), shared.journal()::state, shared.guard(), clock,
+                            Thread::startVirtualThread));
+            news.onOverdue(neighbours.earlyProbes()::overdue);
             var api = serveApi(shared, news, neighbours);
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);
@@ -380,6 +384,7 @@ public final class FciServer implements AutoCloseable {
     private void rehearse() {
         try {
             Thread.sleep(rehearses ? Duration.ZERO : WARM_UP_DELAY);
+
             Rehearsal.play(clock, REHEARSAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

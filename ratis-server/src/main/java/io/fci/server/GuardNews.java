@@ -4,6 +4,7 @@ import io.fci.cluster.leader.Followers;
 import io.fci.cluster.leader.LeadershipTransfer;
 import io.fci.cluster.leader.Timekeeper;
 import io.fci.cluster.liveness.Losses;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ final class GuardNews implements GuardEvents {
     private final Clock clock;
     private final GuardStatistics statistics;
     private volatile @Nullable Concerned concerned;
+    private volatile Consumer<NodeName> overdueListener = _ -> {};
     private volatile Optional<LeaseHealth> health = Optional.empty();
     /// Belongs to the thread that tells how long the guard is quiet.
     private long peersSeenNanos;
@@ -59,6 +62,16 @@ final class GuardNews implements GuardEvents {
             Timekeeper timekeeper,
             GuardVoice voice, Departure departure) {
         concerned = new Concerned(monitor, life, losses, transfer, followers, timekeeper, voice, departure);
+    }
+
+    /// The listener must not block.
+    void onOverdue(Consumer<NodeName> listener) {
+        overdueListener = listener;
+    }
+
+    @Override
+    public void overdue(String node) {
+        overdueListener.accept(new NodeName(node));
     }
 
     private Concerned concerned() {

@@ -5,6 +5,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Networks;
 import io.fci.core.state.ResourceKind;
 import io.fci.network.ClusterHosts;
+import io.fci.network.arp.EarlyProbes;
 import io.fci.network.arp.MemberMachines;
 import io.fci.network.connections.ClientNetworks;
 import io.fci.network.connections.Remembered;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
-        ClientNetworks networks, ClusterHosts hosts) implements AddressProbe, Surroundings {
+        ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override
@@ -76,5 +77,10 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
     @Override
     public String whoHas(ResourceKind.Address address, HandsRefused inUse) {
         return members.whoHas(address, inUse);
+    }
+
+    @Override
+    public boolean takeEarlyProbe(ResourceKind.Address address) {
+        return earlyProbes.takeFree(address);
     }
 }

@@ -27,6 +27,7 @@ public final class DaemonCodec {
                 out.tag(6).text(m.acceptor()).i64(m.acceptorIncarnation()).text(m.node()).i64(m.incarnation())
                         .i64(m.ageMillis());
             case ToDaemon.Heard m -> out.tag(7).text(m.acceptor()).text(m.node()).i64(m.incarnation());
+            case ToDaemon.Overdue m -> out.tag(18).text(m.node());
             case ToDaemon.Dead m -> out.tag(8).text(m.node()).i64(m.incarnation());
             case ToDaemon.Exited m -> out.tag(9).text(m.group()).i64(m.epoch()).text(m.resource()).i64(m.pid())
                     .i32(m.status()).i32(m.signal());
@@ -61,6 +62,7 @@ public final class DaemonCodec {
             case 5 -> new ToDaemon.Silent(in.text(), in.i64(), in.text(), in.i64(), in.i64());
             case 6 -> new ToDaemon.Attest(in.text(), in.i64(), in.text(), in.i64(), in.i64());
             case 7 -> new ToDaemon.Heard(in.text(), in.text(), in.i64());
+            case 18 -> new ToDaemon.Overdue(in.text());
             case 8 -> new ToDaemon.Dead(in.text(), in.i64());
             case 9 -> new ToDaemon.Exited(in.text(), in.i64(), in.text(), in.i64(), in.i32(), in.i32());
             case 10 -> new ToDaemon.AddressLost(in.text(), in.i64(), in.text(), GuardCodec.address(in));

@@ -58,6 +58,9 @@ public sealed interface ToDaemon {
 
     record Dead(String node, long incarnation) implements Evidence {}
 
+    /// The node has missed several renewals, and its lease may soon expire. This proves nothing.
+    record Overdue(String node) implements ToDaemon {}
+
     /// The main process of a resource ended: by `signal` when that is not 0, else with `status`.
     ///
     /// @param pid of the process that was started, which may have named another one as the main one

@@ -241,6 +241,7 @@ class WirePropertyTest {
                 Combinators.combine(names(), counts(), names(), counts(), ages()).as(ToDaemon.Silent::new),
                 Combinators.combine(names(), counts(), names(), counts(), ages()).as(ToDaemon.Attest::new),
                 Combinators.combine(names(), names(), counts()).as(ToDaemon.Heard::new),
+                names().map(ToDaemon.Overdue::new),
                 Combinators.combine(names(), counts()).as(ToDaemon.Dead::new),
                 Combinators.combine(names(), counts(), names(), counts(), Arbitraries.integers(),
                         Arbitraries.integers()).as(ToDaemon.Exited::new),

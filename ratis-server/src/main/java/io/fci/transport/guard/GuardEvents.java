@@ -45,6 +45,9 @@ public interface GuardEvents {
     /// An address was taken away by something else than the guard, or its interface is down.
     void addressLost(String group, long epoch, String resource, InetAddress address);
 
+    /// The node has missed several renewals, and its lease may soon expire. This proves nothing.
+    default void overdue(String node) {}
+
     /// A hint, repeated while it holds: `acceptor` (as `acceptorIncarnation`) has not heard (node, incarnation) for `age`.
     void silent(String acceptor, long acceptorIncarnation, String node, long incarnation, Duration age);
 

@@ -547,6 +547,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                 events.attest(m.acceptor(), m.acceptorIncarnation(), m.node(), m.incarnation(),
                         Duration.ofMillis(m.ageMillis()));
             case ToDaemon.Heard m -> events.heard(m.acceptor(), m.node(), m.incarnation());
+            case ToDaemon.Overdue m -> events.overdue(m.node());
             case ToDaemon.Dead m -> events.dead(m.node(), m.incarnation());
             case ToDaemon.Exited m ->
                 events.exited(m.group(), m.epoch(), m.resource(), m.pid(), m.status(), m.signal());

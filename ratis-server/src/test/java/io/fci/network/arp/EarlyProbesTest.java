@@ -1,0 +1,148 @@
+package io.fci.network.arp;
+
+import static io.fci.server.Station.N1;
+import static io.fci.server.Station.N2;
+import static io.fci.server.Station.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.resource.Agents;
+import io.fci.resource.Ending;
+import io.fci.resource.Surroundings;
+import io.fci.server.Station;
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.Peer;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Node n2 owns the group, and n1 prepares to take it over.
+class EarlyProbesTest {
+
+    private static final long VALID_MILLIS = EarlyProbes.VALID_NANOS / 1_000_000;
+    private static final ResourceKind.Address ADDRESS = new ResourceKind.IpAddress(Station.VIP.getHostAddress(), 24,
+            Optional.empty(), ResourceKind.Announce.DEFAULT, true);
+
+    private final Station station = new Station().create();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final EarlyProbes probes = new EarlyProbes(N1, station.journal::state, station.hands, station.clock,
+            tasks::add);
+
+    @AfterEach
+    void close() throws Exception {
+        station.close();
+    }
+
+    @Test
+    void aResultReplacesOneCheckOnceTheProbeHasFinished() {
+        bringOnline();
+        probes.overdue(N2);
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+
+        finishProbes();
+        assertThat(probes.takeFree(ADDRESS)).isTrue();
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+    }
+
+    @Test
+    void anAddressThatAMachineAnswersForIsNotFree() {
+        bringOnline();
+        station.hands.takenElsewhere(Station.VIP);
+        probes.overdue(N2);
+        finishProbes();
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+    }
+
+    @Test
+    void anAddressThatItsOwnerMayStillAddIsNotFree() {
+        probes.overdue(N2);
+        finishProbes();
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+    }
+
+    @Test
+    void aResultExpires() {
+        bringOnline();
+        probes.overdue(N2);
+        finishProbes();
+        station.clock.advance(VALID_MILLIS);
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+    }
+
+    @Test
+    void anotherFailureVoidsEvenAProbeInProgress() {
+        bringOnline();
+        probes.overdue(N2);
+        probes.overdue(N3);
+        finishProbes();
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+    }
+
+    @Test
+    void aFlappingNodeCausesAtMostOneRoundPerSecond() {
+        bringOnline();
+        probes.overdue(N2);
+        finishProbes();
+        probes.overdue(N2);
+        assertThat(tasks).isEmpty();
+        assertThat(probes.takeFree(ADDRESS)).isFalse();
+
+        station.clock.advance(VALID_MILLIS);
+        probes.overdue(N2);
+        finishProbes();
+        assertThat(probes.takeFree(ADDRESS)).isTrue();
+    }
+
+    @Test
+    void aMachineThatAppearsAfterTheProbeFailsTheFirstCheck() throws Exception {
+        bringOnline();
+        probes.overdue(N2);
+        finishProbes();
+        station.up().hands.takenElsewhere(Station.VIP);
+        var claim = new GroupClaim(station.incarnation(), "orders", 1_000);
+        station.hands.open(claim);
+        var spec = station.journal.state().group(new GroupName("orders")).orElseThrow().spec();
+        var agent = new Agents(station.hands, N1, surroundings(), station.clock, _ -> true).agent(claim, spec,
+                spec.resource(new ResourceName("ip")).orElseThrow(), false, new Ending(_ -> {}));
+
+        agent.start();
+        assertThat(agent.leavesDoubt()).isTrue();
+        assertThatThrownBy(agent::check).hasMessageContaining("is in use");
+    }
+
+    private Surroundings surroundings() {
+        return new Surroundings() {
+            @Override
+            public List<Peer> lastClients(InetAddress address) {
+                return List.of();
+            }
+
+            @Override
+            public boolean takeEarlyProbe(ResourceKind.Address address) {
+                return probes.takeFree(address);
+            }
+        };
+    }
+
+    private void bringOnline() {
+        var group = station.journal.state().group(new GroupName("orders")).orElseThrow();
+        var owner = group.owner().orElseThrow();
+        var resource = new ResourceName("ip");
+        station.decide(new Command.ReportResource(N2, owner.incarnation(), group.name(), owner.epoch(), resource,
+                group.resource(resource).attempt(), new Command.Report.Online(), 0));
+    }
+
+    private void finishProbes() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+}
