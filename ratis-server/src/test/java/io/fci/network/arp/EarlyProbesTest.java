@@ -10,11 +10,13 @@ import io.fci.core.command.Command;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
 import io.fci.resource.Ending;
 import io.fci.resource.Surroundings;
 import io.fci.server.Station;
 import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
@@ -102,7 +104,7 @@ class EarlyProbesTest {
     }
 
     @Test
-    void aMachineThatAppearsAfterTheProbeFailsTheFirstCheck() throws Exception {
+    void aMachineThatAppearsAfterTheProbeFailsTheFirstCheck() throws AgentFailed, HandsRefused, InterruptedException {
         bringOnline();
         probes.overdue(N2);
         finishProbes();
