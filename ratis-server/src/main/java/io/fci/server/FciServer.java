@@ -186,6 +186,7 @@ public final class FciServer implements AutoCloseable {
                 observeHost(shared, life, others);
             }
             keep(new Soundness(shared.journal()::state));
+            keep(HeapTrimmer.start(() -> shared.journal().state().revision()));
             keep(new VoterChangeExecutor(config.node(), shared.journal(), shared.journal(), shared.journal(), clock,
                     shared.journal().patience(), ending::because)).start();
             var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));
