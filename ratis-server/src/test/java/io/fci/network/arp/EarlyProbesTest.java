@@ -10,11 +10,13 @@ import io.fci.core.command.Command;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.guard.protocol.GuardRoster;
 import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
 import io.fci.resource.Ending;
 import io.fci.resource.Surroundings;
 import io.fci.server.Station;
+import io.fci.transport.guard.FakeHands;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
@@ -108,11 +110,15 @@ class EarlyProbesTest {
         bringOnline();
         probes.overdue(N2);
         finishProbes();
-        station.up().hands.takenElsewhere(Station.VIP);
-        var claim = new GroupClaim(station.incarnation(), "orders", 1_000);
-        station.hands.open(claim);
+        // The station's monitor would release a claim that is not in the log, so the agent gets its own guard.
+        var guard = new FakeHands();
+        var claim = new GroupClaim(1, "orders", 1);
+        guard.adopt(Station.GUARD, claim.incarnation(), 1, GuardRoster.EMPTY);
+        guard.hold();
+        guard.open(claim);
+        guard.takenElsewhere(Station.VIP);
         var spec = station.journal.state().group(new GroupName("orders")).orElseThrow().spec();
-        var agent = new Agents(station.hands, N1, surroundings(), station.clock, _ -> true).agent(claim, spec,
+        var agent = new Agents(guard, N1, surroundings(), station.clock, _ -> true).agent(claim, spec,
                 spec.resource(new ResourceName("ip")).orElseThrow(), false, new Ending(_ -> {}));
 
         agent.start();
