@@ -10,6 +10,7 @@ import io.fci.transport.guard.HandsRefused;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -98,19 +99,25 @@ public final class EarlyProbes {
 
     /// In a false alarm the owner answers for the first address, and the others need no broadcast.
     private void probeAll(List<ResourceKind.Address> addresses, Set<ResourceKind.Address> results) {
-        if (!addresses.isEmpty() && probe(addresses.getFirst(), results)) {
-            addresses.subList(1, addresses.size()).forEach(address -> run(() -> probe(address, results)));
+        var remaining = addresses.iterator();
+        while (remaining.hasNext()) {
+            var refusal = probe(remaining.next(), results);
+            if (refusal.isEmpty()) {
+                remaining.forEachRemaining(address -> run(() -> probe(address, results)));
+            } else if (refusal.get() != HandsRefused.Reason.NO_INTERFACE) {
+                return;
+            }
         }
     }
 
-    private boolean probe(ResourceKind.Address address, Set<ResourceKind.Address> results) {
+    private Optional<HandsRefused.Reason> probe(ResourceKind.Address address, Set<ResourceKind.Address> results) {
         try {
             hands.probe(InetAddress.ofLiteral(address.ip()), address.prefixLength(), address.iface());
             results.add(address);
-            return true;
+            return Optional.empty();
         } catch (HandsRefused e) {
             LOG.debug("Address will be checked again at its start: address={} reason={}", address.ip(), e.getMessage());
-            return false;
+            return Optional.of(e.reason());
         }
     }
 }

@@ -10,6 +10,7 @@ import io.fci.core.command.Command;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourcePolicy;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Node n2 owns the group, and n1 prepares to take it over.
 class EarlyProbesTest {
@@ -70,6 +73,18 @@ class EarlyProbesTest {
         probes.overdue(N2);
         finishProbes();
         assertThat(probes.takeFree(ADDRESS)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NO_INTERFACE, true", "ADDRESS_IN_USE, false", "TIMEOUT, false"})
+    void aRefusalEndsTheRoundUnlessOnlyAnInterfaceIsMissing(HandsRefused.Reason reason, boolean continues) {
+        station.create("billing", "10.77.0.51", ResourcePolicy.DEFAULT);
+        bringOnline("billing");
+        bringOnline();
+        station.hands.faults().refuseNext("probe", reason);
+        probes.overdue(N2);
+        finishProbes();
+        assertThat(probes.takeFree(ADDRESS)).isEqualTo(continues);
     }
 
     @Test
@@ -141,7 +156,11 @@ class EarlyProbesTest {
     }
 
     private void bringOnline() {
-        var group = station.journal.state().group(new GroupName("orders")).orElseThrow();
+        bringOnline("orders");
+    }
+
+    private void bringOnline(String name) {
+        var group = station.group(name);
         var owner = group.owner().orElseThrow();
         var resource = new ResourceName("ip");
         station.decide(new Command.ReportResource(N2, owner.incarnation(), group.name(), owner.epoch(), resource,

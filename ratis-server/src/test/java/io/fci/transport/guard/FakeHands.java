@@ -492,8 +492,12 @@ public final class FakeHands implements Hands {
     }
 
     @Override
-    public synchronized void probe(InetAddress address, int prefix, Optional<String> interfaceName)
-            throws HandsRefused {
+    public void probe(InetAddress address, int prefix, Optional<String> interfaceName) throws HandsRefused {
+        faults.meet("probe");
+        requireUnused(address);
+    }
+
+    private synchronized void requireUnused(InetAddress address) throws HandsRefused {
         if (elsewhere.contains(address) || addresses.containsKey(address)) {
             throw new HandsRefused(Reason.ADDRESS_IN_USE, address.getHostAddress() + " is in use",
                     Map.of("mac", "02:00:00:00:00:99"));
