@@ -157,7 +157,6 @@ public final class FciServer implements AutoCloseable {
                     new ClusterHosts(shared.network().directory(), shared.journal()::state),
                     new EarlyProbes(config.node(), shared.journal()::state, shared.guard(), clock,
                             Thread::startVirtualThread));
-            news.onOverdue(neighbours.earlyProbes()::overdue);
             var api = serveApi(shared, news, neighbours);
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);
@@ -186,7 +185,11 @@ public final class FciServer implements AutoCloseable {
                 observeHost(shared, life, others);
             }
             keep(new Soundness(shared.journal()::state));
-            keep(HeapTrimmer.start(() -> shared.journal().state().revision()));
+            var trimmer = keep(HeapTrimmer.start(() -> shared.journal().state().revision()));
+            news.onOverdue(node -> {
+                trimmer.suspendForFailover();
+                neighbours.earlyProbes().overdue(node);
+            });
             keep(new VoterChangeExecutor(config.node(), shared.journal(), shared.journal(), shared.journal(), clock,
                     shared.journal().patience(), ending::because)).start();
             var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));

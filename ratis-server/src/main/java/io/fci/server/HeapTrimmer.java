@@ -1,6 +1,7 @@
 package io.fci.server;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,6 +11,10 @@ import org.slf4j.LoggerFactory;
 final class HeapTrimmer implements AutoCloseable {
 
     static final long MIN_BYTES = 128 << 20;
+    /// Uninterrupted writes postpone a collection for at most this many checks.
+    static final int MAX_BUSY_CHECKS = 60;
+    /// Longer than the failover of a full node.
+    static final int FAILOVER_CHECKS = 10;
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(HeapTrimmer.class);
@@ -18,6 +23,8 @@ final class HeapTrimmer implements AutoCloseable {
     private final LongSupplier usedBytes;
     private final Runnable collector;
     private final Thread thread = Thread.ofPlatform().daemon().name("heap-trimmer").unstarted(this::run);
+    private final AtomicInteger suspendedChecks = new AtomicInteger();
+    private int busyChecks;
     private long lastRevision = -1;
     private long liveBytes;
 
@@ -29,9 +36,25 @@ final class HeapTrimmer implements AutoCloseable {
 
     static HeapTrimmer start(LongSupplier revision) {
         var runtime = Runtime.getRuntime();
-        var trimmer = new HeapTrimmer(revision, () -> runtime.totalMemory() - runtime.freeMemory(), System::gc);
+        var trimmer = new HeapTrimmer(revision, () -> runtime.totalMemory() - runtime.freeMemory(),
+                HeapTrimmer::collect);
         trimmer.thread.start();
         return trimmer;
+    }
+
+    /// Logs the pause, because a long one explains the election that follows it.
+    private static void collect() {
+        var runtime = Runtime.getRuntime();
+        long before = runtime.totalMemory();
+        long start = System.nanoTime();
+        System.gc();
+        LOG.info("Trimmed the heap: pause_ms={} before_mib={} after_mib={}", (System.nanoTime() - start) / 1_000_000,
+                before >> 20, runtime.totalMemory() >> 20);
+    }
+
+    /// The state does not change while a failed node's lease expires, but a pause would delay the takeover. Thread-safe.
+    void suspendForFailover() {
+        suspendedChecks.set(FAILOVER_CHECKS);
     }
 
     private void run() {
@@ -51,10 +74,14 @@ final class HeapTrimmer implements AutoCloseable {
         lastRevision = revision.getAsLong();
         long used = usedBytes.getAsLong();
         liveBytes = Math.min(liveBytes, used);
-        if (lastRevision == previous && used >= Math.max(MIN_BYTES, 2 * liveBytes)) {
+        boolean suspended = suspendedChecks.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+        if (suspended || used < Math.max(MIN_BYTES, 2 * liveBytes)) {
+            return;
+        }
+        if (lastRevision == previous || ++busyChecks > MAX_BUSY_CHECKS) {
             collector.run();
             liveBytes = usedBytes.getAsLong();
-            LOG.debug("Trimmed the heap: before_bytes={} after_bytes={}", used, liveBytes);
+            busyChecks = 0;
         }
     }
 

@@ -36,6 +36,24 @@ class HeapTrimmerTest {
         assertThat(collects(live)).isTrue();
     }
 
+    @Test
+    void uninterruptedWritesPostponeEachCollectionForALimitedTime() {
+        for (int check = 1; check <= 3 * HeapTrimmer.MAX_BUSY_CHECKS; check++) {
+            revision++;
+            assertThat(collects(MIN_BYTES)).isEqualTo(check % (HeapTrimmer.MAX_BUSY_CHECKS + 1) == 0);
+        }
+    }
+
+    @Test
+    void aCollectionWaitsForAFailoverAlthoughTheStateHasNotChangedYet() {
+        trimmer.check();
+        trimmer.suspendForFailover();
+        for (int check = 0; check < HeapTrimmer.FAILOVER_CHECKS; check++) {
+            assertThat(collects(MIN_BYTES)).isFalse();
+        }
+        assertThat(collects(MIN_BYTES)).isTrue();
+    }
+
     private boolean collects(long bytes) {
         garbage = bytes;
         trimmer.check();
