@@ -1,5 +1,6 @@
 package io.fci.acceptance.safety;
 
+import static io.fci.acceptance.Eventually.eventually;
 import static io.fci.acceptance.safety.Case.Outcome.MOVES;
 import static io.fci.acceptance.safety.Case.Outcome.OWN;
 import static io.fci.acceptance.safety.Case.Outcome.STAYS;
@@ -78,7 +79,14 @@ final class Cuts {
         try {
             lab.await(node + " says: " + why, UP,
                     s -> s.node(node).up() && s.node(node).concerns().stream().anyMatch(said -> said.startsWith(why)));
-            assertThat(lab.fci("move", scene.instance.group(), node).code()).as("a move there").isEqualTo(5);
+            // A refusal exits with 6 after an attempt whose outcome is unknown. That happens at the blocked node, which
+            // cannot forward a request, and at any node during a change of leader.
+            var others = String.join(",",
+                    lab.plan.others(node).stream().map(other -> lab.plan.address(other) + ":7400").toList());
+            var move = eventually("a move to " + node + " has a known outcome", UP,
+                    () -> lab.fci("move", scene.instance.group(), node, "--endpoint", others),
+                    answer -> answer.code() != 6 || !answer.err().contains("may still have been applied"));
+            assertThat(move.code()).as("a move to %s with %s closed: %s", node, way, move).isEqualTo(5);
             scene.staysFor(Duration.ofSeconds(1));
         } finally {
             lab.onNode(node, "nft", "delete table inet " + table).orFail();
