@@ -72,7 +72,7 @@ class LimitedHeapTest {
         var output = data.resolve("output");
         var child = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + heap, "-XX:+UseSerialGC", "-XX:NewRatio=5", "-XX:TieredStopAtLevel=1",
-                "-XX:MinHeapFreeRatio=30", "-XX:MaxHeapFreeRatio=40", "-XX:-ShrinkHeapInSteps",
+                "-XX:MinHeapFreeRatio=30", "-XX:MaxHeapFreeRatio=30", "-XX:-ShrinkHeapInSteps",
                 "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError", "-cp",
                 System.getProperty("java.class.path"), Child.class.getName(), directory.toString(),
                 String.valueOf(shape.groups())).redirectErrorStream(true).redirectOutput(output.toFile());
