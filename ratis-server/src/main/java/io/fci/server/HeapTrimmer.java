@@ -13,6 +13,8 @@ final class HeapTrimmer implements AutoCloseable {
     static final long MIN_BYTES = 128 << 20;
     /// Uninterrupted writes postpone a collection for at most this many checks.
     static final int MAX_BUSY_CHECKS = 60;
+    /// The same for a node whose heartbeats keep arriving late.
+    static final int MAX_SUSPENDED_CHECKS = 300;
     /// Longer than the failover of a full node.
     static final int FAILOVER_CHECKS = 10;
 
@@ -75,10 +77,11 @@ final class HeapTrimmer implements AutoCloseable {
         long used = usedBytes.getAsLong();
         liveBytes = Math.min(liveBytes, used);
         boolean suspended = suspendedChecks.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
-        if (suspended || used < Math.max(MIN_BYTES, 2 * liveBytes)) {
+        if (used < Math.max(MIN_BYTES, 2 * liveBytes)) {
             return;
         }
-        if (lastRevision == previous || ++busyChecks > MAX_BUSY_CHECKS) {
+        boolean quiet = !suspended && lastRevision == previous;
+        if (quiet || ++busyChecks > (suspended ? MAX_SUSPENDED_CHECKS : MAX_BUSY_CHECKS)) {
             collector.run();
             liveBytes = usedBytes.getAsLong();
             busyChecks = 0;

@@ -54,6 +54,14 @@ class HeapTrimmerTest {
         assertThat(collects(MIN_BYTES)).isTrue();
     }
 
+    @Test
+    void aFlappingNodeDoesNotPreventCollections() {
+        for (int check = 0; check <= HeapTrimmer.MAX_SUSPENDED_CHECKS; check++) {
+            trimmer.suspendForFailover();
+            assertThat(collects(MIN_BYTES)).isEqualTo(check == HeapTrimmer.MAX_SUSPENDED_CHECKS);
+        }
+    }
+
     private boolean collects(long bytes) {
         garbage = bytes;
         trimmer.check();
