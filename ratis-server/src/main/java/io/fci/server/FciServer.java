@@ -185,7 +185,7 @@ public final class FciServer implements AutoCloseable {
                 observeHost(shared, life, others);
             }
             keep(new Soundness(shared.journal()::state));
-            var trimmer = keep(HeapTrimmer.start(() -> shared.journal().state().revision()));
+            var trimmer = keep(HeapTrimmer.start(() -> shared.journal().state().revision(), clock));
             news.onOverdue(node -> {
                 trimmer.suspendForFailover();
                 neighbours.earlyProbes().overdue(node);

@@ -1,5 +1,6 @@
 package io.fci.server;
 
+import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -36,21 +37,22 @@ final class HeapTrimmer implements AutoCloseable {
         this.collector = collector;
     }
 
-    static HeapTrimmer start(LongSupplier revision) {
+    static HeapTrimmer start(LongSupplier revision, Clock clock) {
         var runtime = Runtime.getRuntime();
         var trimmer = new HeapTrimmer(revision, () -> runtime.totalMemory() - runtime.freeMemory(),
-                HeapTrimmer::collect);
+                () -> collect(clock));
         trimmer.thread.start();
         return trimmer;
     }
 
     /// Logs the pause, because a long one explains the election that follows it.
-    private static void collect() {
+    private static void collect(Clock clock) {
         var runtime = Runtime.getRuntime();
         long before = runtime.totalMemory();
-        long start = System.nanoTime();
+        long start = clock.monotonicNanos();
         System.gc();
-        LOG.info("Trimmed the heap: pause_ms={} before_mib={} after_mib={}", (System.nanoTime() - start) / 1_000_000,
+        long pauseMillis = (clock.monotonicNanos() - start) / 1_000_000;
+        LOG.info("Trimmed the heap: pause_ms={} before_mib={} after_mib={}", pauseMillis,
                 before >> 20, runtime.totalMemory() >> 20);
     }
 
