@@ -162,11 +162,20 @@ class OwnershipIT {
     /// The leader hears of silence through its own guard, and its own guard stands still: others have to lead.
     @Test
     void anOwnerThatLeadsAndWhoseGuardFreezesIsTakenOverAllTheSame() {
+        eventually("the owner still leads when its client is ready", LEADERSHIP, this::failsOverFromFrozenLeader,
+                Boolean::booleanValue);
+    }
+
+    /// Returns false, without a fault, if leadership has left the owner during the setup, as FCI intends it to.
+    private boolean failsOverFromFrozenLeader() {
         var before = onTheLeader();
         try (var calls = orders.calls()) {
             calls.next();
-            assertThat(lab.seen().leader()).isEqualTo(before.owner());
-            long life = lab.seen().node(before.owner()).incarnation();
+            var seen = lab.seen();
+            if (!seen.leader().equals(before.owner())) {
+                return false;
+            }
+            long life = seen.node(before.owner()).incarnation();
             lab.pause(before.owner(), "guard");
             var next = calls.next();
             Measured.millis("guard of an owner that leads frozen, last to first answer", next.gapMillis());
@@ -186,6 +195,7 @@ class OwnershipIT {
             lab.resume(before.owner());
         }
         assertLivesApart(before.epoch());
+        return true;
     }
 
     @Test
