@@ -207,8 +207,7 @@ public final class FailurePolicy {
             return;
         }
         if (again && Operations.running(turn, next).isEmpty()) {
-            next = Operations.begin(turn, next, Kind.RESTART, Cause.REQUESTED,
-                    MessageCode.CLEAR_REQUESTED.of(c.group()), OptionalLong.empty());
+            next = beginRetry(turn, next, c);
         }
         turn.put(next);
         turn.event(Severity.INFO, "FAILURES_CLEARED", next, group.owner().map(Owned::node),
@@ -216,6 +215,18 @@ public final class FailurePolicy {
                         ? MessageCode.AND_RETRIED.of()
                         : Message.none(),
                         c.why().map(why -> MessageCode.DETAIL.of(Names.abbreviate(why))).orElse(Message.none())));
+    }
+
+    /// Only a node gives a reason; an operator's request has none.
+    private static Group beginRetry(Turn turn, Group group, Command.ClearFailures c) {
+        if (c.why().isPresent() && c.resource().isPresent() && group.owner().isPresent()
+                && Feature.AUTOMATIC_RETRY_CAUSE.isIn(turn.state())) {
+            var message = MessageCode.RESOURCE_RETRIED.of(c.resource().get(), c.group(),
+                    group.owner().orElseThrow().node(), Names.abbreviate(c.why().get()));
+            return Operations.begin(turn, group, Kind.RESTART, Cause.RESOURCE_FAILED, message, OptionalLong.empty());
+        }
+        return Operations.begin(turn, group, Kind.RESTART, Cause.REQUESTED, MessageCode.CLEAR_REQUESTED.of(c.group()),
+                OptionalLong.empty());
     }
 
     private static ResourceState failedState(Turn turn, ResourceState before, int attempt, boolean abandoned,

@@ -92,7 +92,9 @@ public enum Feature {
     /// An address that leaves a running group starts in no other group until its removal is confirmed.
     ADDRESS_RESERVATIONS(3),
     /// A report that a resource is online is ignored once that attempt has been given up.
-    LATE_ONLINE_IGNORED(3);
+    LATE_ONLINE_IGNORED(3),
+    /// When a node clears a failure itself, the restart gives the node's reason and does not count as requested.
+    AUTOMATIC_RETRY_CAUSE(3);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

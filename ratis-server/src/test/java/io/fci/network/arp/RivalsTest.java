@@ -2,6 +2,7 @@ package io.fci.network.arp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.state.Operation;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourcePolicy.OnFailure;
@@ -62,5 +63,10 @@ class RivalsTest {
         assertThat(station.journal.state().events().values().stream().map(Wording::of)).contains(
                 "the failures of orders/ip are cleared, and its failed resources are retried:"
                         + " no other host has 10.77.0.50 any more");
+        assertThat(station.journal.state().operations().values()).anySatisfy(retry -> {
+            assertThat(retry.cause()).isEqualTo(Operation.Cause.RESOURCE_FAILED);
+            assertThat(Wording.of(retry.trigger().message())).isEqualTo(
+                    "ip of orders is retried on n1: no other host has 10.77.0.50 any more");
+        });
     }
 }
