@@ -73,6 +73,7 @@ public final class Replica extends BaseStateMachine {
     private final Set<Long> appended = ConcurrentHashMap.newKeySet();
 
     private volatile long configurationTerm;
+    private volatile @Nullable RaftPeerId lastLeader;
     /// Until there is a snapshot, Ratis would search the disk for one with each heartbeat and each entry.
     private volatile boolean withoutSnapshot;
     /// Where Ratis puts what a leader sends.
@@ -278,7 +279,13 @@ public final class Replica extends BaseStateMachine {
         if (!member.getPeerId().equals(leader)) {
             notLeading();
         }
-        LOG.info("Leader changed: leader={} node={}", leader, member.getPeerId());
+        // Ratis forgets the leader during an election attempt, and notifies again even if the same node still leads.
+        if (leader.equals(lastLeader)) {
+            LOG.info("Leader confirmed: leader={} node={}", leader, member.getPeerId());
+        } else {
+            LOG.info("Leader changed: leader={} node={}", leader, member.getPeerId());
+        }
+        lastLeader = leader;
     }
 
     @Override
