@@ -25,8 +25,15 @@ public final class Words {
 
     /// "online, maintenance, locked".
     static String of(GroupStatus status) {
-        return of(status.getState()) + (status.hasMaintenance() ? ", maintenance" : "")
+        return of(status.getState()) + maintenance(status)
                 + (status.getResourcesList().stream().anyMatch(r -> r.hasLock()) ? ", locked" : "");
+    }
+
+    private static String maintenance(GroupStatus status) {
+        if (status.hasMaintenance()) {
+            return ", maintenance";
+        }
+        return status.getResourcesList().stream().anyMatch(r -> r.hasMaintenance()) ? ", resource maintenance" : "";
     }
 
     /// "locked: backup (alice), until ...".

@@ -76,6 +76,7 @@ public final class GroupWriter {
             boolean latest = !dated && group.resource(resource.name()).sinceWall() == lastChange;
             dated |= latest;
             if (latest || group.holds().locked().containsKey(resource.name())
+                    || group.holds().maintained().containsKey(resource.name())
                     || Overlooked.of(state, group, resource.name()).isPresent()) {
                 notable.add(resource);
             }

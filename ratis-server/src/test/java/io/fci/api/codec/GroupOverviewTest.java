@@ -49,6 +49,15 @@ class GroupOverviewTest {
     }
 
     @Test
+    void aResourceInMaintenanceIsListed() {
+        station.up();
+        bringOnline();
+        station.decide(new Command.Maintain(new Command.Maintain.Subject.OfResource(ORDERS, new ResourceName("ip")),
+                Optional.of(new Command.Terms("rewiring", OptionalLong.empty()))));
+        assertThat(overview().getStatus().getResourcesList()).hasSize(2).anyMatch(ResourceStatus::hasMaintenance);
+    }
+
+    @Test
     void aGroupThatNeedsAnExplanationIsComplete() {
         assertThat(overview()).isEqualTo(summary());
 
