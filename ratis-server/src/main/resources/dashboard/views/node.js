@@ -28,7 +28,7 @@ export function NodeView({ node, cluster, query }) {
     ${problems.map(({ tone, text }) => html`<${Note} tone=${tone}>${name} ${text}<//>`)}
     ${spec.drained && html`<${Note} tone="warn">Drained${holdText({ by: status.drain?.initiator, reason: spec.drainReason })}<//>`}
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
-    ${concerns?.map((concern) => html`<${Note} tone="idle">${concern}<//>`)}
+    ${concerns?.map((concern) => html`<${Note} tone="idle">${isUp(node) ? concern : `Last reported: ${concern}`}<//>`)}
     <section class="card"><${Facts} facts=${{
       "API address": spec.clientAddress,
       "State changed": status.since && html`<${Age} time=${status.since} />`,

@@ -19,4 +19,13 @@ class TablesTest {
                 "n1     up     -      0       -          0.2.0",
                 "n2     up     -      0       slow disk  unknown");
     }
+
+    @Test
+    void theWarningsOfADownNodeAreNotShownAsCurrent() {
+        var down = NodeStatus.newBuilder().setState(NodeStatus.State.STATE_DOWN).setDownReason("no heartbeat");
+        var node = Node.newBuilder().setName("n1");
+        assertThat(Tables.nodes("", List.of(node.setStatus(down).build()), "").getLast()).endsWith("no heartbeat");
+        assertThat(Tables.nodes("", List.of(node.setStatus(down.addConcerns("slow disk")).build()), "").getLast())
+                .endsWith("no heartbeat; last reported: slow disk");
+    }
 }
