@@ -68,6 +68,7 @@ export function nodeProblems({ name: subject, status }) {
   }
   for (const concern of status.concerns ?? []) {
     if (status.state === "STATE_UP" && /^the \w+ network path /.test(concern)) warn(`reports that ${concern}`);
+    if (status.state === "STATE_UP" && /^group \S+ is online here, but /.test(concern)) warn(`has an address conflict: ${concern}`);
   }
   return problems;
 }

@@ -9,6 +9,7 @@ import io.fci.v1.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The one screen of `fci status`: what needs attention, then what there is.
@@ -17,6 +18,8 @@ import java.util.stream.Collectors;
 public record StatusScreen(ResponseHeader header, MembershipSummary members, List<Group> groups, boolean quorum) {
     /// A longer table of nodes leaves out the idle non-voters.
     private static final int MAX_NODE_ROWS = 12;
+    /// Nodes report a conflict only as text.
+    private static final Pattern ADDRESS_CONFLICT = Pattern.compile("^group \\S+ is online here, but ");
 
     /// @param detailed with the resources of the groups
     public List<String> lines(boolean detailed) {
@@ -169,6 +172,10 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             }
             if (node.getStatus().getState() == NodeStatus.State.STATE_FENCING) {
                 lines.add(name + " is being fenced: " + node.getStatus().getFencingProgress());
+            }
+            if (MembershipSummary.isUp(node)
+                    && node.getStatus().getConcernsList().stream().anyMatch(ADDRESS_CONFLICT.asPredicate())) {
+                lines.add(name + " has an address conflict; see its note");
             }
             for (var device : node.getStatus().getFencingDevicesList()) {
                 if (device.hasFailure()) {

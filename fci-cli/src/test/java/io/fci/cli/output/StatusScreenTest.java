@@ -85,4 +85,29 @@ class StatusScreenTest {
         assertThat(lines(group.build(), true)).contains("  tcp:80    n1    failing  -      Connection refused");
         assertThat(Json.text(group.build())).doesNotContain("nodes/n1");
     }
+
+    @Test
+    void theMaintenanceOfOneResourceIsShown() {
+        var group = FakeCluster.group().toBuilder();
+        group.getStatusBuilder().getResourcesBuilder(0).getMaintenanceBuilder().setReason("backup");
+        assertThat(lines(group.build(), false)).anyMatch(line -> line.contains("online, resource maintenance"));
+    }
+
+    @Test
+    void anAddressConflictDegradesTheClusterWhileItsReporterIsUp() {
+        var conflict = "group orders is online here, but n3 has 10.77.0.50, too";
+        var attention = "  ! n1 has an address conflict; see its note";
+        assertThat(linesWithConcern(NodeStatus.State.STATE_UP, conflict)).contains(attention)
+                .first().asString().startsWith("DEGRADED");
+        assertThat(linesWithConcern(NodeStatus.State.STATE_DOWN, conflict)).doesNotContain(attention);
+        assertThat(linesWithConcern(NodeStatus.State.STATE_UP, "slow disk").getFirst()).startsWith("OK");
+    }
+
+    private static List<String> linesWithConcern(NodeStatus.State state, String concern) {
+        var first = NODES.nodes().getFirst().toBuilder();
+        first.getStatusBuilder().setState(state).addConcerns(concern);
+        var nodes = List.of(first.build(), NODES.nodes().get(1), NODES.nodes().get(2));
+        return new StatusScreen(ResponseHeader.getDefaultInstance(), new MembershipSummary(nodes, NODES.membership()),
+                List.of(), true).lines(false);
+    }
 }
