@@ -43,7 +43,7 @@ public final class Tables {
         var leads = node.getName().equals(leader) || leader.isEmpty() && status.getLeader();
         var held = status.hasMaintenance() ? Words.of("maintenance", status.getMaintenance()) : "";
         var notes = Stream.of(Stream.of(status.getDownReason()), drain(node).stream(), Stream.of(held),
-                MembershipSummary.pending(status).stream(), Stream.of(concerns(node))).flatMap(s -> s);
+                MembershipSummary.pending(status).stream(), concerns(node)).flatMap(s -> s);
         var note = notes.filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
         return Stream.of(ShortNames.of(node.getName()) + (leads ? " *" : ""), Words.of(node),
                 status.hasSince() ? since(status.getSince()) : "", Integer.toString(status.getOwnedGroupsCount()),
@@ -51,9 +51,9 @@ public final class Tables {
     }
 
     /// A node that is down may be unable to withdraw a warning, but its warnings may also explain why it stays down.
-    private static String concerns(Node node) {
-        var text = String.join("; ", node.getStatus().getConcernsList());
-        return text.isEmpty() || MembershipSummary.isUp(node) ? text : "last reported: " + text;
+    private static Stream<String> concerns(Node node) {
+        var prefix = MembershipSummary.isUp(node) ? "" : "last reported: ";
+        return node.getStatus().getConcernsList().stream().map(text -> prefix + text);
     }
 
     private static Optional<String> drain(Node node) {

@@ -25,7 +25,8 @@ class TablesTest {
         var down = NodeStatus.newBuilder().setState(NodeStatus.State.STATE_DOWN).setDownReason("no heartbeat");
         var node = Node.newBuilder().setName("n1");
         assertThat(Tables.nodes("", List.of(node.setStatus(down).build()), "").getLast()).endsWith("no heartbeat");
-        assertThat(Tables.nodes("", List.of(node.setStatus(down.addConcerns("slow disk")).build()), "").getLast())
-                .endsWith("no heartbeat; last reported: slow disk");
+        down.addConcerns("slow disk").addConcerns("no link");
+        assertThat(Tables.nodes("", List.of(node.setStatus(down).build()), "").getLast())
+                .endsWith("no heartbeat; last reported: slow disk; last reported: no link");
     }
 }
