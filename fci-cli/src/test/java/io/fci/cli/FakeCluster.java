@@ -595,6 +595,10 @@ public final class FakeCluster implements AutoCloseable {
     private final class Events extends HistoryServiceGrpc.HistoryServiceImplBase {
         @Override
         public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> caller) {
+            if (request.getMinSeverity() == Event.Severity.SEVERITY_CRITICAL) {
+                answer(request, false, caller, ListEventsResponse.newBuilder().setHeader(HEADER).build());
+                return;
+            }
             answer(request, local(request.getRead()), caller, ListEventsResponse.newBuilder()
                     .setHeader(HEADER)
                     .addEvents(Event.newBuilder().setName("events/7-001").setCause("events/7-000")

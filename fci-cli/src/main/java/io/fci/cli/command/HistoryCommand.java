@@ -133,13 +133,14 @@ public final class HistoryCommand implements Callable<Integer> {
         if (since == null && severity == Level.INFO) {
             return "no events are recorded" + (subject.isEmpty() ? "" : " for " + subject);
         }
-        return "nothing" + (severity == Level.INFO
+        var filter = severity == Level.INFO
                 ? ""
-                : " that is " + (severity == Level.WARNING ? "a " : severity == Level.ERROR ? "an " : "")
-                        + severity.name().toLowerCase(Locale.ROOT)
-                        + (severity == Level.CRITICAL ? "" : " or worse"))
-                + " happened" + (subject.isEmpty() ? "" : " to " + subject)
-                + (since == null ? "" : " in the last " + DurationText.ago(since));
+                : " of severity " + severity.name().toLowerCase(Locale.ROOT)
+                        + (severity == Level.CRITICAL ? "" : " or higher");
+        // The loss of a group's owner and a conflict on its address are events of the node.
+        return "no events" + filter + " are recorded" + (subject.isEmpty() ? "" : " for " + subject)
+                + (since == null ? "" : " in the last " + DurationText.ago(since))
+                + (target().startsWith("groups/") ? "; omit the name to include node failures and warnings" : "");
     }
 
     private List<Operation> operations(FciClient client) {

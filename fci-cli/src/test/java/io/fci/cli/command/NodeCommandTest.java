@@ -219,6 +219,13 @@ class NodeCommandTest {
     }
 
     @Test
+    void anEmptyGroupHistorySaysWhatItOmits() {
+        assertThat(fci(NOBODY, "history", "orders", "--severity", "critical")).isZero();
+        assertThat(out.toString().strip()).isEqualTo("no events of severity critical are recorded for orders;"
+                + " omit the name to include node failures and warnings");
+    }
+
+    @Test
     void theHistoryIsToldOldestFirstWithTheCauseBeforeWhatFollowed() {
         assertThat(fci(NOBODY, "history", "orders", "--since", "9h", "--severity", "error")).isZero();
         var request = asked(ListEventsRequest.class).getFirst();
