@@ -162,6 +162,11 @@ final class DaemonLine implements Daemon {
             case ToDaemon.Heard m -> Optional.of(new Kind(m.getClass(), List.of(m.acceptor(), m.node())));
             case ToDaemon.Overdue m -> Optional.of(new Kind(m.getClass(), List.of(m.node())));
             case ToDaemon.Dead m -> Optional.of(new Kind(m.getClass(), List.of(m.node())));
+            case ToDaemon.Unattended m -> Optional.of(new Kind(m.getClass(), List.of(m.node())));
+            case ToDaemon.Released m -> Optional.of(new Kind(m.getClass(), List.of(m.group())));
+            case ToDaemon.RefusedBy m -> Optional.of(new Kind(m.getClass(), List.of(m.acceptor())));
+            case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.SuspensionObstacle _ ->
+                Optional.empty();
             case ToDaemon.TimeoutExtended m ->
                 Optional.of(new Kind(m.getClass(), List.of(m.group(), m.epoch(), m.resource())));
             case ToDaemon.Health _,ToDaemon.Plane _ -> Optional.of(new Kind(message.getClass(), List.of()));

@@ -103,20 +103,17 @@ final class DaemonSocket {
     }
 
     private void hello(DaemonLine line) throws IOException, WireException {
-        switch (GuardCodec.decode(Frames.read(line.channel()))) {
-            case ToGuard.Hello hello -> {
-                if (hello.version() != Frames.VERSION) {
-                    throw new WireException("the daemon uses protocol version " + hello.version() + " and the guard "
-                            + Frames.VERSION + ": they are from different releases");
-                }
-                line.heard();
-                daemonSeen.set(true);
-                newest.set(line);
-                tell(new LeaseOrder.Connected(line));
-            }
-            case ToGuard.Heartbeat _,ToGuard.View _,ToGuard.Ask _,ToGuard.Keep _,ToGuard.Emptied _,ToGuard.GiveUp _,ToGuard.Request _ ->
-                throw new WireException("the first message is not a hello");
+        if (!(GuardCodec.decode(Frames.read(line.channel())) instanceof ToGuard.Hello hello)) {
+            throw new WireException("the first message is not a hello");
         }
+        if (hello.version() != Frames.VERSION) {
+            throw new WireException("the daemon uses protocol version " + hello.version() + " and the guard "
+                    + Frames.VERSION + ": they are from different releases");
+        }
+        line.heard();
+        daemonSeen.set(true);
+        newest.set(line);
+        tell(new LeaseOrder.Connected(line));
     }
 
     private void obey(DaemonLine line, ToGuard message) throws IOException, WireException {
@@ -141,8 +138,11 @@ final class DaemonSocket {
                 if (newest.get() == line) {
                     daemonSeen.set(false);
                 }
-                tell(new LeaseOrder.GiveUp(line, m.why()));
+                tell(new LeaseOrder.GiveUp(line, m.reason(), m.why()));
             }
+            case ToGuard.Unavailable m -> tell(new LeaseOrder.Unavailable(line, m.reason(), m.why()));
+            case ToGuard.Available _ -> tell(new LeaseOrder.Available(line));
+            case ToGuard.HandOver m -> tell(new LeaseOrder.HandOver(line, m.node(), m.group()));
             case ToGuard.Request m when witness && needsHost(m.request()) -> line.send(new ToDaemon.Reply(m.id(),
                     new HandsAnswer.Refused(HandsReason.INVALID, "this node is a witness and runs no resources",
                             Map.of())));

@@ -20,6 +20,7 @@ import io.fci.guard.linux.WatchdogDevice;
 import io.fci.guard.log.AsyncLog;
 import io.fci.guard.log.Log;
 import io.fci.guard.log.StderrLog;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.TeardownStep;
 import io.fci.guard.protocol.ToDaemon;
@@ -319,7 +320,7 @@ public final class Guard {
         machine.gate().forgetAddresses();
         return something
                 ? Optional
-                        .of(new ToDaemon.TornDown(0, "the guard exited, and the next guard cleaned up", steps))
+                        .of(new ToDaemon.TornDown(0, LeaseLossReason.GUARD_EXITED, "the guard exited, and the next guard cleaned up", steps))
                 : Optional.empty();
     }
 

@@ -5,6 +5,7 @@ import io.fci.guard.executor.ownership.Permission;
 import io.fci.guard.host.Machine;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.MachineEffect;
 import io.fci.guard.lease.OverdueHolders;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
@@ -48,6 +49,7 @@ final class LeaseLoop {
     private final OverdueHolders overdue = new OverdueHolders();
     private final Consumer<ToDaemon.Overdue> overdueReporter = this::reportOverdue;
     private Consumer<TeardownWorker.Loss> teardown = _ -> {};
+    private Consumer<MachineEffect> machineEffects = _ -> {};
     private Runnable daemonSilent = () -> {};
     private Runnable launcherGone = () -> {};
     private long nextHealth;
@@ -221,7 +223,8 @@ final class LeaseLoop {
             case Effect.PetUntil m -> watchdog.freshUntil(m.nanos());
             case Effect.TearDown m ->
                 teardown.accept(
-                        new TeardownWorker.Loss(m.incarnation(), m.why(), m.lostNanos(), profile.reactionNanos()));
+                        new TeardownWorker.Loss(m.incarnation(), m.reason(), m.why(), m.lostNanos(), profile.reactionNanos()));
+            case MachineEffect m -> machineEffects.accept(m);
             case Effect.Reply m -> m.to().accept(m.answer());
             case Effect.Tell m -> m.daemon().send(m.message());
             case Effect.Welcome m -> {

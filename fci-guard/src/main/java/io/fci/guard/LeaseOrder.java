@@ -1,9 +1,12 @@
 package io.fci.guard;
 
 import io.fci.guard.executor.TeardownWorker;
+import io.fci.guard.lease.MachineEvent;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import java.util.function.Consumer;
 
 /// What other threads tell the lease thread, in order, through its one inbox.
@@ -18,7 +21,15 @@ sealed interface LeaseOrder {
     record TookOver(DaemonLine line) implements LeaseOrder {}
 
     /// It ends, and none can follow it soon.
-    record GiveUp(DaemonLine line, String why) implements LeaseOrder {}
+    record GiveUp(DaemonLine line, LeaseLossReason reason, String why) implements LeaseOrder {}
+
+    record Unavailable(DaemonLine line, LeaseLossReason reason, String why) implements LeaseOrder {}
+
+    record Available(DaemonLine line) implements LeaseOrder {}
+
+    record HandOver(DaemonLine line, String node, Claim group) implements LeaseOrder {}
+
+    record FromMachine(MachineEvent event) implements LeaseOrder {}
 
     record Adopt(DaemonLine line, HandsRequest.Adopt request, Consumer<HandsAnswer> reply) implements LeaseOrder {}
 

@@ -47,7 +47,9 @@ final class LeaseOrders {
             case LeaseOrder.Connected(var line) -> keeper.connected(now, line);
             case LeaseOrder.Disconnected(var line, var why) -> keeper.disconnected(now, line, why);
             case LeaseOrder.TookOver(var line) -> keeper.tookOver(now, line);
-            case LeaseOrder.GiveUp(var line, var why) -> keeper.givesUp(now, line, why);
+            case LeaseOrder.GiveUp(var line, _, var why) -> keeper.givesUp(now, line, why);
+            case LeaseOrder.Unavailable(var line, _, var why) -> keeper.givesUp(now, line, why);
+            case LeaseOrder.Available _,LeaseOrder.HandOver _,LeaseOrder.FromMachine _ -> List.of();
             case LeaseOrder.Adopt(var line, var request, var reply) -> keeper.adopt(now, line, request, reply);
             case LeaseOrder.View(var line, var view) -> keeper.view(now, line, view);
             case LeaseOrder.Ask(var line, var node, var incarnation) ->

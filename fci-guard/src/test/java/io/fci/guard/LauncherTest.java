@@ -8,6 +8,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.ToDaemon;
@@ -453,7 +454,7 @@ class LauncherTest {
                         home.resolve("data"), script));
                 var daemon = node.connect()) {
             var launcher = ProcessHandle.of(node.launcherPid()).orElseThrow();
-            daemon.send(new ToGuard.GiveUp("this node was removed"));
+            daemon.send(new ToGuard.GiveUp(LeaseLossReason.REMOVED, "this node was removed"));
             Files.createFile(removed);
 
             Deadline.until("the launcher exits", 60_000, () -> !launcher.isAlive());

@@ -7,6 +7,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.protocol.ToGuard;
@@ -90,7 +91,7 @@ class LeaseFileTest extends ThreeGuardsFixture {
     @Tag("thorough")
     void theShellExampleOfTheDocumentationSaysYesAndNo() throws Exception {
         Deadline.until("yes", 30_000, this::mayAct);
-        daemons.get("a").send(new ToGuard.GiveUp("a test"));
+        daemons.get("a").send(new ToGuard.GiveUp(LeaseLossReason.REMOVED, "a test"));
         daemons.get("b").await(ToDaemon.Dead.class, m -> m.node().equals("a") && m.incarnation() == incarnation);
         assertThat(mayAct()).isFalse();
     }
@@ -103,7 +104,7 @@ class LeaseFileTest extends ThreeGuardsFixture {
         Deadline.until("an end", 30_000, () -> memory.getLong(8) > SteeredClock.now());
         long first = memory.getLong(8);
         Deadline.until("a renewal", 30_000, () -> memory.getLong(8) > first && memory.getLong(8) == memory.getLong(16));
-        daemons.get("a").send(new ToGuard.GiveUp("a test"));
+        daemons.get("a").send(new ToGuard.GiveUp(LeaseLossReason.REMOVED, "a test"));
         daemons.get("b").await(ToDaemon.Dead.class, m -> m.node().equals("a") && m.incarnation() == incarnation);
         assertThat(memory.getLong(8)).isZero();
         assertThat(file()).doesNotExist();

@@ -8,6 +8,7 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Kept;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.TeardownStep;
@@ -325,7 +326,7 @@ class ThreeGuardsTest extends ThreeGuardsFixture {
     @Test
     void whatADaemonGivesUpIsNotKeptForTheNextOne() throws Exception {
         long pid = runOrders("a");
-        daemons.get("a").send(new ToGuard.GiveUp("the disk of the log is full"));
+        daemons.get("a").send(new ToGuard.GiveUp(LeaseLossReason.LOG_DISK_FULL, "the disk of the log is full"));
         // The report goes to the daemon that is connected when the teardown ends, so this one must not race with it.
         assertThat(daemons.get("a").await(ToDaemon.TornDown.class, m -> m.incarnation() == incarnation).why())
                 .isEqualTo("the disk of the log is full");

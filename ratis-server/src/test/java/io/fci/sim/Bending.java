@@ -32,7 +32,7 @@ record Bending(World world, LeaseKeeper keeper) {
                 Optional.of(new Datagram.Refused(m.acceptorIncarnation(), m.holder(), m.incarnation(), m.seq(),
                         m.sentNanos(), 0));
             case Datagram.Ack m -> Optional.of(acknowledged(m));
-            case Datagram.Renew _,Datagram.Refused _,Datagram.Ask _,Datagram.Silent _,Datagram.Attest _,Datagram.Heard _,Datagram.Dead _,Datagram.Probe _,Datagram.Here _ ->
+            case Datagram.Renew _,Datagram.Refused _,Datagram.Ask _,Datagram.Silent _,Datagram.Attest _,Datagram.Heard _,Datagram.Dead _,Datagram.Probe _,Datagram.Here _,Datagram.Unattended _,Datagram.HandOver _,Datagram.Released _ ->
                 Optional.of(message);
         };
     }

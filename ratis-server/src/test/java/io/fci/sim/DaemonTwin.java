@@ -152,7 +152,7 @@ public final class DaemonTwin {
             case ToDaemon.Dead m -> losses.dead(m);
             case ToDaemon.Superseded _ -> life.superseded();
             case ToDaemon.Counts m -> life.counts(m);
-            case ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {
+            case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.SuspensionObstacle _,ToDaemon.RefusedBy _,ToDaemon.Unattended _,ToDaemon.Released _,ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {
                 // Nothing is decided by it.
             }
             case ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.TimeoutExtended _,ToDaemon.AddressLost _,ToDaemon.Reply _ ->

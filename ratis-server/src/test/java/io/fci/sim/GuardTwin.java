@@ -5,6 +5,7 @@ import io.fci.guard.lease.Acceptor;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.MachineEffect;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
@@ -225,6 +226,7 @@ public final class GuardTwin {
             case Effect.OpenUntil(var nanos) -> host.openUntil(nanos);
             case Effect.PetUntil(var nanos) -> host.petUntil(nanos, keeper.holder().phase() == Holder.Phase.HELD);
             case Effect.TearDown down -> tearDown(down);
+            case MachineEffect _ -> throw new IllegalStateException("not simulated: " + effect);
             case Effect.Reply(var to, var answer) -> to.accept(answer);
             case Effect.Tell(var daemon, var message) -> daemon.send(message);
             case Effect.Welcome(var daemon, var untold, var holds) -> daemon.welcome(untold, holds);
@@ -247,7 +249,7 @@ public final class GuardTwin {
     private void tearDown(Effect.TearDown down) {
         world.note(host + " loses incarnation " + down.incarnation() + ": " + down.why());
         world.oracle.membership.leaseLost(host, down.why());
-        var report = new ToDaemon.TornDown(down.incarnation(), down.why(), List.of());
+        var report = new ToDaemon.TornDown(down.incarnation(), down.reason(), down.why(), List.of());
         hands.tearDown(() -> tell(() -> perform(keeper.tornDown(now(), report))));
         if (!world.keeps(Rule.DEAD_FOLLOWS_THE_TEARDOWN)) {
             world.names().forEach(peer -> send(peer.value(), new Datagram.Dead(down.incarnation())));

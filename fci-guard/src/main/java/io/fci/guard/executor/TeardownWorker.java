@@ -4,6 +4,7 @@ import io.fci.guard.executor.ownership.Deeds;
 import io.fci.guard.executor.ownership.Ledger;
 import io.fci.guard.host.Machine;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.TeardownStep;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
@@ -18,11 +19,11 @@ import java.util.function.Consumer;
 /// withdrawn the permission and killed every process before it starts one.
 public final class TeardownWorker {
     /// @param lostNanos when the lease of `incarnation` ended; @param boundNanos how long this may take
-    public record Loss(long incarnation, String why, long lostNanos, long boundNanos) {}
+    public record Loss(long incarnation, LeaseLossReason reason, String why, long lostNanos, long boundNanos) {}
 
-    public record Report(long incarnation, String why, List<TeardownStep> steps) {
+    public record Report(long incarnation, LeaseLossReason reason, String why, List<TeardownStep> steps) {
         public ToDaemon.TornDown message() {
-            return new ToDaemon.TornDown(incarnation, why, steps);
+            return new ToDaemon.TornDown(incarnation, reason, why, steps);
         }
     }
 
@@ -72,7 +73,7 @@ public final class TeardownWorker {
             if (problem.isEmpty()) {
                 hands.forgetOpen();
                 machine.gate().forgetAddresses();
-                done.accept(new Report(loss.incarnation(), loss.why(), List.copyOf(steps)));
+                done.accept(new Report(loss.incarnation(), loss.reason(), loss.why(), List.copyOf(steps)));
             } else {
                 failed.accept("incarnation " + loss.incarnation() + " (" + loss.why() + ") was not torn down within "
                         + loss.boundNanos() / 1_000_000 + " ms: " + problem);

@@ -1,10 +1,16 @@
 package io.fci.guard.host;
 
 import java.util.List;
+import java.util.Optional;
 
 /// What the guard acts on.
 public interface Machine {
     Processes processes();
+
+    /// Empty on a machine without cgroups.
+    default Optional<Freezers> freezers() {
+        return Optional.empty();
+    }
 
     Addresses addresses();
 

@@ -2,12 +2,16 @@ package io.fci.guard.lease;
 
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /// What the lease thread does when [LeaseKeeper] says so: in the order in which it was said, and without waiting for any of it.
-public sealed interface Effect {
+public sealed interface Effect
+        permits MachineEffect, Effect.Send, Effect.EndAt, Effect.Permit, Effect.OpenUntil, Effect.PetUntil,
+        Effect.TearDown, Effect.Reply, Effect.Tell, Effect.Welcome, Effect.SignOfLife, Effect.Supersede, Effect.HangUp,
+        Effect.Plain {
     /// To the guard of another node.
     record Send(String to, Datagram message) implements Effect {}
 
@@ -26,7 +30,7 @@ public sealed interface Effect {
     /// The hands end everything of the incarnation, verify it, and say so to [LeaseKeeper#tornDown].
     ///
     /// @param lostNanos when the lease ended
-    record TearDown(long incarnation, String why, long lostNanos) implements Effect {}
+    record TearDown(long incarnation, LeaseLossReason reason, String why, long lostNanos) implements Effect {}
 
     /// The answer to an order of a daemon.
     record Reply(Consumer<HandsAnswer> to, HandsAnswer answer) implements Effect {}

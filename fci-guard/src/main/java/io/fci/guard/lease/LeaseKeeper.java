@@ -4,6 +4,7 @@ import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
 import java.util.ArrayList;
@@ -135,12 +136,12 @@ public final class LeaseKeeper {
         effects.add(Effect.Plain.STARVE);
         effects.add(Effect.Plain.KILL_ALL);
         effects.add(Effect.Plain.CLOSE_GATE);
-        effects.add(new Effect.TearDown(incarnation, why, lostNanos));
+        effects.add(new Effect.TearDown(incarnation, LeaseLossReason.UNKNOWN, why, lostNanos));
         answering.begin(now, lostNanos, holder());
         lease.lose();
         attendance.isDone();
         tearingDown = true;
-        commander.leaseLost(new ToDaemon.LeaseLost(incarnation, why));
+        commander.leaseLost(new ToDaemon.LeaseLost(incarnation, LeaseLossReason.UNKNOWN, why));
     }
 
     // ---- what is due
@@ -266,7 +267,8 @@ public final class LeaseKeeper {
                 commander.report(
                         new ToDaemon.Attest(from, m.acceptorIncarnation(), m.holder(), m.incarnation(), m.ageMillis()));
             case Datagram.Heard m -> commander.report(new ToDaemon.Heard(from, m.holder(), m.incarnation()));
-            case Datagram.Dead m -> commander.report(new ToDaemon.Dead(from, m.incarnation()));
+            case Datagram.Dead m -> commander.report(new ToDaemon.Dead(from, m.incarnation(), m.reason()));
+            case Datagram.Unattended _,Datagram.HandOver _,Datagram.Released _ -> {}
             case Datagram.Probe probe -> send(now, from, new Datagram.Here(probe.sentNanos()));
             case Datagram.Here here -> answering.answered(now, from, here.sentNanos());
         }

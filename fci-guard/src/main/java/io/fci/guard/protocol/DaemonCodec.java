@@ -17,8 +17,19 @@ public final class DaemonCodec {
                         .flag(m.demoLoopback()).flag(m.tunnels()).list(m.concerns(), Packer::text)
                         .list(m.voters(), Packer::text);
             case ToDaemon.LeaseHeld m -> out.tag(2).i64(m.incarnation()).i64(m.unattendedMillis());
-            case ToDaemon.LeaseLost m -> out.tag(3).i64(m.incarnation()).text(m.why());
-            case ToDaemon.TornDown m -> out.tag(4).i64(m.incarnation()).text(m.why())
+            case ToDaemon.LeaseLost m -> out.tag(3).i64(m.incarnation()).tag(m.reason().code()).text(m.why());
+            case ToDaemon.Suspended m ->
+                out.tag(19).i64(m.incarnation()).tag(m.reason().code()).text(m.why()).i64(m.elapsedMillis());
+            case ToDaemon.Resumed m ->
+                out.tag(20).i64(m.incarnation()).tag(m.reason().code()).text(m.why()).i64(m.millis()).i32(m.frozen());
+            case ToDaemon.GroupStopped m -> GuardCodec.claim(out.tag(21), m.group()).text(m.reason().name());
+            case ToDaemon.SuspensionObstacle m ->
+                GuardCodec.claim(out.tag(22), m.group()).text(m.obstacle().map(GroupStopReason::name));
+            case ToDaemon.RefusedBy m -> out.tag(23).text(m.acceptor()).i64(m.incarnation());
+            case ToDaemon.Unattended m ->
+                out.tag(24).text(m.node()).i64(m.incarnation()).tag(m.reason().code()).text(m.why());
+            case ToDaemon.Released m -> GuardCodec.claim(out.tag(25).text(m.node()), m.group());
+            case ToDaemon.TornDown m -> out.tag(4).i64(m.incarnation()).tag(m.reason().code()).text(m.why())
                     .list(m.steps(), (p, step) -> p.text(step.what()).i64(step.micros()));
             case ToDaemon.Silent m ->
                 out.tag(5).text(m.acceptor()).i64(m.acceptorIncarnation()).text(m.node()).i64(m.incarnation())
@@ -28,7 +39,7 @@ public final class DaemonCodec {
                         .i64(m.ageMillis());
             case ToDaemon.Heard m -> out.tag(7).text(m.acceptor()).text(m.node()).i64(m.incarnation());
             case ToDaemon.Overdue m -> out.tag(18).text(m.node());
-            case ToDaemon.Dead m -> out.tag(8).text(m.node()).i64(m.incarnation());
+            case ToDaemon.Dead m -> out.tag(8).text(m.node()).i64(m.incarnation()).tag(m.reason().code());
             case ToDaemon.Exited m -> out.tag(9).text(m.group()).i64(m.epoch()).text(m.resource()).i64(m.pid())
                     .i32(m.status()).i32(m.signal());
             case ToDaemon.HandedOver m -> out.tag(51).text(m.group()).i64(m.epoch()).text(m.resource());
@@ -56,14 +67,22 @@ public final class DaemonCodec {
             case 1 -> new ToDaemon.Welcome(in.uuid(), in.i64(), Envelope.profile(in), in.flag(), in.flag(),
                     in.flag(), in.list(Unpacker::text), in.list(Unpacker::text));
             case 2 -> new ToDaemon.LeaseHeld(in.i64(), in.i64());
-            case 3 -> new ToDaemon.LeaseLost(in.i64(), in.text());
-            case 4 -> new ToDaemon.TornDown(in.i64(), in.text(),
+            case 3 -> new ToDaemon.LeaseLost(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text());
+            case 19 -> new ToDaemon.Suspended(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text(), in.i64());
+            case 20 -> new ToDaemon.Resumed(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text(), in.i64(), in.i32());
+            case 21 -> new ToDaemon.GroupStopped(GuardCodec.claim(in), GroupStopReason.valueOf(in.text()));
+            case 22 ->
+                new ToDaemon.SuspensionObstacle(GuardCodec.claim(in), in.optionalText().map(GroupStopReason::valueOf));
+            case 23 -> new ToDaemon.RefusedBy(in.text(), in.i64());
+            case 24 -> new ToDaemon.Unattended(in.text(), in.i64(), LeaseLossReason.ofCode(in.tag()), in.text());
+            case 25 -> new ToDaemon.Released(in.text(), GuardCodec.claim(in));
+            case 4 -> new ToDaemon.TornDown(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text(),
                     in.list(each -> new TeardownStep(each.text(), each.i64())));
             case 5 -> new ToDaemon.Silent(in.text(), in.i64(), in.text(), in.i64(), in.i64());
             case 6 -> new ToDaemon.Attest(in.text(), in.i64(), in.text(), in.i64(), in.i64());
             case 7 -> new ToDaemon.Heard(in.text(), in.text(), in.i64());
             case 18 -> new ToDaemon.Overdue(in.text());
-            case 8 -> new ToDaemon.Dead(in.text(), in.i64());
+            case 8 -> new ToDaemon.Dead(in.text(), in.i64(), LeaseLossReason.ofCode(in.tag()));
             case 9 -> new ToDaemon.Exited(in.text(), in.i64(), in.text(), in.i64(), in.i32(), in.i32());
             case 10 -> new ToDaemon.AddressLost(in.text(), in.i64(), in.text(), GuardCodec.address(in));
             case 51 -> new ToDaemon.HandedOver(in.text(), in.i64(), in.text());

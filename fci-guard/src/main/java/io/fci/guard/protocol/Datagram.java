@@ -101,11 +101,39 @@ public sealed interface Datagram {
     }
 
     /// Everything of the sender's own `incarnation` was terminated, and that was verified.
-    record Dead(long incarnation) implements Datagram {
+    ///
+    /// @param reason [LeaseLossReason#UNKNOWN] below feature level 4, because older guards cannot decode another one
+    record Dead(long incarnation, LeaseLossReason reason) implements Datagram {
         public Dead {
             requireIncarnation(incarnation);
         }
+
+        public Dead(long incarnation) {
+            this(incarnation, LeaseLossReason.UNKNOWN);
+        }
     }
+
+    /// The sender holds the lease of `incarnation` and runs groups, but has no working daemon. From feature level 4.
+    ///
+    /// @param why shortened to fit a datagram
+    record Unattended(long incarnation, LeaseLossReason reason, String why) implements Datagram {
+        /// At most three bytes each.
+        private static final int MAX_CHARS = 120;
+
+        public Unattended {
+            requireIncarnation(incarnation);
+            if (why.length() > MAX_CHARS) {
+                int end = MAX_CHARS - 3;
+                why = why.substring(0, Character.isLowSurrogate(why.charAt(end)) ? end - 1 : end) + "...";
+            }
+        }
+    }
+
+    /// Asks an unattended guard to stop a group that another node can take. From feature level 4.
+    record HandOver(Claim group) implements Datagram {}
+
+    /// The answer to [HandOver], once the stop is verified and the epoch closed.
+    record Released(Claim group) implements Datagram {}
 
     /// The sender holds no lease and looks who could acknowledge one. `sentNanos` is its own clock just before sending, and comes
     /// back in [Here].

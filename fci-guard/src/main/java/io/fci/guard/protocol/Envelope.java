@@ -45,7 +45,11 @@ public record Envelope(UUID cluster, String sender, Datagram message) {
             case Datagram.Attest m ->
                 out.tag(5).i64(m.acceptorIncarnation()).text(m.holder()).i64(m.incarnation()).i64(m.ageMillis());
             case Datagram.Heard m -> out.tag(6).text(m.holder()).i64(m.incarnation());
-            case Datagram.Dead m -> out.tag(7).i64(m.incarnation());
+            case Datagram.Dead m when m.reason() == LeaseLossReason.UNKNOWN -> out.tag(7).i64(m.incarnation());
+            case Datagram.Dead m -> out.tag(12).i64(m.incarnation()).tag(m.reason().code());
+            case Datagram.Unattended m -> out.tag(13).i64(m.incarnation()).tag(m.reason().code()).text(m.why());
+            case Datagram.HandOver m -> GuardCodec.claim(out.tag(14), m.group());
+            case Datagram.Released m -> GuardCodec.claim(out.tag(15), m.group());
             case Datagram.Probe m -> out.tag(10).i64(m.sentNanos());
             case Datagram.Here m -> out.tag(11).i64(m.sentNanos());
         }
@@ -84,6 +88,10 @@ public record Envelope(UUID cluster, String sender, Datagram message) {
             case 9 -> answer(in, Datagram.Refused::new);
             case 10 -> new Datagram.Probe(in.i64());
             case 11 -> new Datagram.Here(in.i64());
+            case 12 -> new Datagram.Dead(in.i64(), LeaseLossReason.ofCode(in.tag()));
+            case 13 -> new Datagram.Unattended(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text());
+            case 14 -> new Datagram.HandOver(GuardCodec.claim(in));
+            case 15 -> new Datagram.Released(GuardCodec.claim(in));
             default -> throw new WireException("datagram of an unknown kind");
         };
     }

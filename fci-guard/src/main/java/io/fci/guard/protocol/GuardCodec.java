@@ -18,7 +18,10 @@ public final class GuardCodec {
             case ToGuard.Ask m -> out.tag(4).text(m.node()).i64(m.incarnation());
             case ToGuard.Emptied _ -> out.tag(7);
             case ToGuard.Keep m -> claim(out.tag(8), m.claim()).text(m.resource()).text(m.memo());
-            case ToGuard.GiveUp m -> out.tag(9).text(m.why());
+            case ToGuard.GiveUp m -> out.tag(9).tag(m.reason().code()).text(m.why());
+            case ToGuard.Unavailable m -> out.tag(10).tag(m.reason().code()).text(m.why());
+            case ToGuard.Available _ -> out.tag(11);
+            case ToGuard.HandOver m -> claim(out.tag(12).text(m.node()), m.group());
             case ToGuard.Request m -> request(out.tag(6).i64(m.id()), m.request());
         }
         return out.done();
@@ -33,7 +36,10 @@ public final class GuardCodec {
             case 6 -> new ToGuard.Request(in.i64(), request(in));
             case 7 -> new ToGuard.Emptied();
             case 8 -> new ToGuard.Keep(claim(in), in.text(), in.optionalText());
-            case 9 -> new ToGuard.GiveUp(in.text());
+            case 9 -> new ToGuard.GiveUp(LeaseLossReason.ofCode(in.tag()), in.text());
+            case 10 -> new ToGuard.Unavailable(LeaseLossReason.ofCode(in.tag()), in.text());
+            case 11 -> new ToGuard.Available();
+            case 12 -> new ToGuard.HandOver(in.text(), claim(in));
             default -> throw new WireException("message of an unknown kind");
         });
     }
@@ -44,7 +50,7 @@ public final class GuardCodec {
                 RosterCodec.write(out.tag(1).uuid(r.guard()).i64(r.incarnation()).i64(r.acceptorIncarnation()),
                         r.roster());
             case HandsRequest.TakeOver r -> out.tag(12).i64(r.incarnation()).i32(r.from());
-            case HandsRequest.Open r -> claim(out.tag(2), r.claim());
+            case HandsRequest.Open r -> r.terms().write(claim(out.tag(2), r.claim()));
             case HandsRequest.Spawn r -> spawn(out.tag(3), r);
             case HandsRequest.Examine r -> spawn(out.tag(96).i32(r.limitMillis()), r.program());
             case HandsRequest.Listen r -> claim(out.tag(97), r.claim()).text(r.resource()).i32(r.limitMillis());
@@ -86,7 +92,7 @@ public final class GuardCodec {
         return switch (in.tag()) {
             case 1 -> new HandsRequest.Adopt(in.uuid(), in.i64(), in.i64(), RosterCodec.read(in));
             case 12 -> new HandsRequest.TakeOver(in.i64(), in.i32());
-            case 2 -> new HandsRequest.Open(claim(in));
+            case 2 -> new HandsRequest.Open(claim(in), GroupTerms.read(in));
             case 3 -> spawn(in);
             case 96 -> {
                 int limit = in.i32();

@@ -68,8 +68,12 @@ public sealed interface HandsRequest {
         Claim claim();
     }
 
-    /// Creates the place where the processes of this epoch will live.
-    record Open(Claim claim) implements Claimed {}
+    /// Creates the cgroup of this epoch. Repeated for an open epoch, it replaces the terms.
+    record Open(Claim claim, GroupTerms terms) implements Claimed {
+        public Open(Claim claim) {
+            this(claim, GroupTerms.KILL_AT_EXPIRY);
+        }
+    }
 
     /// Starts the main process of a resource. `env` is the whole environment apart from PATH, which is always the
     /// system's unless given. `user`: a name or a numeric uid. Output is appended to the resource's bounded log.

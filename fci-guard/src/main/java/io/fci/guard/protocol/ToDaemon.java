@@ -2,6 +2,7 @@ package io.fci.guard.protocol;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /// What a guard sends to its daemon.
@@ -35,11 +36,33 @@ public sealed interface ToDaemon {
     record Plane(LeasePlaneStatus status) implements ToDaemon {}
 
     /// This incarnation is over for ever; the teardown is under way.
-    record LeaseLost(long incarnation, String why) implements ToDaemon {}
+    record LeaseLost(long incarnation, LeaseLossReason reason, String why) implements ToDaemon {}
+
+    /// The lease has expired or is in doubt. Groups are frozen, and requests wait for [Resumed] or [LeaseLost]. Repeated
+    /// to a daemon that connects meanwhile.
+    ///
+    /// @param elapsedMillis since the suspension began, which is the lease's deadline if the guard noticed it late
+    record Suspended(long incarnation, LeaseLossReason reason, String why, long elapsedMillis) implements ToDaemon {}
+
+    /// A quorum acknowledges the incarnation again, and the groups that were not killed are thawed.
+    ///
+    /// @param millis how long the suspension lasted
+    /// @param frozen how many groups were frozen and continue
+    record Resumed(long incarnation, LeaseLossReason reason, String why, long millis, int frozen) implements ToDaemon {}
+
+    /// The guard has stopped a group, verified that, and closed its epoch. The group can only start under a new epoch.
+    record GroupStopped(Claim group, GroupStopReason reason) implements ToDaemon {}
+
+    /// Why this machine would kill the group at expiry although its terms allow a suspension; empty: it would not.
+    /// Sent when that changes, and to each new daemon.
+    record SuspensionObstacle(Claim group, Optional<GroupStopReason> obstacle) implements ToDaemon {}
+
+    /// A voter refuses this node's incarnation permanently, while a quorum still acknowledges it. Repeated.
+    record RefusedBy(String acceptor, long incarnation) implements ToDaemon {}
 
     /// The teardown of this incarnation ended and was verified: the daemon may propose GuardUp again. 0: of what an earlier
     /// guard left behind, whatever incarnation that was.
-    record TornDown(long incarnation, String why, List<TeardownStep> steps) implements ToDaemon {
+    record TornDown(long incarnation, LeaseLossReason reason, String why, List<TeardownStep> steps) implements ToDaemon {
         public TornDown {
             steps = List.copyOf(steps);
         }
@@ -56,7 +79,14 @@ public sealed interface ToDaemon {
 
     record Heard(String acceptor, String node, long incarnation) implements Evidence {}
 
-    record Dead(String node, long incarnation) implements Evidence {}
+    record Dead(String node, long incarnation, LeaseLossReason reason) implements Evidence {}
+
+    /// The node holds its lease and runs groups, but has no working daemon. Repeated about twice a second.
+    record Unattended(String node, long incarnation, LeaseLossReason reason, String why) implements Evidence {}
+
+    /// The node's guard has stopped the group, verified that, and closed its epoch. It answers each [ToGuard.HandOver]
+    /// from then on.
+    record Released(String node, Claim group) implements Evidence {}
 
     /// The node has missed several renewals, and its lease may soon expire. This proves nothing.
     record Overdue(String node) implements ToDaemon {}

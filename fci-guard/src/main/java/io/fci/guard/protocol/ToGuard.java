@@ -30,8 +30,21 @@ public sealed interface ToGuard {
     /// The answer to [ToDaemon.ShutDown]: nothing runs here any more, and nobody needs this node.
     record Emptied() implements ToGuard {}
 
-    /// This daemon ends, and none can follow it soon: what runs here is to end at once, and to go elsewhere.
-    record GiveUp(String why) implements ToGuard {}
+    /// Ends the incarnation at once, and kills whatever still runs.
+    record GiveUp(LeaseLossReason reason, String why) implements ToGuard {}
+
+    /// This daemon cannot manage the groups, and a new one could not either. They keep running until the leader asks for
+    /// them, this daemon sends [Available], or a new daemon takes over.
+    record Unavailable(LeaseLossReason reason, String why) implements ToGuard {}
+
+    record Available() implements ToGuard {}
+
+    /// Asks the guard of a node without a working daemon to stop a group gracefully; see [ToDaemon.Released].
+    record HandOver(String node, Claim group) implements ToGuard {
+        public HandOver {
+            NameShape.check("node", node);
+        }
+    }
 
     record Request(long id, HandsRequest request) implements ToGuard {}
 }

@@ -19,6 +19,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.TeardownStep;
 import java.io.IOException;
@@ -219,7 +220,7 @@ class TeardownWorkerTest {
         var teardown = new TeardownWorker(machine, hands,
                 _ -> fenced.completeExceptionally(new AssertionError("verified")),
                 fenced::complete);
-        teardown.begin(new TeardownWorker.Loss(3, "a test", BootClock.now(), 50_000_000));
+        teardown.begin(new TeardownWorker.Loss(3, LeaseLossReason.NO_QUORUM, "a test", BootClock.now(), 50_000_000));
         assertThat(fenced.get(10, TimeUnit.SECONDS)).contains("incarnation 3 (a test) was not torn down within 50 ms",
                 "orders.7/web is busy");
     }

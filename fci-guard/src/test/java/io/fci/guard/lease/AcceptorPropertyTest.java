@@ -76,7 +76,7 @@ class AcceptorPropertyTest {
                             now - processed.getOrDefault(new Life(m.holder(), m.incarnation()), activated))
                             .isGreaterThanOrEqualTo(LAN.acceptorWaitNanos());
                     case Datagram.Heard m -> assertThat(refused).doesNotContain(new Life(m.holder(), m.incarnation()));
-                    case Datagram.Renew _,Datagram.Answer _,Datagram.Ask _,Datagram.Dead _,Datagram.Probe _,Datagram.Here _ ->
+                    case Datagram.Renew _,Datagram.Answer _,Datagram.Ask _,Datagram.Dead _,Datagram.Probe _,Datagram.Here _,Datagram.Unattended _,Datagram.HandOver _,Datagram.Released _ ->
                         throw new AssertionError("an acceptor does not say " + datagram);
                 }
             }

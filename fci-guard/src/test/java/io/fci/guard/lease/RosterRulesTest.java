@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.ToDaemon;
@@ -215,7 +216,7 @@ class RosterRulesTest {
         offer(with(roster(11, 0, "a"), "a", true, 0));
 
         assertThat(told(ToDaemon.LeaseLost.class))
-                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, "an operator revoked the lease"));
+                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, LeaseLossReason.REVOKED, "an operator revoked the lease"));
     }
 
     @Test
@@ -228,7 +229,7 @@ class RosterRulesTest {
         }
 
         assertThat(told(ToDaemon.LeaseLost.class))
-                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, "no quorum granted a first lease in time"));
+                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, LeaseLossReason.NO_FIRST_LEASE, "no quorum granted a first lease in time"));
     }
 
     /// Runs for some renewal intervals, in which the nodes named by the letters of `answering` answer.

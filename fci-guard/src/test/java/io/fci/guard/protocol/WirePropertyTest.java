@@ -116,7 +116,10 @@ class WirePropertyTest {
                 Combinators.combine(counts(), names(), counts(), ages()).as(Datagram.Silent::new),
                 Combinators.combine(names(), counts()).as(Datagram.Ask::new),
                 Combinators.combine(counts(), names(), counts(), ages()).as(Datagram.Attest::new),
-                Combinators.combine(names(), counts()).as(Datagram.Heard::new), counts().map(Datagram.Dead::new),
+                Combinators.combine(names(), counts()).as(Datagram.Heard::new), 
+                Combinators.combine(counts(), reasons()).as(Datagram.Dead::new),
+                Combinators.combine(counts(), reasons(), texts()).as(Datagram.Unattended::new),
+                claims().map(Datagram.HandOver::new), claims().map(Datagram.Released::new),
                 longs().map(Datagram.Probe::new),
                 longs().map(Datagram.Here::new));
     }
@@ -126,7 +129,10 @@ class WirePropertyTest {
         return Arbitraries.oneOf(Combinators.combine(Arbitraries.integers(), longs()).as(ToGuard.Hello::new),
                 Arbitraries.just(new ToGuard.Heartbeat()),
                 Combinators.combine(claims(), names(), texts().optional()).as(ToGuard.Keep::new),
-                Arbitraries.just(new ToGuard.Emptied()), texts().map(ToGuard.GiveUp::new),
+                Arbitraries.just(new ToGuard.Emptied()), Arbitraries.just(new ToGuard.Available()),
+                Combinators.combine(reasons(), texts()).as(ToGuard.GiveUp::new),
+                Combinators.combine(reasons(), texts()).as(ToGuard.Unavailable::new),
+                Combinators.combine(names(), claims()).as(ToGuard.HandOver::new),
                 views().map(ToGuard.View::new),
                 Combinators.combine(names(), counts()).as(ToGuard.Ask::new),
                 Combinators.combine(longs(), requests()).as(ToGuard.Request::new));
@@ -150,7 +156,8 @@ class WirePropertyTest {
         Arbitrary<HandsRequest> tunnel = Combinators.combine(claims(), names(), Arbitraries.of(Tunnelled.values()),
                 addresses(4), addresses(16), addresses(4).optional()).as(HandsRequest.OpenTunnel::new);
         var examine = spawn.map(program -> (HandsRequest) new HandsRequest.Examine((HandsRequest.Spawn) program, 7));
-        return Arbitraries.oneOf(adopt, spawn, examine, add, probe, tunnel, claims().map(HandsRequest.Open::new),
+        return Arbitraries.oneOf(adopt, spawn, examine, add, probe, tunnel, 
+                Combinators.combine(claims(), groupTerms()).as(HandsRequest.Open::new),
                 claims().map(HandsRequest.Left::new),
                 names().map(ProbeRequest.FindLinkFault::new).map(HandsRequest.Inspect::new),
                 Combinators.combine(texts(), ports()).as(ProbeRequest.Ping::new).map(HandsRequest.Inspect::new),
@@ -217,7 +224,7 @@ class WirePropertyTest {
                 Arbitraries.of(true, false), Arbitraries.of(true, false), Arbitraries.of(true, false),
                 texts().list().ofMaxSize(4), names().list().ofMaxSize(7)).as(ToDaemon.Welcome::new);
         Arbitrary<ToDaemon> torn = Combinators
-                .combine(counts(), texts(),
+                .combine(counts(), reasons(), texts(),
                         Combinators.combine(texts(), longs()).as(TeardownStep::new).list().ofMaxSize(5))
                 .as(ToDaemon.TornDown::new);
         Arbitrary<HandsAnswer> answers = Arbitraries.oneOf(Arbitraries.just(new HandsAnswer.Done()),
@@ -237,12 +244,21 @@ class WirePropertyTest {
                 Combinators.combine(counts(), ages()).as(ToDaemon.Counts::new),
                 Combinators.combine(texts().optional(), Arbitraries.maps(names(), Arbitraries.of(0, 1)).ofMaxSize(3),
                         texts().list().ofMaxSize(2)).as(LeasePlaneStatus::new).map(ToDaemon.Plane::new),
-                Combinators.combine(counts(), texts()).as(ToDaemon.LeaseLost::new),
+                Combinators.combine(counts(), reasons(), texts()).as(ToDaemon.LeaseLost::new),
+                Combinators.combine(counts(), reasons(), texts(), ages()).as(ToDaemon.Suspended::new),
+                Combinators.combine(counts(), reasons(), texts(), ages(), Arbitraries.integers())
+                        .as(ToDaemon.Resumed::new),
+                Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class)).as(ToDaemon.GroupStopped::new),
+                Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class).optional())
+                        .as(ToDaemon.SuspensionObstacle::new),
+                Combinators.combine(names(), counts()).as(ToDaemon.RefusedBy::new),
+                Combinators.combine(names(), counts(), reasons(), texts()).as(ToDaemon.Unattended::new),
+                Combinators.combine(names(), claims()).as(ToDaemon.Released::new),
                 Combinators.combine(names(), counts(), names(), counts(), ages()).as(ToDaemon.Silent::new),
                 Combinators.combine(names(), counts(), names(), counts(), ages()).as(ToDaemon.Attest::new),
                 Combinators.combine(names(), names(), counts()).as(ToDaemon.Heard::new),
                 names().map(ToDaemon.Overdue::new),
-                Combinators.combine(names(), counts()).as(ToDaemon.Dead::new),
+                Combinators.combine(names(), counts(), reasons()).as(ToDaemon.Dead::new),
                 Combinators.combine(names(), counts(), names(), counts(), Arbitraries.integers(),
                         Arbitraries.integers()).as(ToDaemon.Exited::new),
                 Combinators.combine(names(), counts(), names(), addresses()).as(ToDaemon.AddressLost::new),
@@ -266,6 +282,16 @@ class WirePropertyTest {
 
     private static List<String> first(List<String> argv) {
         return argv.getFirst().isEmpty() ? List.of("true") : argv;
+    }
+
+    private static Arbitrary<LeaseLossReason> reasons() {
+        return Arbitraries.of(LeaseLossReason.class);
+    }
+
+    private Arbitrary<GroupTerms> groupTerms() {
+        var steps = Combinators.combine(names(), Arbitraries.integers().between(0, 64), ports())
+                .as(GroupTerms.StopStep::new);
+        return Combinators.combine(ages(), Arbitraries.of(true, false), steps.list().ofMaxSize(3)).as(GroupTerms::new);
     }
 
     private Arbitrary<Claim> claims() {

@@ -7,6 +7,7 @@ import io.fci.guard.protocol.GuardCodec;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.ProbeRequest;
 import io.fci.guard.protocol.Profile;
@@ -112,7 +113,7 @@ public final class GuardLink implements Hands, AutoCloseable {
     /// No daemon can go on here soon: what runs here ends at once, and goes elsewhere. Takes a moment at most.
     public void giveUp(String why) {
         closed = true;
-        var last = GuardCodec.encode(new ToGuard.GiveUp(why.substring(0, Math.min(why.length(), WHY_LENGTH))));
+        var last = GuardCodec.encode(new ToGuard.GiveUp(LeaseLossReason.UNKNOWN, why.substring(0, Math.min(why.length(), WHY_LENGTH))));
         connected.ifPresent(to -> {
             try {
                 to.endWith(last, LAST_WORD_MILLIS);
@@ -574,7 +575,7 @@ public final class GuardLink implements Hands, AutoCloseable {
             case ToDaemon.Health m -> events.health(m.health());
             case ToDaemon.Reply m -> Optional.ofNullable(pending.remove(m.id()))
                     .ifPresent(answer -> answer.complete(m.answer()));
-            case ToDaemon.Alive _ -> {
+            case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.SuspensionObstacle _,ToDaemon.RefusedBy _,ToDaemon.Unattended _,ToDaemon.Released _,ToDaemon.Alive _ -> {
                 // Being heard is all it says.
             }
         }
@@ -616,6 +617,6 @@ public final class GuardLink implements Hands, AutoCloseable {
                 .map(member -> new GuardRoster.Member(member.standing(), member.voter(), member.revoked(),
                         member.minAcceptor(),
                         addresses.apply(member.name()), member.guardKey()))
-                .toList());
+                .toList(), roster.rules());
     }
 }

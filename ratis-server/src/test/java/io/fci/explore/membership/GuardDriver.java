@@ -153,7 +153,7 @@ final class GuardDriver implements Daemon {
             if (effect instanceof Effect.Tell tell) {
                 send(tell.message());
             } else if (effect instanceof Effect.TearDown order) {
-                perform(keeper.tornDown(now, new ToDaemon.TornDown(order.incarnation(), order.why(), List.of())));
+                perform(keeper.tornDown(now, new ToDaemon.TornDown(order.incarnation(), order.reason(), order.why(), List.of())));
             }
         }
         return effects;

@@ -10,6 +10,7 @@ import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.ToDaemon;
@@ -234,9 +235,9 @@ class GuardLinkTest {
         send(new ToDaemon.Silent("b", 2, "c", 9, 405));
         send(new ToDaemon.Attest("b", 2, "c", 9, 500));
         send(new ToDaemon.Heard("b", "c", 9));
-        send(new ToDaemon.Dead("c", 9));
+        send(new ToDaemon.Dead("c", 9, LeaseLossReason.NO_QUORUM));
         send(new ToDaemon.Exited("orders", 7, "web", 4711, 0, 15));
-        send(new ToDaemon.LeaseLost(3, "why"));
+        send(new ToDaemon.LeaseLost(3, LeaseLossReason.NO_QUORUM, "why"));
         assertThat(List.of(events.next(), events.next(), events.next(), events.next(), events.next(), events.next(),
                 events.next())).containsExactly("held 3", "silent b 2 c 9 405", "attest b 2 c 9 500", "heard b c 9",
                         "dead c 9", "exited orders.7 web 0 15", "lost 3 why");

@@ -1,0 +1,41 @@
+package io.fci.guard.host;
+
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/// The guard's freezers: the cgroup of each group and the slice of its units. The launcher's freezers are one level
+/// above them, and the guard never writes those.
+///
+/// The lease thread calls [#freeze], [#thaw], [#kill] and [#killUngrouped], which wait for nothing.
+public interface Freezers {
+    /// A cgroup that does not exist counts as frozen.
+    void freeze(GroupEpoch of) throws IOException;
+
+    void thaw(GroupEpoch of) throws IOException;
+
+    /// Freezes and kills everything of the group, its escaped processes, scopes and containers included.
+    void kill(GroupEpoch of) throws IOException;
+
+    /// Kills the processes that belong to FCI's groups and lie beneath no group's freezer.
+    void killUngrouped() throws IOException;
+
+    /// Kills the processes that systemd has spawned into the group's frozen slice, because systemd may wait for them.
+    void killSpawnedWhileFrozen(GroupEpoch of) throws IOException;
+
+    /// Whether every thread of the group is frozen.
+    boolean isFrozen(GroupEpoch of) throws IOException;
+
+    /// Whether neither the group's cgroup nor its slice has a process, and none has escaped.
+    boolean isEmpty(GroupEpoch of) throws IOException;
+
+    boolean usesIoUring(GroupEpoch of) throws IOException;
+
+    /// Whether the group has processes beneath a cgroup that FCI does not control alone. Does not block.
+    boolean hasForeignCgroup(GroupEpoch of);
+
+    /// The listener is called when [#hasForeignCgroup] may have changed for a group.
+    void onForeignCgroup(Consumer<GroupEpoch> listener);
+
+    /// Whether the launcher's freezer is set.
+    boolean isNodeFrozen() throws IOException;
+}

@@ -1,0 +1,12 @@
+package io.fci.guard.lease;
+
+import java.util.List;
+
+/// The lease thread's view of the executor. No method blocks.
+public interface OpenGroups {
+    /// In a repeatable order. A group stays listed until its stop is verified and its epoch closed.
+    List<OpenGroup> list();
+
+    /// False on a node that can suspend no group, because it has a watchdog or lacks a freezer.
+    boolean supportsSuspension();
+}

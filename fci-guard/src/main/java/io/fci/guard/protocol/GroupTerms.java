@@ -1,0 +1,39 @@
+package io.fci.guard.protocol;
+
+import java.util.List;
+
+/// How the guard treats a group when it cannot ask the daemon.
+///
+/// @param suspendLimitMillis how long the group may stay suspended; 0: it is killed when the lease expires
+/// @param fenced a successor waits for fencing or an operator, so requesting the freeze is enough
+/// @param stopOrder the steps of a graceful stop, dependants first
+public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder) {
+    public static final GroupTerms KILL_AT_EXPIRY = new GroupTerms(0, false, List.of());
+
+    /// @param signal for the resource's main process; 0: none
+    /// @param timeoutMillis until the resource is killed
+    public record StopStep(String resource, int signal, int timeoutMillis) {
+        public StopStep {
+            NameShape.check("resource", resource);
+            if (signal < 0 || signal > 64 || timeoutMillis < 0) {
+                throw new IllegalArgumentException("signal " + signal + " with a timeout of " + timeoutMillis + " ms");
+            }
+        }
+    }
+
+    public GroupTerms {
+        stopOrder = List.copyOf(stopOrder);
+        if (suspendLimitMillis < 0) {
+            throw new IllegalArgumentException("a suspension limit of " + suspendLimitMillis + " ms");
+        }
+    }
+
+    Packer write(Packer out) {
+        return out.i64(suspendLimitMillis).flag(fenced).list(stopOrder,
+                (p, step) -> p.text(step.resource()).i32(step.signal()).i32(step.timeoutMillis()));
+    }
+
+    static GroupTerms read(Unpacker in) throws WireException {
+        return new GroupTerms(in.i64(), in.flag(), in.list(each -> new StopStep(each.text(), each.i32(), each.i32())));
+    }
+}
