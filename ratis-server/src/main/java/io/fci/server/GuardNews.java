@@ -9,6 +9,7 @@ import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.node.Departure;
 import io.fci.node.GuardVoice;
 import io.fci.node.Monitor;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ final class GuardNews implements GuardEvents {
 
     private final Clock clock;
     private final GuardStatistics statistics;
+    private final List<Consumer<ToDaemon>> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Concerned concerned;
     private volatile Consumer<NodeName> overdueListener = _ -> {};
     private volatile Optional<LeaseHealth> health = Optional.empty();
@@ -62,6 +65,20 @@ final class GuardNews implements GuardEvents {
             Timekeeper timekeeper,
             GuardVoice voice, Departure departure) {
         concerned = new Concerned(monitor, life, losses, transfer, followers, timekeeper, voice, departure);
+    }
+
+    /// Passes each message of this type to the listener, on the link's reader thread. The listener must not block.
+    <M extends ToDaemon> void on(Class<M> type, Consumer<M> listener) {
+        listeners.add(message -> {
+            if (type.isInstance(message)) {
+                listener.accept(type.cast(message));
+            }
+        });
+    }
+
+    @Override
+    public void received(ToDaemon message) {
+        listeners.forEach(listener -> listener.accept(message));
     }
 
     /// The listener must not block.

@@ -3,6 +3,7 @@ package io.fci.transport.guard;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,9 @@ public interface GuardEvents {
 
     /// The connection ended; what runs goes on for a while. The link connects again by itself.
     void disconnected(String why);
+
+    /// Every message, after its own method if it has one. A new message needs none.
+    default void received(ToDaemon message) {}
 
     /// One step of a teardown.
     record Step(String what, Duration took) {}

@@ -1,6 +1,5 @@
 package io.fci.transport.guard;
 
-import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.DaemonCodec;
 import io.fci.guard.protocol.Frames;
 import io.fci.guard.protocol.GuardCodec;
@@ -9,7 +8,6 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.LeasePlaneStatus;
-import io.fci.guard.protocol.ProbeRequest;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.protocol.ToGuard;
@@ -111,9 +109,9 @@ public final class GuardLink implements Hands, AutoCloseable {
     }
 
     /// No daemon can go on here soon: what runs here ends at once, and goes elsewhere. Takes a moment at most.
-    public void giveUp(String why) {
+    public void giveUp(LeaseLossReason reason, String why) {
         closed = true;
-        var last = GuardCodec.encode(new ToGuard.GiveUp(LeaseLossReason.UNKNOWN, why.substring(0, Math.min(why.length(), WHY_LENGTH))));
+        var last = GuardCodec.encode(new ToGuard.GiveUp(reason, shortened(why)));
         connected.ifPresent(to -> {
             try {
                 to.endWith(last, LAST_WORD_MILLIS);
@@ -122,6 +120,19 @@ public final class GuardLink implements Hands, AutoCloseable {
                 to.end();
             }
         });
+    }
+
+    public void giveUp(String why) {
+        giveUp(LeaseLossReason.UNKNOWN, why);
+    }
+
+    @Override
+    public void unavailable(LeaseLossReason reason, String why) {
+        tell(new ToGuard.Unavailable(reason, shortened(why)));
+    }
+
+    private static String shortened(String why) {
+        return why.substring(0, Math.min(why.length(), WHY_LENGTH));
     }
 
     @Override
@@ -172,11 +183,8 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public Seen look(InetAddress address, int prefix, Optional<String> interfaceName) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.Look(address, prefix, interfaceName))) {
-            case HandsAnswer.Seen seen -> new Seen(seen.answers(), seen.remembered());
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        var seen = call(() -> new HandsRequest.Look(address, prefix, interfaceName), HandsAnswer.Seen.class);
+        return new Seen(seen.answers(), seen.remembered());
     }
 
     /// A guard of an earlier release, under which this daemon was started, hangs up at this question. So it is asked once.
@@ -206,25 +214,21 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public void announce(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
-        call(() -> new HandsRequest.Announce(wire(claim), resource, address));
+        call(() -> new HandsRequest.Announce(claim.wire(), resource, address));
     }
 
     @Override
     public Duration left(GroupClaim claim) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.Left(wire(claim)))) {
-            case HandsAnswer.Left left -> Duration.ofNanos(left.nanos());
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        return Duration.ofNanos(call(() -> new HandsRequest.Left(claim.wire()), HandsAnswer.Left.class).nanos());
     }
 
     @Override
     public void keep(GroupClaim claim, String resource, Optional<String> memo) {
         try {
-            tell(new ToGuard.Keep(wire(claim), resource, memo));
+            tell(new ToGuard.Keep(claim.wire(), resource, memo));
         } catch (IllegalArgumentException e) {
             // Longer than fits a message: the next daemon starts the resource anew.
-            tell(new ToGuard.Keep(wire(claim), resource, Optional.empty()));
+            tell(new ToGuard.Keep(claim.wire(), resource, Optional.empty()));
         }
     }
 
@@ -234,34 +238,25 @@ public final class GuardLink implements Hands, AutoCloseable {
         var resources = new ArrayList<Remaining.Resource>();
         while (true) {
             int known = resources.size();
-            switch (call(() -> new HandsRequest.TakeOver(incarnation, known))) {
-                case HandsAnswer.TakenOver(var places, var kept, var more) -> {
-                    places.forEach(place -> open.add(claim(place)));
-                    kept.forEach(each -> resources.add(new Remaining.Resource(claim(each.claim()), each.resource(),
-                            each.memo(), each.main().map(main -> new Remaining.Main(main.pid(), main.ended(),
-                                    main.status(), main.signal())))));
-                    if (!more) {
-                        return new Remaining(open, resources);
-                    }
-                }
-                case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.Refused _ ->
-                    throw mismatch();
+            var page = call(() -> new HandsRequest.TakeOver(incarnation, known), HandsAnswer.TakenOver.class);
+            page.open().forEach(place -> open.add(GroupClaim.of(place)));
+            page.kept().forEach(each -> resources.add(new Remaining.Resource(GroupClaim.of(each.claim()),
+                    each.resource(), each.memo(), each.main()
+                            .map(main -> new Remaining.Main(main.pid(), main.ended(), main.status(), main.signal())))));
+            if (!page.more()) {
+                return new Remaining(open, resources);
             }
         }
     }
 
     @Override
     public void open(GroupClaim claim) throws HandsRefused {
-        call(() -> new HandsRequest.Open(wire(claim)));
+        call(() -> new HandsRequest.Open(claim.wire()));
     }
 
     @Override
     public long spawn(GroupClaim claim, String resource, MainProcess process) throws HandsRefused {
-        return switch (call(() -> wire(claim, resource, process))) {
-            case HandsAnswer.Spawned spawned -> spawned.pid();
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        return call(() -> wire(claim, resource, process), HandsAnswer.Spawned.class).pid();
     }
 
     @Override
@@ -271,33 +266,24 @@ public final class GuardLink implements Hands, AutoCloseable {
             throw new HandsRefused(HandsRefused.Reason.BUSY, EXAMINATIONS + " health checks are running", Map.of());
         }
         try {
-            return switch (call(() -> new HandsRequest.Examine(wire(claim, resource, program),
-                    Math.toIntExact(limit.toMillis())), ANSWER.plus(limit))) {
-                case HandsAnswer.Examined(var status, var signal, var late, var said) ->
-                    new Examined(status, signal, late, said);
-                case HandsAnswer.Done _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                    throw mismatch();
-            };
+            return examined(call(() -> new HandsRequest.Examine(wire(claim, resource, program),
+                    Math.toIntExact(limit.toMillis())), HandsAnswer.Examined.class, limit));
         } finally {
             examinations.release();
         }
     }
 
-    /// Sends a probe, whose own duration is bounded by `limit`.
-    HandsAnswer inspect(Supplier<ProbeRequest> probe, Duration limit) throws HandsRefused {
-        return call(() -> new HandsRequest.Inspect(probe.get()), ANSWER.plus(limit));
+    private static Examined examined(HandsAnswer.Examined answer) {
+        return new Examined(answer.status(), answer.signal(), answer.late(), answer.said());
     }
 
     @Override
     public Optional<Examined> undo(GroupClaim claim, String resource, Duration limit) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.Undo(wire(claim), resource, Math.toIntExact(limit.toMillis())),
-                ANSWER.plus(limit), () -> extension(claim, resource).isPositive())) {
-            case HandsAnswer.Done() -> Optional.empty();
-            case HandsAnswer.Examined(var status, var signal, var late, var said) ->
-                Optional.of(new Examined(status, signal, late, said));
-            case HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        var answer = exchange(() -> new HandsRequest.Undo(claim.wire(), resource, Math.toIntExact(limit.toMillis())),
+                ANSWER.plus(limit), () -> extension(claim, resource).isPositive());
+        return answer instanceof HandsAnswer.Done
+                ? Optional.empty()
+                : Optional.of(examined(expect(HandsAnswer.Examined.class, answer)));
     }
 
     @Override
@@ -307,36 +293,29 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public Said listen(GroupClaim claim, String resource, Duration limit) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.Listen(wire(claim), resource, Math.toIntExact(limit.toMillis())),
-                ANSWER.plus(limit))) {
-            case HandsAnswer.Said(var well, var words) -> new Said(well, words);
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        var said = call(() -> new HandsRequest.Listen(claim.wire(), resource, Math.toIntExact(limit.toMillis())),
+                HandsAnswer.Said.class, limit);
+        return new Said(said.well(), said.words());
     }
 
     @Override
     public String withoutSecrets(GroupClaim claim, String resource, String text) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.Hide(wire(claim), resource, text))) {
-            case HandsAnswer.Said(_, var words) -> words;
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Spawned _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        return call(() -> new HandsRequest.Hide(claim.wire(), resource, text), HandsAnswer.Said.class).words();
     }
 
     @Override
     public void signal(GroupClaim claim, String resource, int signo) throws HandsRefused {
-        call(() -> new HandsRequest.Signal(wire(claim), resource, signo));
+        call(() -> new HandsRequest.Signal(claim.wire(), resource, signo));
     }
 
     @Override
     public void kill(GroupClaim claim, String resource) throws HandsRefused {
-        call(() -> new HandsRequest.Kill(wire(claim), resource));
+        call(() -> new HandsRequest.Kill(claim.wire(), resource));
     }
 
     @Override
     public void addAddress(GroupClaim claim, String resource, Address address) throws HandsRefused {
-        call(() -> new HandsRequest.AddAddress(wire(claim), resource, address.address(), address.prefix(),
+        call(() -> new HandsRequest.AddAddress(claim.wire(), resource, address.address(), address.prefix(),
                 address.interfaceName(), address.probe(), address.announcements(),
                 Math.toIntExact(address.announcePause().toMillis())));
     }
@@ -344,80 +323,69 @@ public final class GuardLink implements Hands, AutoCloseable {
     @Override
     public void removeAddress(GroupClaim claim, String resource, InetAddress address, boolean reset)
             throws HandsRefused {
-        call(() -> new HandsRequest.RemoveAddress(wire(claim), resource, address, reset));
+        call(() -> new HandsRequest.RemoveAddress(claim.wire(), resource, address, reset));
     }
 
     @Override
     public boolean hasAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
-        return present(call(() -> new HandsRequest.CheckAddress(wire(claim), resource, address)));
+        return call(() -> new HandsRequest.CheckAddress(claim.wire(), resource, address), HandsAnswer.Checked.class)
+                .present();
     }
 
     @Override
     public boolean setRoutes(GroupClaim claim, String resource, RouteRequest routes) throws HandsRefused {
-        return present(call(() -> new HandsRequest.SetRoutes(wire(claim), resource, routes.wire())));
-    }
-
-    private boolean present(HandsAnswer answer) throws HandsRefused {
-        return switch (answer) {
-            case HandsAnswer.Checked checked -> checked.present();
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Spawned _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        return call(() -> new HandsRequest.SetRoutes(claim.wire(), resource, routes.wire()), HandsAnswer.Checked.class)
+                .present();
     }
 
     @Override
     public void fence(GroupClaim claim, String resource) throws HandsRefused {
-        call(() -> new HandsRequest.Fence(wire(claim), resource));
+        call(() -> new HandsRequest.Fence(claim.wire(), resource));
     }
 
     @Override
     public void confirmAddress(GroupClaim claim, String resource, InetAddress address) throws HandsRefused {
-        call(() -> new HandsRequest.ConfirmAddress(wire(claim), resource, address));
+        call(() -> new HandsRequest.ConfirmAddress(claim.wire(), resource, address));
     }
 
     @Override
     public void tickle(GroupClaim claim, String resource, InetAddress address, List<Peer> peers)
             throws HandsRefused {
-        call(() -> new HandsRequest.Tickle(wire(claim), resource, address, peers.stream()
+        call(() -> new HandsRequest.Tickle(claim.wire(), resource, address, peers.stream()
                 .map(peer -> new HandsRequest.Tickle.Peer(peer.port(), peer.remote(), peer.remotePort())).toList()));
     }
 
     @Override
     public long openTunnel(GroupClaim claim, String resource, Tunnel tunnel) throws HandsRefused {
-        return switch (call(() -> new HandsRequest.OpenTunnel(wire(claim), resource, switch (tunnel.how()) {
+        return call(() -> new HandsRequest.OpenTunnel(claim.wire(), resource, switch (tunnel.how()) {
             case ISATAP -> Tunnelled.ISATAP;
             case SIX_TO_FOUR -> Tunnelled.SIX_TO_FOUR;
-        }, tunnel.local(), tunnel.address(), tunnel.router()))) {
-            case HandsAnswer.Spawned spawned -> spawned.pid();
-            case HandsAnswer.Done _,HandsAnswer.Examined _,HandsAnswer.Said _,HandsAnswer.Checked _,HandsAnswer.Left _,HandsAnswer.Seen _,HandsAnswer.TakenOver _,HandsAnswer.Refused _ ->
-                throw mismatch();
-        };
+        }, tunnel.local(), tunnel.address(), tunnel.router()), HandsAnswer.Spawned.class).pid();
     }
 
     @Override
     public void close(GroupClaim claim) throws HandsRefused {
-        call(() -> new HandsRequest.Close(wire(claim)));
+        call(() -> new HandsRequest.Close(claim.wire()));
     }
 
-    private interface Request {
-        HandsRequest make();
+    private void call(Supplier<HandsRequest> request) throws HandsRefused {
+        call(request, HandsAnswer.class);
     }
 
-    private HandsAnswer call(Request request) throws HandsRefused {
-        return call(request, ANSWER);
-    }
-
-    private HandsAnswer call(Request request, Duration patience) throws HandsRefused {
-        return call(request, patience, () -> false);
+    @Override
+    public <A extends HandsAnswer> A call(Supplier<HandsRequest> request, Class<A> answer, Duration limit)
+            throws HandsRefused {
+        return expect(answer, exchange(request, ANSWER.plus(limit), () -> false));
     }
 
     /// @param extended whether the guard has granted more time to the program that the answer waits for
-    private HandsAnswer call(Request request, Duration patience, BooleanSupplier extended) throws HandsRefused {
+    private HandsAnswer exchange(Supplier<HandsRequest> request, Duration patience, BooleanSupplier extended)
+            throws HandsRefused {
         final byte[] bytes;
         long id = ids.incrementAndGet();
         try {
             // A record that refuses its own values, or does not fit a message, is the caller's fault and no bug of ours.
-            bytes = GuardCodec.encode(new ToGuard.Request(id, request.make()));
+            bytes = GuardCodec.encode(new ToGuard.Request(id, request.get()));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new HandsRefused(HandsRefused.Reason.INVALID, e.getMessage(), Map.of());
         }
@@ -466,13 +434,15 @@ public final class GuardLink implements Hands, AutoCloseable {
         return answer;
     }
 
-    private static HandsRefused mismatch() {
-        return new HandsRefused(HandsRefused.Reason.SYSTEM, "the guard sent an unexpected response",
-                Map.of());
+    private static <A extends HandsAnswer> A expect(Class<A> type, HandsAnswer answer) throws HandsRefused {
+        if (!type.isInstance(answer)) {
+            throw new HandsRefused(HandsRefused.Reason.SYSTEM, "the guard sent an unexpected response", Map.of());
+        }
+        return type.cast(answer);
     }
 
-    /// What needs no answer is lost with a broken connection; the caller says it again to the next one.
-    private void tell(ToGuard message) {
+    @Override
+    public void tell(ToGuard message) {
         connected.ifPresent(to -> to.offer(GuardCodec.encode(message)));
     }
 
@@ -576,21 +546,14 @@ public final class GuardLink implements Hands, AutoCloseable {
             case ToDaemon.Reply m -> Optional.ofNullable(pending.remove(m.id()))
                     .ifPresent(answer -> answer.complete(m.answer()));
             case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.SuspensionObstacle _,ToDaemon.RefusedBy _,ToDaemon.Unattended _,ToDaemon.Released _,ToDaemon.Alive _ -> {
-                // Being heard is all it says.
+                // These have no method of their own.
             }
         }
-    }
-
-    private static GroupClaim claim(Claim claim) {
-        return new GroupClaim(claim.incarnation(), claim.group(), claim.epoch());
-    }
-
-    private static Claim wire(GroupClaim claim) {
-        return new Claim(claim.incarnation(), claim.group(), claim.epoch());
+        events.received(message);
     }
 
     static HandsRequest.Spawn wire(GroupClaim claim, String resource, MainProcess process) {
-        return new HandsRequest.Spawn(wire(claim), resource, process.argv(), process.environment(), process.user(),
+        return new HandsRequest.Spawn(claim.wire(), resource, process.argv(), process.environment(), process.user(),
                 process.directory(), switch (process.beginning()) {
                     case Beginning.Started() -> new HandsRequest.Started();
                     case Beginning.Forked(var pidFile) -> new HandsRequest.Forked(pidFile);

@@ -63,8 +63,9 @@ public final class GuardProbes {
 
     /// Runs a probe program, which the guard kills after `limit`. The claim only names the group.
     public Examined run(GroupClaim claim, String resource, MainProcess program, Duration limit) throws HandsRefused {
-        var exit = (HandsAnswer.Examined) link.inspect(() -> new ProbeRequest.Run(new HandsRequest.Examine(
-                GuardLink.wire(claim, resource, program), Math.toIntExact(limit.toMillis()))), limit);
+        var exit = link.call(() -> new HandsRequest.Inspect(new ProbeRequest.Run(new HandsRequest.Examine(
+                GuardLink.wire(claim, resource, program), Math.toIntExact(limit.toMillis())))),
+                HandsAnswer.Examined.class, limit);
         return new Examined(exit.status(), exit.signal(), exit.late(), exit.said());
     }
 
@@ -73,7 +74,7 @@ public final class GuardProbes {
     }
 
     private Optional<String> find(Supplier<ProbeRequest> request, Duration limit) throws HandsRefused {
-        var answer = (HandsAnswer.Said) link.inspect(request, limit);
+        var answer = link.call(() -> new HandsRequest.Inspect(request.get()), HandsAnswer.Said.class, limit);
         return answer.well() ? Optional.empty() : Optional.of(answer.words());
     }
 }

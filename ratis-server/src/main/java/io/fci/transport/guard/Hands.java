@@ -1,17 +1,47 @@
 package io.fci.transport.guard;
 
 import io.fci.guard.protocol.GuardRoster;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.ToGuard;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /// The machine as an agent may touch it. Calls block, for a bounded time: make them from virtual threads, as many at a
 /// time as there is work. Each is checked by the guard at the moment of doing: incarnation current, lease valid, epoch
 /// not released. Two implementations: [GuardLink] and, in tests, a fake.
 public interface Hands {
     int MOST_PEERS = 1_000;
+
+    /// Sends any request and waits for its answer. A new request needs no method of its own, and a machine without a
+    /// guard refuses it.
+    ///
+    /// @param request called here, so that a record that rejects its values is a refusal with INVALID
+    /// @param limit how long the request itself may take, beyond the usual wait for the guard
+    default <A extends HandsAnswer> A call(Supplier<HandsRequest> request, Class<A> answer, Duration limit)
+            throws HandsRefused {
+        throw new HandsRefused(HandsRefused.Reason.INVALID, "this machine has no guard to perform the request",
+                Map.of());
+    }
+
+    default <A extends HandsAnswer> A call(Supplier<HandsRequest> request, Class<A> answer) throws HandsRefused {
+        return call(request, answer, Duration.ZERO);
+    }
+
+    /// Sends a message that has no answer. Does not block. Without a connection to a guard the message is lost, so the
+    /// caller repeats it to the next one.
+    default void tell(ToGuard message) {}
+
+    /// See [ToGuard.Unavailable] and [#tell].
+    default void unavailable(LeaseLossReason reason, String why) {
+        tell(new ToGuard.Unavailable(reason, why));
+    }
 
     /// The daemon has applied the GuardUp that names the guard `guard`: this node's is `incarnation`, the guard's as an
     /// acceptor `acceptorIncarnation` (0: none), and `roster` is from a state with that entry. The lease is not held yet when this
