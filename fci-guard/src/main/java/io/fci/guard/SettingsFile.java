@@ -202,7 +202,7 @@ final class SettingsFile {
     private Profile profile() throws SettingsException {
         var word = required("profile");
         var named = Profile.ofWord(word).orElseThrow(() -> new SettingsException(
-                "profile '" + word + "' must be one of fast, lan, relaxed, safe, wan"));
+                "profile '" + word + "' must be one of fast, lan, vm, relaxed, safe, wan"));
         try {
             return new Profile(word, millis("lease.renew_ms", named.renewMillis()),
                     millis("lease.lease_ms", named.leaseMillis()),

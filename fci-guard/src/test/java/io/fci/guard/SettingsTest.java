@@ -53,7 +53,7 @@ class SettingsTest {
         refused(GOOD.replace("=kill", "=watchdog") + "watchdog.seconds=4s\nwatchdog.device=/dev/watchdog",
                 "watchdog.seconds '4s' is not a number from 1 to 9999");
         refused(GOOD.replace("=kill", "=maybe"), "self_fence 'maybe' must be one of");
-        refused(GOOD.replace("=lan", "=quick"), "profile 'quick' must be one of fast, lan, relaxed, safe, wan");
+        refused(GOOD.replace("=lan", "=quick"), "profile 'quick' must be one of fast, lan, vm, relaxed, safe, wan");
         refused(GOOD + "lease.renew_ms=80", "invalid lease timing: lease is 300 ms and must be at least"
                 + " 320 ms (four renewals of 80 ms, of which three may be lost): 20 ms too short");
         refused(GOOD + "lease.lease_ms=-1", "lease.lease_ms '-1' is not a number of milliseconds");

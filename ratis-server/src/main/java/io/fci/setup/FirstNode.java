@@ -9,6 +9,7 @@ import io.fci.core.state.Names;
 import io.fci.core.state.NodeKeys;
 import io.fci.guard.crypto.GuardKey;
 import io.fci.guard.crypto.KeyException;
+import io.fci.guard.protocol.Profile;
 import io.fci.setup.ca.CertificateAuthority;
 import io.fci.setup.ca.KeyPairs;
 import io.fci.setup.ca.PemText;
@@ -71,7 +72,7 @@ record FirstNode(NodeFileEditor file, NodeConfig config, NodeKeys keys) {
         options.address("--second-address")
                 .ifPresent(second -> file.set("second_address", quoted(second.getHostAddress())));
         file.set("zone", quoted(options.text("--zone").orElse(cluster + ".internal")));
-        options.text("--profile").ifPresent(profile -> file.set("profile", quoted(profile)));
+        file.set("profile", quoted(options.text("--profile").orElse(Profile.VM.name())));
         var ports = new ArrayList<>(Stream.of("api", "raft", "lease", "dns")
                 .flatMap(port -> options.text("--" + port + "-port").map(number -> port + ": " + number).stream())
                 .toList());

@@ -23,7 +23,7 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--zone", paramLabel = "ZONE", description = "DNS zone that the cluster answers for. Default: the cluster's name under 'internal'.")
     private String zone;
 
-    @Option(names = "--profile", paramLabel = "PROFILE", description = "Lease profile: fast, lan, relaxed, safe or wan. Default: lan.")
+    @Option(names = "--profile", paramLabel = "PROFILE", description = "Lease profile: fast, lan, vm, relaxed, safe or wan. Default: vm.")
     private String profile;
 
     @Option(names = "--api-port", paramLabel = "PORT", description = "TCP port of the API on all nodes. Default: 7400.")

@@ -17,7 +17,7 @@ final class RestoreOptions {
     @Option(names = "--zone", paramLabel = "ZONE", description = "On an empty machine: the cluster's DNS zone, which the backup does not record.")
     private String zone;
 
-    @Option(names = "--profile", paramLabel = "PROFILE", description = "On an empty machine: the lease profile. Default: lan.")
+    @Option(names = "--profile", paramLabel = "PROFILE", description = "On an empty machine: the lease profile. Default: vm.")
     private String profile;
 
     @Option(names = "--dns-port", paramLabel = "PORT", description = "On an empty machine: port of the name server. Default: 53.")

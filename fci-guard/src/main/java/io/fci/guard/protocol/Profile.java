@@ -3,7 +3,7 @@ package io.fci.guard.protocol;
 import java.util.List;
 import java.util.Optional;
 
-/// How fast a node's lease is noticed to end, and acted upon: the times of the lease. There are five by name; a node may
+/// How fast a node's lease is noticed to end, and acted upon: the times of the lease. There are six by name; a node may
 /// have numbers of its own instead of those of the profile that it names.
 ///
 /// A holder renews every `renewMillis` and gives up `leaseMillis` after the send time of its newest majority-acknowledged
@@ -33,11 +33,12 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
 
     public static final Profile FAST = new Profile("fast", 25, 150, 60);
     public static final Profile LAN = new Profile("lan", 50, 300, 100);
+    public static final Profile VM = new Profile("vm", 50, 500, 100);
     public static final Profile RELAXED = new Profile("relaxed", 200, 2_000, 300);
     public static final Profile SAFE = new Profile("safe", 500, 4_000, 1_000);
     public static final Profile WAN = new Profile("wan", 1_000, 8_000, 2_000);
 
-    private static final List<Profile> VALUES = List.of(FAST, LAN, RELAXED, SAFE, WAN);
+    private static final List<Profile> VALUES = List.of(FAST, LAN, VM, RELAXED, SAFE, WAN);
 
     public Profile {
         if (!isName(name)) {

@@ -12,7 +12,8 @@ import net.jqwik.api.constraints.IntRange;
 class ProfileTest {
     @Example
     void everyProfileWithANameHolds() {
-        assertThat(Profile.values()).extracting(Profile::name).containsExactly("fast", "lan", "relaxed", "safe", "wan");
+        assertThat(Profile.values()).extracting(Profile::name)
+                .containsExactly("fast", "lan", "vm", "relaxed", "safe", "wan");
         Profile.values().forEach(ProfileTest::holds);
     }
 

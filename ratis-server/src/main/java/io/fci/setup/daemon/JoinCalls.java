@@ -11,6 +11,7 @@ import io.fci.config.MemberFile;
 import io.fci.config.NodeConfig;
 import io.fci.core.command.Command.JoinNode;
 import io.fci.core.state.NodeKeys;
+import io.fci.guard.protocol.Profile;
 import io.fci.proto.journal.JoinProto.JoinPrepareReply;
 import io.fci.proto.journal.JoinProto.JoinProbeReply;
 import io.fci.proto.journal.JoinProto.JoinReply;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 final class JoinCalls extends JoinServiceGrpc.JoinServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(JoinCalls.class);
     private static final int MAX_CONTACTS = 7;
+    private static final int FIRST_LEVEL_WITH_VM = 4;
 
     private final NodeConfig config;
     private final Supplier<NodeConfig> nodeFile;
@@ -65,7 +67,8 @@ final class JoinCalls extends JoinServiceGrpc.JoinServiceImplBase {
     public void prepare(JoinRequest request, StreamObserver<JoinPrepareReply> caller) {
         answers.unary(caller, () -> {
             var state = proposals.rehearse(candidate(request, true).command());
-            var reply = JoinPrepareReply.newBuilder().setSettings(settings()).setVersion(BuildInfo.version().orElse(""))
+            var reply = JoinPrepareReply.newBuilder().setSettings(settings(request.getFeatureLevel()))
+                    .setVersion(BuildInfo.version().orElse(""))
                     // Not the file's text, which may hold a private key too.
                     .setCaCertificates(PemText.of(caCertificates()));
             var joiner = state.membership().token(request.getToken()).orElseThrow().node();
@@ -152,11 +155,15 @@ final class JoinCalls extends JoinServiceGrpc.JoinServiceImplBase {
         }
     }
 
-    private JoinSettings settings() {
+    private JoinSettings settings(int joinerLevel) {
         var profile = config.profile();
+        // An older release knows no `vm`. It writes the same times as overrides of `lan`, which elects alike.
+        var name = joinerLevel < FIRST_LEVEL_WITH_VM && profile.name().equals(Profile.VM.name())
+                ? Profile.LAN.name()
+                : profile.name();
         return JoinSettings.newBuilder().setClusterName(config.clusterName()).setZone(config.dns().zone())
                 .setApiPort(config.ports().api()).setRaftPort(config.ports().raft())
-                .setLeasePort(config.ports().lease()).setDnsPort(config.ports().dns()).setProfile(profile.name())
+                .setLeasePort(config.ports().lease()).setDnsPort(config.ports().dns()).setProfile(name)
                 .setRenewMillis(profile.renewMillis()).setLeaseMillis(profile.leaseMillis())
                 .setReactionMillis(profile.reactionMillis()).addAllInternalNetworks(config.network().internal())
                 .setInsecure(config.security().insecure()).setDemoLoopback(config.demoLoopback())
