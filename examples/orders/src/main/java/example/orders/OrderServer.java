@@ -26,7 +26,8 @@ public final class OrderServer {
             System.exit(2);
         }
         var lease = Lease.fromEnvironment();
-        lease.onLost(() -> Runtime.getRuntime().halt(1));
+        // Not onLost, which also runs when FCI only suspends this process during a pause.
+        lease.onEnded(() -> Runtime.getRuntime().halt(1));
         var server = start(new InetSocketAddress(PORT), lease, arguments[0]);
         System.out.println("serving under epoch " + lease.epoch());
         // A planned move sends SIGTERM. Calls that are running may then finish.

@@ -12,10 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -24,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// ```java
 /// Lease lease = Lease.fromEnvironment();
-/// lease.onLost(() -> Runtime.getRuntime().halt(1));
+/// lease.onEnded(() -> Runtime.getRuntime().halt(1));
 /// if (lease.validFor(Duration.ofMillis(20))) {
 ///     store.write(value, lease.epoch());
 /// }
@@ -41,13 +38,20 @@ public final class Lease implements AutoCloseable {
     /// Ownership can end before the deadline, and a write through a memory map raises no file system event.
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /// No profile lets a process run this long with an expired lease.
+    private static final Duration MAX_EXPIRED_RUN = Duration.ofSeconds(10);
+
     private final ByteBuffer file;
     private final long epoch;
-    private final List<Runnable> callbacks = new ArrayList<>();
+    private final long maxExpiredRunNanos;
     private volatile boolean closed;
+    private volatile boolean ended;
+    private final Callbacks lossCallbacks = new Callbacks(() -> closed);
+    private final Callbacks endCallbacks = new Callbacks(() -> closed);
 
-    private Lease(ByteBuffer file) {
+    private Lease(ByteBuffer file, Duration maxExpiredRun) {
         this.file = file;
+        this.maxExpiredRunNanos = maxExpiredRun.toNanos();
         this.epoch = (long) LONGS.getAcquire(file, 0);
     }
 
@@ -77,7 +81,11 @@ public final class Lease implements AutoCloseable {
     ///
     /// @throws LeaseException if the file cannot be used
     public static Lease open(Path path) {
-        var lease = new Lease(map(path));
+        return open(path, MAX_EXPIRED_RUN);
+    }
+
+    static Lease open(Path path, Duration maxExpiredRun) {
+        var lease = new Lease(map(path), maxExpiredRun);
         if (lease.epoch <= 0) {
             throw new LeaseException(Reason.MALFORMED, "the lease file " + path + " holds no epoch");
         }
@@ -94,7 +102,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /// How long this process may still act; zero if it may not, or after [#close]. The node extends the lease in short
-    /// steps, so the value is at most 270 ms with the `lan` profile. It is rounded down by at most 10 ms.
+    /// steps, so the value is at most 450 ms with the `vm` profile. It is rounded down by at most 10 ms. After a
+    /// suspension it is positive again.
     ///
     /// @throws LeaseException if the clock cannot be read
     public Duration remaining() {
@@ -119,18 +128,23 @@ public final class Lease implements AutoCloseable {
     /// Runs `callback` once, on a daemon thread, within about 20 ms after the lease expires or ownership ends. An
     /// unreadable clock counts as a loss. Nothing runs after [#close].
     ///
-    /// The callback should exit the process. A node that renewed late can still extend an expired lease, and FCI would
-    /// then report a process as online that has stopped working.
+    /// An expired lease can become valid again: it also expires just before FCI suspends the process during a pause of
+    /// the machine or the network. A callback that exits the process turns that pause into a restart; use [#onEnded]
+    /// to ride through it. A callback that does not exit must not stop the service for good.
     public void onLost(Runnable callback) {
-        Objects.requireNonNull(callback, "callback");
-        synchronized (callbacks) {
-            callbacks.add(callback);
-            if (callbacks.size() == 1) {
-                var thread = new Thread(this::awaitLoss, "fci-lease");
-                thread.setDaemon(true);
-                thread.start();
-            }
-        }
+        lossCallbacks.add(callback, this::awaitLoss);
+    }
+
+    /// Runs `callback` once, on a daemon thread, when this process can never act again. It does not run for a
+    /// suspension after which the process continues. Nothing runs after [#close]. The callback should exit the process.
+    ///
+    /// It runs within about 20 ms after ownership ends. It also runs if the clock is unreadable, or if the process has
+    /// kept running for 10 s with an expired lease, because FCI has then failed to freeze or kill it. From then on
+    /// [#remaining] is zero.
+    ///
+    /// The lease expires before it ends, so check [#validFor] before each critical action.
+    public void onEnded(Runnable callback) {
+        endCallbacks.add(callback, this::awaitEnd);
     }
 
     /// Stops monitoring. This does not give up ownership.
@@ -140,33 +154,28 @@ public final class Lease implements AutoCloseable {
     }
 
     private long deadline() {
-        return closed ? 0 : (long) LONGS.getAcquire(file, DEADLINE_OFFSET);
+        return closed || ended ? 0 : (long) LONGS.getAcquire(file, DEADLINE_OFFSET);
     }
 
     private void awaitLoss() {
-        try {
-            for (var left = remaining(); !left.isZero(); left = remaining()) {
-                LockSupport.parkNanos(Math.min(left.toNanos(), POLL_NANOS));
-            }
-        } finally {
-            notifyLoss();
+        for (var left = remaining(); !left.isZero(); left = remaining()) {
+            LockSupport.parkNanos(Math.min(left.toNanos(), POLL_NANOS));
         }
     }
 
-    private void notifyLoss() {
-        List<Runnable> due;
-        synchronized (callbacks) {
-            due = closed ? List.of() : List.copyOf(callbacks);
-            callbacks.clear();
-        }
-        for (var callback : due) {
-            try {
-                callback.run();
-            } catch (RuntimeException | Error e) {
-                // One failing callback must not keep another from stopping the process.
-                var thread = Thread.currentThread();
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+    private void awaitEnd() {
+        try {
+            long expiredNanos = 0;
+            while (deadline() != 0 && expiredNanos < maxExpiredRunNanos) {
+                long before = System.nanoTime();
+                LockSupport.parkNanos(POLL_NANOS);
+                // A suspension of any length counts as one poll: only time in which this process ran matters.
+                expiredNanos = remaining().isZero()
+                        ? expiredNanos + Math.min(System.nanoTime() - before, POLL_NANOS)
+                        : 0;
             }
+        } finally {
+            ended = true;
         }
     }
 

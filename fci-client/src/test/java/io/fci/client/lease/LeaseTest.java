@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,10 +80,51 @@ class LeaseTest {
     }
 
     @Test
+    void aSuspensionIsALossButNotTheEnd() throws IOException, InterruptedException {
+        var file = write(7, after(HOUR));
+        var losses = new AtomicInteger();
+        var ended = new CountDownLatch(1);
+        try (var lease = Lease.open(file, HOUR)) {
+            lease.onEnded(ended::countDown);
+            for (int suspension = 1; suspension <= 3; suspension++) {
+                var lost = new CountDownLatch(1);
+                lease.onLost(() -> {
+                    losses.incrementAndGet();
+                    lost.countDown();
+                });
+                write(7, after(Duration.ofMillis(100)));
+                lost.await();
+                write(7, after(HOUR));
+                assertThat(lease.validFor(Duration.ofMinutes(1))).isTrue();
+                assertThat(losses).as("each callback runs once").hasValue(suspension);
+            }
+            assertThat(ended.getCount()).isOne();
+
+            write(7, 0);
+            ended.await();
+            var late = new CountDownLatch(1);
+            lease.onEnded(late::countDown);
+            late.await();
+        }
+    }
+
+    @Test
+    void aProcessThatRunsOnWithAnExpiredLeaseEndsForGood() throws IOException, InterruptedException {
+        var ended = new CountDownLatch(1);
+        try (var lease = Lease.open(write(7, 1), Duration.ofMillis(60))) {
+            lease.onEnded(ended::countDown);
+            ended.await();
+            write(7, after(HOUR));
+            assertThat(lease.remaining()).isZero();
+        }
+    }
+
+    @Test
     void closingEndsTheThreadWithoutACallback() throws IOException, InterruptedException {
         var called = new AtomicBoolean();
         var lease = Lease.open(write(7, after(HOUR)));
         lease.onLost(() -> called.set(true));
+        lease.onEnded(() -> called.set(true));
         var threads = Thread.getAllStackTraces().keySet().stream().filter(t -> t.getName().equals("fci-lease"))
                 .toList();
         assertThat(threads).isNotEmpty();
