@@ -59,7 +59,8 @@ final class LocalMetrics {
     private static void writeLease(MetricWriter out, GuardStatistics guard) {
         var report = guard.recentHealth();
         out.gauge("fci_lease_held", "1 if this node's guard reports that it holds a lease.",
-                flag(report.filter(health -> health.incarnation() != 0).isPresent()));
+                flag(report.filter(health -> health.incarnation() != 0).isPresent()
+                        && guard.suspensions().current().isEmpty()));
         guard.profile().ifPresent(profile -> out.gauge("fci_lease_duration_seconds", "Length of this node's lease.",
                 profile.leaseNanos() / 1e9));
         report.ifPresent(health -> {

@@ -52,6 +52,7 @@ public final class MetricsExporter implements AutoCloseable {
         var out = new MetricWriter();
         LocalMetrics.write(out, sources, leadership, quorum);
         LocalMetrics.writeCounters(out, counters, scrapedRevision == NEVER);
+        SuspensionMetrics.write(out, sources.guard().suspensions(), scrapedRevision == NEVER);
         ClusterMetrics.write(out, state, stale);
         groups.write(out, state, counters, scrapedRevision);
         ProcessMetrics.write(out);

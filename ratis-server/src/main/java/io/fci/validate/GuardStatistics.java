@@ -6,6 +6,7 @@ import io.fci.core.validate.LeaseChecks;
 import io.fci.core.validate.TimingBudget;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class GuardStatistics {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final Clock clock;
+    private final SuspensionStatistics suspensions;
     private volatile Optional<Profile> profile = Optional.empty();
     private volatile Optional<Report> latest = Optional.empty();
     private volatile Optional<List<String>> unanswered = Optional.empty();
@@ -34,6 +36,19 @@ public final class GuardStatistics {
 
     public GuardStatistics(Clock clock) {
         this.clock = clock;
+        this.suspensions = new SuspensionStatistics(clock);
+    }
+
+    public void received(ToDaemon message) {
+        suspensions.received(message);
+    }
+
+    public void disconnected() {
+        suspensions.disconnected();
+    }
+
+    public SuspensionStatistics suspensions() {
+        return suspensions;
     }
 
     public void connected(Profile running) {
