@@ -96,6 +96,8 @@ public final class NodeLife implements AutoCloseable {
 
         record Network() implements News {}
 
+        record DiskStalled(boolean stalled) implements News {}
+
         record Superseded() implements News {}
 
         record Health(LeaseHealth health) implements News {}
@@ -171,6 +173,11 @@ public final class NodeLife implements AutoCloseable {
         news.add(new News.Network());
     }
 
+    /// A stall of the log's disk has begun or ended.
+    public void diskStalled(boolean stalled) {
+        news.add(new News.DiskStalled(stalled));
+    }
+
     /// About once a second.
     public void health(LeaseHealth health) {
         news.add(new News.Health(health));
@@ -221,6 +228,7 @@ public final class NodeLife implements AutoCloseable {
             case News.Health(var health) -> facts.hear(health, now());
             case News.Counts(var incarnation, var version) -> life.counts(incarnation, version);
             case News.Plane(var status) -> facts.hear(status, now());
+            case News.DiskStalled(var stalled) -> life.diskStalled(stalled);
             case News.Network() -> facts.disturb();
         }
     }

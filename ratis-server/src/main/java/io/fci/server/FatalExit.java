@@ -2,10 +2,20 @@ package io.fci.server;
 
 import io.fci.consensus.ratis.RaftJournal;
 import io.fci.consensus.ratis.support.Fatal;
+import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.GuardCodec;
+import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.ToGuard;
 import io.fci.network.members.NodeRemoved;
 import io.fci.node.NodeLife;
 import io.fci.transport.guard.GuardLink;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -56,13 +66,46 @@ final class FatalExit {
         });
     }
 
-    /// The next daemon takes over what runs here, unless it would have the same log on the same disk, and fail as this one does.
+    /// The groups keep running, except on a removed node. The guard waits for the next daemon, unless that one would
+    /// fail in the same way: then the leader may move the groups at once.
     private static void leave(GuardLink link, Throwable why) {
-        if (why instanceof Fatal.Ended || why instanceof NodeRemoved) {
-            link.giveUp(why.getMessage());
-        } else {
-            link.close();
+        switch (why) {
+            case NodeRemoved _ -> link.giveUp(LeaseLossReason.REMOVED, why.getMessage());
+            case Fatal.Ended ended when ended.kind() == Fatal.Kind.REMOVED ->
+                link.giveUp(LeaseLossReason.REMOVED, why.getMessage());
+            case Fatal.Ended ended -> link.unavailable(reason(ended.kind()), why.getMessage());
+            default -> link.close();
         }
+    }
+
+    /// For a daemon that finds at its start that its node was removed. The one before may have ended without saying so,
+    /// and the guard would keep its groups running.
+    static void giveUpAtStart(Path socket, String why) {
+        if (!Files.exists(socket)) {
+            return;
+        }
+        within(LEAVING_MILLIS, () -> {
+            try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+                Frames.write(channel,
+                        GuardCodec.encode(new ToGuard.Hello(Frames.VERSION, ProcessHandle.current().pid())));
+                Frames.write(channel, GuardCodec.encode(new ToGuard.GiveUp(LeaseLossReason.REMOVED, why)));
+                channel.shutdownOutput();
+                // Closing with unread input would reset the connection before the guard has read the request.
+                Channels.newInputStream(channel).transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                StartupError.print("fcid: cannot tell the guard at " + socket + ": " + e.getMessage());
+            }
+        });
+    }
+
+    private static LeaseLossReason reason(Fatal.Kind kind) {
+        return switch (kind) {
+            case REPLICA_FAILED -> LeaseLossReason.DAEMON_FAILED;
+            case DISK_STALLED -> LeaseLossReason.LOG_DISK_STALLED;
+            case DISK_FULL -> LeaseLossReason.LOG_DISK_FULL;
+            case DISK_FAILED -> LeaseLossReason.LOG_DISK_FAILED;
+            case REMOVED -> LeaseLossReason.REMOVED;
+        };
     }
 
     private static void say(Throwable why) {

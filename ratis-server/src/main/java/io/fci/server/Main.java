@@ -93,10 +93,11 @@ public final class Main {
         rest.subList(at, at + 2).clear();
         var file = Path.of(arguments.get(at + 1)).toAbsolutePath();
         switch (rest.isEmpty() ? "" : rest.getFirst()) {
-            case "" -> run(file, inEra(read(file)), false);
-            case "--warm-up" -> warmUp(file, inEra(read(file)));
+            case "" -> run(file, inEra(read(file), true), false);
+            case "--warm-up" -> warmUp(file, inEra(read(file), false));
             case "--check" -> check(file);
-            case "--guard-settings" -> System.out.print(GuardSettings.of(inEra(read(file)), daemonCommand(file)));
+            case "--guard-settings" ->
+                System.out.print(GuardSettings.of(inEra(read(file), false), daemonCommand(file)));
             case "--stop-time" -> System.out.println(read(file).endSeconds());
             default -> leave(USAGE, "unknown argument '" + rest.getFirst() + "'; " + SYNOPSIS);
         }
@@ -112,14 +113,16 @@ public final class Main {
     }
 
     /// Refuses a superseded or removed node before its guard starts, so that the service manager does not restart it.
-    private static NodeConfig inEra(NodeConfig file) {
+    ///
+    /// @param underGuard a guard may be running groups already
+    private static NodeConfig inEra(NodeConfig file, boolean underGuard) {
         try {
             var config = file.inEra(ClusterEra.stored(file.data()));
             if (ClusterEra.isSuperseded(config)) {
-                leave(CONFIG, ClusterEra.supersededText(config));
+                leaveRemoved(config, ClusterEra.supersededText(config), underGuard);
             }
             if (MemberFile.isRemoved(config)) {
-                leave(CONFIG, MemberFile.removedText(config));
+                leaveRemoved(config, MemberFile.removedText(config), underGuard);
             }
             var setup = new DataSetup(config);
             if (setup.lacksCluster()) {
@@ -130,6 +133,13 @@ public final class Main {
             leave(UNAVAILABLE, "cannot read data directory " + file.data() + ": " + e);
             throw new IllegalStateException("unreachable", e);
         }
+    }
+
+    private static void leaveRemoved(NodeConfig config, String why, boolean underGuard) {
+        if (underGuard) {
+            FatalExit.giveUpAtStart(config.run().resolve("guard.sock"), why);
+        }
+        leave(CONFIG, why);
     }
 
     /// Warnings do not change the exit code.

@@ -51,6 +51,10 @@ final class ElectionRequests {
         return elsewhere(present -> present.campaigns().handOver(to)).thenCompose(done -> done);
     }
 
+    CompletableFuture<Boolean> stepDown() {
+        return elsewhere(present -> present.campaigns().stepDown()).thenCompose(done -> done);
+    }
+
     /// To whichever follower has most of the log. The leader that is asked believes what the log of the asking node was; the one that is
     /// elected believes nothing.
     CompletableFuture<Boolean> startOver(String asking) {

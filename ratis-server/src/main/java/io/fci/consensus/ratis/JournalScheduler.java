@@ -22,6 +22,8 @@ final class JournalScheduler {
             Thread.ofPlatform().name("raft-peers-", 0).daemon().factory());
     private final ScheduledExecutorService storage = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-storage").daemon().factory());
+    private final ScheduledExecutorService stall = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("raft-stall").daemon().factory());
 
     JournalScheduler(Fatal fatal) {
         this.fatal = fatal;
@@ -42,6 +44,11 @@ final class JournalScheduler {
         schedule(storage, millis, task);
     }
 
+    /// For a task that may wait for other nodes, and must run while every other thread waits for the disk.
+    void stallEvery(long millis, Runnable task) {
+        schedule(stall, millis, task);
+    }
+
     private void schedule(ScheduledExecutorService thread, long millis, Runnable task) {
         thread.scheduleWithFixedDelay(new Vital(task, fatal), millis, millis, TimeUnit.MILLISECONDS);
     }
@@ -49,6 +56,7 @@ final class JournalScheduler {
     void stop() {
         watch.shutdownNow();
         peers.shutdownNow();
+        stall.shutdownNow();
         // An interrupt would abort the start or the close of Ratis halfway.
         storage.shutdown();
     }
@@ -69,6 +77,6 @@ final class JournalScheduler {
     /// @return false if a task is still running after a few seconds
     boolean awaitEnd() throws InterruptedException {
         return watch.awaitTermination(1, TimeUnit.SECONDS) && peers.awaitTermination(1, TimeUnit.SECONDS)
-                && storage.awaitTermination(1, TimeUnit.SECONDS);
+                && storage.awaitTermination(1, TimeUnit.SECONDS) && stall.awaitTermination(1, TimeUnit.SECONDS);
     }
 }

@@ -43,6 +43,13 @@ final class PeerHelp {
         }
     }
 
+    /// Whether the other voters commit an entry without this node's replica. Takes about two seconds at most.
+    boolean othersCommit() throws InterruptedException {
+        try (var own = peers.forwarder()) {
+            return new LastWord(peers.voters(), own::ask, clock).decided(Proposal.of(new Command.Barrier()), LAST_WORD);
+        }
+    }
+
     /// Has the others put on record what is wrong here. Takes a little more than a second at most.
     void report(String why) {
         var node = state.get().node(config.node());

@@ -2,6 +2,7 @@ package io.fci.consensus.ratis;
 
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
+import io.fci.consensus.DiskStallListener;
 import io.fci.consensus.Elections;
 import io.fci.consensus.Journal;
 import io.fci.consensus.NotDecided;
@@ -67,6 +68,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +111,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     private final OneWay oneWay;
     private final LostLogs lostLogs;
     private final DiskProbe diskProbe;
+    private final DiskStallHandler stalls;
     private final JournalEra era;
     private final ReplicaMaintenance maintenance;
     private final JournalScheduler scheduler;
@@ -157,6 +160,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
                 () -> leader().isPresent() || !members.voters().contains(config.node()),
                 () -> log() == PeerClient.Log.SOME,
                 peers::logs);
+        this.stalls = new DiskStallHandler(new StalledMember(), clock, this.fatal);
         this.era = new JournalEra(context, role, threads);
         this.maintenance = new ReplicaMaintenance(context, role, help);
         this.scheduler = new JournalScheduler(this.fatal);
@@ -170,6 +174,11 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     /// Waits up to a minute until the disk has the room that a start needs. Before anything is written there.
     public static void awaitRoom(NodeConfig config, Clock clock) throws CannotStart {
         RoomToStart.await(config.data(), clock);
+    }
+
+    /// Before [#start].
+    public void onDiskStall(DiskStallListener listener) {
+        stalls.listen(listener);
     }
 
     /// Runs what a leader does in its worst moment. Before [#start]; takes five seconds at most.
@@ -202,7 +211,9 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     private void open(RatisServer.FirstVote firstVote) throws CannotStart {
         DataDirectory.require(config.data());
         // Before there is a replica: one whose disk stops within its start may lead already.
-        scheduler.watchEvery(DiskWatch.EVERY_MILLIS, new DiskWatch(config.data(), diskProbe::attempt, fatal));
+        scheduler.watchEvery(DiskWatch.EVERY_MILLIS, new DiskWatch(config.data(), diskProbe::attempt, fatal, stalls));
+        scheduler.watchEvery(DiskStallHandler.EVERY_MILLIS, stalls::checkLeadership);
+        scheduler.stallEvery(DiskStallHandler.EVERY_MILLIS, stalls::respond);
         try {
             lock = DataLock.take(config.data());
             role.start(firstVote);
@@ -213,7 +224,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
             unlock();
             throw e;
         }
-        maintenance.scheduleOn(scheduler);
+        maintenance.scheduleOn(scheduler, stalls::isStalled);
         scheduler.peersEvery(Reconnecting.EVERY_MILLIS, this::followLeader);
         scheduler.peersEvery(OneWay.EVERY_MILLIS, oneWay);
         scheduler.peersEvery(LostLogs.EVERY_MILLIS, lostLogs);
@@ -322,7 +333,12 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     }
 
     /// Whether this node applies what is committed; false for a replica that stands still although it should not.
+    /// A stalled disk is no reason to replace the daemon: the next one would wait for it too.
     public boolean applies() {
+        return stalls.isStalled() || isApplying();
+    }
+
+    private boolean isApplying() {
         return member().map(present -> applying.goesOn(present.committedIndex(), present.appliedIndex())).orElse(true)
                 && applyingStream.goesOn(role.stream().map(LogStreamReceiver::receivedIndex).orElse(-1L),
                         applier.current().index());
@@ -339,7 +355,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
 
     /// What an operator must know about this node's part in the log.
     public List<String> concerns() {
-        return role.concerns();
+        return Stream.concat(role.concerns().stream(), stalls.concerns().stream()).toList();
     }
 
     /// Whether this node runs Raft at present.
@@ -510,5 +526,33 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     @Override
     public boolean leads() {
         return member().filter(RatisServer::leads).isPresent();
+    }
+
+    private final class StalledMember implements DiskStallHandler.Membership {
+        private CompletableFuture<Boolean> steppingDown = CompletableFuture.completedFuture(false);
+
+        /// Also a leader that is not ready, because it cannot write the first entry of its term.
+        @Override
+        public boolean blocksOthers() {
+            return member().flatMap(RatisServer::leader).filter(config.node()::equals).isPresent()
+                    && !peers.voters().isEmpty();
+        }
+
+        @Override
+        public void stepDown() {
+            if (steppingDown.isDone()) {
+                steppingDown = elections.stepDown();
+            }
+        }
+
+        @Override
+        public boolean othersCommit() throws InterruptedException {
+            return help.othersCommit();
+        }
+
+        @Override
+        public void report(String why) {
+            help.report(why);
+        }
     }
 }

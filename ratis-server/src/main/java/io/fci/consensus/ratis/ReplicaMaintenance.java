@@ -5,11 +5,13 @@ import io.fci.consensus.ratis.storage.Birthmark;
 import io.fci.consensus.ratis.storage.DataMarker;
 import io.fci.consensus.ratis.storage.SnapshotWriter;
 import io.fci.consensus.ratis.support.Causes;
+import io.fci.consensus.ratis.support.Fatal;
 import io.fci.consensus.ratis.workaround.CommitRecord;
 import io.fci.consensus.ratis.workaround.LifeWatch;
 import io.fci.consensus.ratis.workaround.LogRecovery;
 import io.fci.consensus.ratis.workaround.Reconnecting;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// The periodic work on this node's replica. Each task takes the Ratis server that runs at that moment, if any.
@@ -24,10 +26,16 @@ final class ReplicaMaintenance {
         this.help = help;
     }
 
-    void scheduleOn(JournalScheduler scheduler) {
+    /// @param diskStalled a replica that waits for its disk is not hung
+    void scheduleOn(JournalScheduler scheduler, BooleanSupplier diskStalled) {
         var clock = context.clock();
-        scheduler.watchEvery(LifeWatch.EVERY_MILLIS, new LifeWatch(role::life, context.fatal()::because));
-        scheduler.watchEvery(LifeWatch.EVERY_MILLIS, role::checkProgress);
+        var life = new LifeWatch(role::life, context.fatal()::because);
+        scheduler.watchEvery(LifeWatch.EVERY_MILLIS, () -> {
+            if (!diskStalled.getAsBoolean()) {
+                life.run();
+                role.checkProgress();
+            }
+        });
         scheduler.peersEvery(Reconnecting.EVERY_MILLIS, onServer(server -> server.reconnecting().run()));
         scheduler.peersEvery(CommitRecord.EVERY_MILLIS, onServer(server -> server.commitRecord().run()));
         // On the same thread as the two tasks below, so that it never deletes a log that they use.
@@ -59,7 +67,7 @@ final class ReplicaMaintenance {
         try {
             server.recovery().sync();
         } catch (IOException e) {
-            context.fatal().because("the Raft log cannot be written: " + Causes.sentence(e));
+            context.fatal().because(Fatal.Kind.DISK_FAILED, "the Raft log cannot be written: " + Causes.sentence(e));
         }
     }
 }

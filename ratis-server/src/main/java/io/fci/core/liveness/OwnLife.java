@@ -47,6 +47,7 @@ public final class OwnLife {
     private Optional<Reach> reach = Optional.empty();
     /// Before, an old order could be taken for a new one.
     private boolean ready;
+    private boolean diskStalled;
     /// A newer daemon has the guard.
     private boolean superseded;
     private boolean ended;
@@ -183,6 +184,12 @@ public final class OwnLife {
         countsNotBefore = Long.MIN_VALUE;
     }
 
+    /// A node whose disk is stalled asks for no incarnation: the others could commit the request and assign groups to it,
+    /// and it would never learn of either.
+    public void diskStalled(boolean stalled) {
+        diskStalled = stalled;
+    }
+
     /// The connection to the guard ended.
     public void disconnected() {
         forget();
@@ -287,7 +294,7 @@ public final class OwnLife {
         if (!reach.get().majority()) {
             return takeNothing(state, node, reach.get(), now);
         }
-        return now < askNotBefore
+        return now < askNotBefore || diskStalled
                 ? REST
                 : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last())));
     }

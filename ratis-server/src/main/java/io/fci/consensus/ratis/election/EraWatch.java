@@ -94,6 +94,6 @@ public final class EraWatch implements Runnable {
         } catch (IOException e) {
             LOG.error("Could not record that this node is superseded: error={}", Causes.sentence(e));
         }
-        fatal.because("node " + peer + " reports that " + ClusterEra.supersededText(config));
+        fatal.because(Fatal.Kind.REMOVED, "node " + peer + " reports that " + ClusterEra.supersededText(config));
     }
 }

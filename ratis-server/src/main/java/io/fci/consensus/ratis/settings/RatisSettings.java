@@ -99,7 +99,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setRequestTimeout(p, ratis(timing.request()));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, ratis(timing.stepDown()));
         RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
-        RaftServerConfigKeys.setCloseThreshold(p, ratis(timing.pause()));
+        // By default Ratis closes the replica after a pause of a minute, which suspended groups can survive.
+        RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
         RaftServerConfigKeys.setStagingTimeout(p, ratis(timing.staging()));
     }
 

@@ -12,12 +12,11 @@ import java.time.Duration;
 /// @param request how long a silent peer is waited for; must exceed `electionMax`
 /// @param stepDown after losing its majority a leader does not campaign for this long; much longer than an election, and
 ///        the old leader of a healed partition is no candidate when it is needed
-/// @param pause after standing still for this long the replica is closed, and the process ends
 /// @param staging how long a new voter has to make progress
 /// @param patience how long a proposal looks for a leader that takes it
 /// @param decision how long a proposal that was handed over waits for its outcome
 public record Timing(Duration electionMin, Duration electionMax, Duration firstMin, Duration firstMax, Duration request,
-        Duration stepDown, Duration pause, Duration staging, Duration patience, Duration decision) {
+        Duration stepDown, Duration staging, Duration patience, Duration decision) {
 
     public static Timing of(Profile profile) {
         return switch (profile.name()) {
@@ -26,7 +25,7 @@ public record Timing(Duration electionMin, Duration electionMax, Duration firstM
             case "relaxed" -> local(500, 750, 2_000, 1_000, 5_000);
             case "safe" -> local(1_000, 1_500, 3_000, 2_000, 10_000);
             case "wan" -> new Timing(millis(2_000), millis(3_000), millis(1_000), millis(2_000), millis(6_000),
-                    millis(4_000), Duration.ofMinutes(5), millis(60_000), millis(2_000), millis(20_000));
+                    millis(4_000), millis(60_000), millis(2_000), millis(20_000));
             default -> throw new IllegalArgumentException("there is no profile '" + profile.name() + "'");
         };
     }
@@ -40,12 +39,12 @@ public record Timing(Duration electionMin, Duration electionMax, Duration firstM
     public Timing patient() {
         return new Timing(Duration.ofHours(24), Duration.ofHours(25), Duration.ofHours(24), Duration.ofHours(25),
                 request,
-                stepDown, pause, staging, patience, decision);
+                stepDown, staging, patience, decision);
     }
 
     private static Timing local(int electionMin, int electionMax, int request, int stepDown, int decision) {
         return new Timing(millis(electionMin), millis(electionMax), millis(electionMin), millis(electionMax),
-                millis(request), millis(stepDown), Duration.ofMinutes(1), millis(10_000), millis(2_000),
+                millis(request), millis(stepDown), millis(10_000), millis(2_000),
                 millis(decision));
     }
 

@@ -301,11 +301,11 @@ public final class Replica extends BaseStateMachine {
     /// A follower whose disk is full would stay a follower that applies nothing and looks alive.
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        fatal.because("the Raft log cannot be written: " + Causes.sentence(cause));
+        fatal.because(Fatal.Kind.DISK_FAILED, "the Raft log cannot be written: " + Causes.sentence(cause));
     }
 
     @Override
     public void notifyGroupRemove() {
-        fatal.because("this node was removed from the cluster");
+        fatal.because(Fatal.Kind.REMOVED, "this node was removed from the cluster");
     }
 }

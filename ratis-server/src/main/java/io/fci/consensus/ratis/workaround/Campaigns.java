@@ -99,6 +99,14 @@ public final class Campaigns {
         return done;
     }
 
+    /// Unlike a transfer, this needs no follower that is up to date, and no write to the disk.
+    public CompletableFuture<Boolean> stepDown() throws IOException {
+        var request = new TransferLeadershipRequest(client, server.getId(), group, calls.incrementAndGet(), null,
+                HAND_OVER_MILLIS);
+        return server.transferLeadershipAsync(request).handle((reply, error) -> error == null && reply.isSuccess())
+                .completeOnTimeout(false, HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     boolean handsOver() {
         return !handing.isDone();
     }

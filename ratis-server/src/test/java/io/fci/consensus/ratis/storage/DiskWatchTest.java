@@ -18,7 +18,19 @@ class DiskWatchTest {
     private final List<Throwable> reasons = new ArrayList<>();
     /// What the disk answers; empty: nothing yet.
     private CompletableFuture<Long> disk = new CompletableFuture<>();
-    private final DiskWatch watch = new DiskWatch(DATA, () -> disk, new Fatal(reasons::add));
+    private final List<String> stalls = new ArrayList<>();
+    private final List<Duration> recoveries = new ArrayList<>();
+    private final DiskWatch watch = new DiskWatch(DATA, () -> disk, new Fatal(reasons::add), new DiskWatch.Listener() {
+        @Override
+        public void stalled(String why) {
+            stalls.add(why);
+        }
+
+        @Override
+        public void recovered(Duration duration) {
+            recoveries.add(duration);
+        }
+    });
 
     @Test
     void theReplicaEndsWhileThereIsStillRoomForItsVoteAndSaysWhere() {
@@ -29,13 +41,36 @@ class DiskWatchTest {
         look(10);
         assertThat(reasons).singleElement().extracting(Throwable::getMessage).asString()
                 .contains("15 MiB are left at /var/lib/fci");
+        assertThat(((Fatal.Ended) reasons.getFirst()).kind()).isEqualTo(Fatal.Kind.DISK_FULL);
     }
 
     @Test
-    void aDiskThatStandsStillEndsTheReplicaWithinSecondsAndIsNamed() {
+    void aStallIsNamedOnceWithinSecondsAndEndsNothing() {
         look(5_000 / DiskWatch.EVERY_MILLIS - 3);
-        assertThat(reasons).singleElement().extracting(Throwable::getMessage).asString()
-                .contains("is stalled").contains("/var/lib/fci");
+        assertThat(stalls).singleElement().asString().contains("is stalled").contains("/var/lib/fci");
+        look(120_000 / DiskWatch.EVERY_MILLIS);
+        disk.complete(DiskWatch.LEAST_BYTES);
+        look(20);
+        assertThat(stalls).hasSize(1);
+        assertThat(recoveries).containsExactly(Duration.ofMillis(123_250));
+        assertThat(reasons).isEmpty();
+    }
+
+    @Test
+    void aDiskThatNeedsSecondsForEachWriteIsOneStall() {
+        look(4);
+        for (int round = 0; round < 5; round++) {
+            look(3_000 / DiskWatch.EVERY_MILLIS);
+            var slow = disk;
+            disk = new CompletableFuture<>();
+            slow.complete(DiskWatch.LEAST_BYTES);
+            look(1);
+        }
+        assertThat(stalls).hasSize(1);
+        assertThat(recoveries).isEmpty();
+        disk.complete(DiskWatch.LEAST_BYTES);
+        look(1);
+        assertThat(recoveries).containsExactly(Duration.ofSeconds(15));
     }
 
     @Test
@@ -47,6 +82,7 @@ class DiskWatchTest {
             look(1);
         }
         assertThat(reasons).isEmpty();
+        assertThat(stalls).isEmpty();
     }
 
     @Test
