@@ -67,11 +67,13 @@ final class AdoptedCgroups {
         if (origin.killed) {
             adopted.kill();
         }
+        origin.changed();
     }
 
     void release(Adopted adopted) throws IOException {
         Files.deleteIfExists(link(adopted));
         all.remove(adopted.cgroup());
+        adopted.origin().changed();
     }
 
     private Path link(Adopted adopted) {

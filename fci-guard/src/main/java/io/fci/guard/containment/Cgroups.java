@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Operations on cgroups that their managers may remove at any moment. A removed cgroup is empty.
-final class Cgroups {
+public final class Cgroups {
     private Cgroups() {}
 
     /// The top of the hierarchy as this process sees it.
@@ -41,7 +41,7 @@ final class Cgroups {
         }
     }
 
-    static List<Path> children(Path cgroup) throws IOException {
+    public static List<Path> children(Path cgroup) throws IOException {
         var children = new ArrayList<Path>();
         try {
             // Most cgroups are leaves; the link count saves a stat of each of their files.
@@ -59,24 +59,33 @@ final class Cgroups {
     }
 
     /// A process outside this pid namespace is listed as 0.
-    static List<Integer> processes(Path cgroup) throws IOException {
-        var pids = new ArrayList<Integer>();
+    public static List<Integer> processes(Path cgroup) throws IOException {
         try {
-            for (var line : read(cgroup, "cgroup.procs").split("\n", -1)) {
-                if (!line.isEmpty()) {
-                    pids.add(Integer.valueOf(line));
-                }
-            }
+            return numbers(read(cgroup, "cgroup.procs"));
         } catch (IOException e) {
             // The processes of a threaded cgroup are listed by an ancestor.
             if (!read(cgroup, "cgroup.type").startsWith("threaded")) {
                 throw e;
             }
+            return new ArrayList<>();
         }
-        return pids;
     }
 
-    static List<Integer> processesBelow(Path cgroup) throws IOException {
+    public static List<Integer> threads(Path cgroup) throws IOException {
+        return numbers(read(cgroup, "cgroup.threads"));
+    }
+
+    private static List<Integer> numbers(String lines) {
+        var numbers = new ArrayList<Integer>();
+        for (var line : lines.split("\n", -1)) {
+            if (!line.isEmpty()) {
+                numbers.add(Integer.valueOf(line));
+            }
+        }
+        return numbers;
+    }
+
+    public static List<Integer> processesBelow(Path cgroup) throws IOException {
         var pids = processes(cgroup);
         for (var child : children(cgroup)) {
             pids.addAll(processesBelow(child));
@@ -84,13 +93,30 @@ final class Cgroups {
         return pids;
     }
 
-    static boolean isPopulated(Path cgroup) throws IOException {
+    public static boolean isPopulated(Path cgroup) throws IOException {
         return read(cgroup, "cgroup.events").contains("populated 1");
     }
 
-    static void kill(Path cgroup) throws IOException {
+    public static boolean isFrozen(Path cgroup) throws IOException {
+        return !read(cgroup, "cgroup.events").contains("frozen 0");
+    }
+
+    /// Whether a freeze was requested for this cgroup itself.
+    public static boolean isFreezerSet(Path cgroup) throws IOException {
+        return read(cgroup, "cgroup.freeze").startsWith("1");
+    }
+
+    public static void setFrozen(Path cgroup, boolean frozen) throws IOException {
+        write(cgroup, "cgroup.freeze", frozen ? "1" : "0");
+    }
+
+    public static void kill(Path cgroup) throws IOException {
+        write(cgroup, "cgroup.kill", "1");
+    }
+
+    private static void write(Path cgroup, String file, String value) throws IOException {
         try {
-            Files.writeString(cgroup.resolve("cgroup.kill"), "1", StandardOpenOption.WRITE);
+            Files.writeString(cgroup.resolve(file), value, StandardOpenOption.WRITE);
         } catch (IOException e) {
             rethrowUnlessRemoved(cgroup, e);
         }

@@ -40,6 +40,7 @@ public final class Containment implements AutoCloseable {
     private final List<String> concerns = new ArrayList<>();
     private final Set<Path> changed = new LinkedHashSet<>();
     private final Map<String, OriginCgroup> byResource = new ConcurrentHashMap<>();
+    private volatile Consumer<Path> listener = _ -> {};
     private volatile boolean closed;
 
     private Containment(Path root, Path stopCommands, Optional<Path> units, Path run, Log log)
@@ -49,7 +50,7 @@ public final class Containment implements AutoCloseable {
         this.root = root;
         this.stopCommands = stopCommands;
         this.log = log;
-        this.markers = new ProcessMarkers(root, units.isPresent());
+        this.markers = new ProcessMarkers(root, units.isPresent(), origin -> listener.accept(origin));
         this.adopted = new AdoptedCgroups(run, markers.retired);
         this.watch = new CgroupWatch(mount, this::isOfResources, log);
         this.recapture = new ProcessRecapture(mount, units, markers, adopted, worker, log);
@@ -107,7 +108,7 @@ public final class Containment implements AutoCloseable {
 
     public Optional<String> uncontained(String group, String resource) {
         var origin = byResource.get(group + "/" + resource);
-        return origin == null ? Optional.empty() : origin.problems.values().stream().min(String::compareTo);
+        return origin == null ? Optional.empty() : origin.problem();
     }
 
     /// Calls `then` when the resource's requests to service managers have been examined, normally at once. The
@@ -128,9 +129,17 @@ public final class Containment implements AutoCloseable {
     public void kill(Path place) {
         boolean wake = false;
         for (var origin : markers.below(place)) {
-            wake |= !origin.killed && (!origin.problems.isEmpty() || delegations.anyOf(origin.cgroup));
+            wake |= !origin.killed && (origin.hasProblems() || delegations.anyOf(origin.cgroup));
             origin.killed = true;
         }
+        killAdopted(place);
+        if (wake) {
+            wakeup.wake();
+        }
+    }
+
+    /// Kills the scopes and containers of the place. Safe for the lease thread.
+    public void killAdopted(Path place) {
         for (var each : adopted.all()) {
             try {
                 if (each.origin().cgroup.startsWith(place)) {
@@ -141,25 +150,57 @@ public final class Containment implements AutoCloseable {
                 log.warn("Cannot kill a cgroup", "cgroup", each.cgroup(), "error", e);
             }
         }
-        if (wake) {
-            wakeup.wake();
+    }
+
+    /// Whether the place has, or may have, processes that a freeze of its cgroup does not stop. Takes no lock.
+    public boolean hasForeignCgroup(Path place) {
+        for (var origin : markers.below(place)) {
+            // In this order, because an examination records its finding before it ends.
+            if (!origin.examined.isDone() || origin.hasProblems()) {
+                return true;
+            }
         }
+        for (var each : adopted.all()) {
+            if (each.origin().cgroup.startsWith(place)) {
+                return true;
+            }
+        }
+        return delegations.anyOf(place);
+    }
+
+    /// The listener gets the cgroup of a resource or check for which [#hasForeignCgroup] may have changed. Any thread
+    /// may call it, also with a lock held.
+    public void onForeignCgroup(Consumer<Path> listener) {
+        this.listener = listener;
+    }
+
+    /// Grows when a process has been moved back into the place.
+    public long recaptures(Path place) {
+        long count = 0;
+        for (var origin : markers.below(place)) {
+            count += origin.recaptures.get();
+        }
+        return count;
     }
 
     /// Whether something that has escaped from the place may be alive. May move processes back into the place.
     public boolean isRunning(Path place) throws IOException {
-        var origins = markers.below(place);
         boolean wholeNode = place.equals(root);
-        if (origins.isEmpty() && !wholeNode) {
+        if (markers.below(place).isEmpty() && !wholeNode) {
             return false;
         }
-        for (var origin : origins) {
+        // The teardown has a deadline and needs only the kernel's word; a unit that is restarted is killed again.
+        return hasEscapedProcesses(place) || (!wholeNode && delegations.anyOf(place));
+    }
+
+    /// Like [#isRunning], but does not wait for a service manager to confirm a stop.
+    public boolean hasEscapedProcesses(Path place) throws IOException {
+        for (var origin : markers.below(place)) {
             if (!origin.examined.isDone()) {
                 return true;
             }
         }
-        // The teardown has a deadline and needs only the kernel's word; a unit that is restarted is killed again.
-        return hasProcesses(place) || (!wholeNode && delegations.anyOf(place));
+        return hasProcesses(place);
     }
 
     private synchronized boolean hasProcesses(Path place) throws IOException {

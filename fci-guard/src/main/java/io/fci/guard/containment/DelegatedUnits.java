@@ -75,6 +75,7 @@ final class DelegatedUnits {
 
     private synchronized void add(String unit, Delegation delegation) {
         byUnit.put(unit, delegation);
+        delegation.origin.changed();
         try {
             Files.write(directory.resolve(unit), new byte[0]);
         } catch (IOException e) {
@@ -86,7 +87,8 @@ final class DelegatedUnits {
         if (delegation.equals(byUnit.get(unit))) {
             Files.deleteIfExists(directory.resolve(unit));
             byUnit.remove(unit);
-            delegation.origin.problems.remove(unit);
+            delegation.origin.removeProblem(unit);
+            delegation.origin.changed();
         }
     }
 
@@ -123,7 +125,7 @@ final class DelegatedUnits {
     private void unknown(String unit, OriginCgroup origin, String why) {
         log.warn("Cannot determine whether a resource started a unit", "cgroup", origin.cgroup, "unit", unit,
                 "error", why);
-        origin.problems.put("", "may run a service outside the lease; see the node's log, then restart the resource");
+        origin.addProblem("", "may run a service outside the lease; see the node's log, then restart the resource");
     }
 
     private void attribute(String unit, OriginCgroup origin, int client, ManagerRequest request) throws IOException {
@@ -148,7 +150,7 @@ final class DelegatedUnits {
         if (!covered && !request.setsTimer() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
             var problem = request.problem(unit);
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
-            origin.problems.put(unit, problem);
+            origin.addProblem(unit, problem);
             origin.enforce(problem);
         }
         review(unit);

@@ -100,7 +100,7 @@ final class ManagerClients {
     private void report(Client client, String problem) {
         var origin = client.origin();
         if (origin.policy.isPresent() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)
-                && origin.problems.putIfAbsent(client.request().client().name(), problem) == null) {
+                && origin.addProblem(client.request().client().name(), problem)) {
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
         }
     }

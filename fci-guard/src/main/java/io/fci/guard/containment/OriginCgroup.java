@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// A cgroup in which the guard starts programs: that of a resource, of its checks, or of its stop command.
@@ -17,20 +18,53 @@ final class OriginCgroup {
     final int slackMarker;
     final long createdNanos = BootClock.now();
     /// What is not contained, by the unit or cgroup where it runs.
-    final Map<String, String> problems = new ConcurrentHashMap<>();
+    private final Map<String, String> problems = new ConcurrentHashMap<>();
+    private final Consumer<Path> listener;
 
     /// Empty for checks and stop commands, whose leftovers are killed when they exit.
     volatile Optional<EscapePolicy> policy = Optional.empty();
     /// Whatever is found of it must be killed.
     volatile boolean killed;
     volatile boolean failed;
+    /// Counts the attempts to move a process back.
+    final AtomicLong recaptures = new AtomicLong();
     /// Completes when the latest task of [#examine] has finished.
     volatile CompletableFuture<Void> examined = CompletableFuture.completedFuture(null);
 
-    OriginCgroup(Path cgroup, long locksMarker, int slackMarker) {
+    /// @param listener see [#changed]
+    OriginCgroup(Path cgroup, long locksMarker, int slackMarker, Consumer<Path> listener) {
+        this.listener = listener;
         this.cgroup = cgroup;
         this.locksMarker = locksMarker;
         this.slackMarker = slackMarker;
+    }
+
+    /// Reports that it may have gained or lost something outside its cgroup.
+    void changed() {
+        listener.accept(cgroup);
+    }
+
+    Optional<String> problem() {
+        return problems.values().stream().min(String::compareTo);
+    }
+
+    boolean hasProblems() {
+        return !problems.isEmpty();
+    }
+
+    /// @return whether it is new
+    boolean addProblem(String where, String problem) {
+        boolean added = problems.putIfAbsent(where, problem) == null;
+        if (added) {
+            changed();
+        }
+        return added;
+    }
+
+    void removeProblem(String where) {
+        if (problems.remove(where) != null) {
+            changed();
+        }
     }
 
     boolean is(EscapePolicy.Kind kind) {
@@ -47,7 +81,9 @@ final class OriginCgroup {
                 onError.accept(error);
             }
             done.complete(null);
+            changed();
         });
+        changed();
     }
 
     /// Fails the resource if its policy says so. May block on the disk.

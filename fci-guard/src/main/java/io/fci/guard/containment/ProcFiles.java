@@ -6,14 +6,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// Reads `/proc`. Any process may exit at any moment; its values are then empty.
-final class ProcFiles {
+public final class ProcFiles {
     private static final int MAX_BYTES = 65_536;
+    private static final long PF_FORKNOEXEC = 0x40;
+
+    /// @param hasExecuted whether it has called `exec` since it was forked
+    public record Stat(String name, char state, int parent, boolean hasExecuted) {}
 
     private ProcFiles() {}
 
-    static String read(int pid, String file) {
+    public static String read(int pid, String file) {
         try (var in = new FileInputStream("/proc/" + pid + "/" + file)) {
             return new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -29,7 +34,7 @@ final class ProcFiles {
         }
     }
 
-    static boolean exists(int pid) {
+    public static boolean exists(int pid) {
         return Files.exists(Path.of("/proc/" + pid));
     }
 
@@ -43,8 +48,20 @@ final class ProcFiles {
 
     /// 0 if there is none.
     static int parent(int pid) {
-        var stat = read(pid, "stat");
-        return stat.isEmpty() ? 0 : Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", 3)[1]);
+        return stat(pid).map(Stat::parent).orElse(0);
+    }
+
+    /// Of a process or of one thread.
+    public static Optional<Stat> stat(int pid) {
+        // The file of the whole process adds up the times of all its threads.
+        var stat = read(pid, "task/" + pid + "/stat");
+        int end = stat.lastIndexOf(')');
+        if (end < 0) {
+            return Optional.empty();
+        }
+        var fields = stat.substring(end + 2).split(" ", 8);
+        return Optional.of(new Stat(stat.substring(stat.indexOf('(') + 1, end), fields[0].charAt(0),
+                Integer.parseInt(fields[1]), (Long.parseLong(fields[6]) & PF_FORKNOEXEC) == 0));
     }
 
     /// @param kind a name in `/proc/PID/ns`

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /// Recognises the descendants of a resource by two attributes that survive fork, exec, a change of user, a cleared
 /// environment and the death of the parent.
@@ -28,25 +29,29 @@ final class ProcessMarkers {
     private final boolean useSlack;
     private final ConcurrentSkipListMap<String, OriginCgroup> byCgroup = new ConcurrentSkipListMap<>();
     private final Map<Long, OriginCgroup> byMarker = new ConcurrentHashMap<>();
+    private final Consumer<Path> listener;
     private long serial;
     private int lastSlack;
 
     /// @param exact the marker names this node; otherwise it could be that of a node in a container of this machine
     record Match(OriginCgroup origin, boolean exact) {}
 
-    ProcessMarkers(Path root, boolean useSlack) throws IOException {
+    /// @param listener see [OriginCgroup#changed]
+    ProcessMarkers(Path root, boolean useSlack, Consumer<Path> listener) throws IOException {
         // The same for each guard of a node; different for equally named nodes in other cgroup namespaces.
         int hash = (root + " " + Cgroups.id(Cgroups.mountOf(root))).hashCode();
         this.node = 1L << 33 | Integer.toUnsignedLong(hash);
         this.useSlack = useSlack;
-        this.retired = new OriginCgroup(root, 0, 0);
+        this.listener = listener;
+        this.retired = new OriginCgroup(root, 0, 0, listener);
         retired.killed = true;
     }
 
     synchronized OriginCgroup register(Path cgroup) {
         var origin = byCgroup.get(key(cgroup));
         if (origin == null) {
-            origin = new OriginCgroup(cgroup, node << SERIAL_BITS | ++serial % (1 << SERIAL_BITS), freeSlack());
+            origin = new OriginCgroup(cgroup, node << SERIAL_BITS | ++serial % (1 << SERIAL_BITS), freeSlack(),
+                    listener);
             byCgroup.put(key(cgroup), origin);
             byMarker.put(origin.locksMarker, origin);
             if (origin.slackMarker != 0) {

@@ -23,7 +23,7 @@ final class ProcessRecapture {
     private static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{64}|^lxc\\.payload\\.");
 
     private final Path mount;
-    private final Optional<Path> units;
+    private final Optional<GroupSlices> units;
     private final ProcessMarkers markers;
     private final AdoptedCgroups adopted;
     private final Executor worker;
@@ -34,7 +34,7 @@ final class ProcessRecapture {
     ProcessRecapture(Path mount, Optional<Path> units, ProcessMarkers markers, AdoptedCgroups adopted, Executor worker,
             Log log) {
         this.mount = mount;
-        this.units = units;
+        this.units = units.map(GroupSlices::new);
         this.markers = markers;
         this.adopted = adopted;
         this.worker = worker;
@@ -67,7 +67,7 @@ final class ProcessRecapture {
         }
         for (var origin : remaining.getOrDefault(cgroup, Set.of())) {
             if (!found.contains(origin)) {
-                origin.problems.remove(cgroup.toString());
+                origin.removeProblem(cgroup.toString());
             }
         }
         if (found.isEmpty()) {
@@ -101,8 +101,7 @@ final class ProcessRecapture {
     }
 
     private boolean isUnitOfGroup(Path cgroup) {
-        return units.isPresent() && cgroup.startsWith(units.get()) && !cgroup.equals(units.get())
-                && cgroup.getName(units.get().getNameCount()).toString().endsWith(".service");
+        return units.isPresent() && units.get().isInUnit(cgroup);
     }
 
     /// The scope or container that the cgroup is part of. A login session must not be emptied either: su would hang
@@ -169,6 +168,7 @@ final class ProcessRecapture {
                 return true;
             }
             boolean moved = !origin.killed && moveBack(pid, origin);
+            origin.recaptures.incrementAndGet();
             if (origin.killed) {
                 return !process.signal(KILL);
             }
@@ -178,7 +178,7 @@ final class ProcessRecapture {
         }
         var problem = "runs process " + pid + " (" + ProcFiles.name(pid) + ") outside the lease, and the kernel refuses"
                 + " to move it back; configure the program to stay in its cgroup";
-        if (origin.problems.putIfAbsent(cgroup.toString(), problem) == null) {
+        if (origin.addProblem(cgroup.toString(), problem)) {
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
             origin.examine(() -> origin.enforce(problem), worker,
                     error -> log.error("Cannot fail an escaped resource", "cgroup", origin.cgroup, "error", error));
@@ -186,10 +186,11 @@ final class ProcessRecapture {
         return false;
     }
 
+    /// Each target lies beneath a freezer of the process's own group, so the move thaws nothing.
     private boolean moveBack(int pid, OriginCgroup origin) throws IOException {
         if (origin.is(EscapePolicy.Kind.UNIT) && units.isPresent()) {
             // In its unit the process gets systemd's orderly stop.
-            for (var unit : Cgroups.children(units.get())) {
+            for (var unit : Cgroups.children(units.get().of(origin.cgroup.getParent()))) {
                 if (isUnitOfGroup(unit) && isUnitOf(unit, origin) && moveInto(pid, unit)) {
                     return true;
                 }

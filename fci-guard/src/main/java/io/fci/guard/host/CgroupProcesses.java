@@ -20,7 +20,7 @@ final class CgroupProcesses extends PlaceTree {
 
     /// Opened once: at the instant of loss there is nothing left to do but the write.
     private final FileOutputStream killSwitch;
-    private final Optional<UnitSlice> units;
+    private final Optional<UnitSlices> units;
     private final Optional<Containment> containment;
 
     CgroupProcesses(Path root) throws IOException {
@@ -28,12 +28,12 @@ final class CgroupProcesses extends PlaceTree {
     }
 
     /// @param units where processes of these groups are, too
-    CgroupProcesses(Path root, Optional<UnitSlice> units) throws IOException {
+    CgroupProcesses(Path root, Optional<UnitSlices> units) throws IOException {
         this(root, units, Optional.empty());
     }
 
     /// @param containment follows the processes that leave these cgroups
-    CgroupProcesses(Path root, Optional<UnitSlice> units, Optional<Containment> containment) throws IOException {
+    CgroupProcesses(Path root, Optional<UnitSlices> units, Optional<Containment> containment) throws IOException {
         super(root);
         this.containment = containment;
         this.units = units;
@@ -49,8 +49,15 @@ final class CgroupProcesses extends PlaceTree {
             // Cannot be dealt with here and now. The teardown writes again and verifies; what it cannot verify makes the
             // node fence itself.
         }
-        units.ifPresent(UnitSlice::end);
         killEscaped(root());
+        try {
+            if (units.isPresent()) {
+                units.get().killAll();
+            }
+        } catch (IOException e) {
+            // As above.
+            return;
+        }
     }
 
     @Override
@@ -69,19 +76,19 @@ final class CgroupProcesses extends PlaceTree {
     }
 
     private boolean unitsRunning() throws IOException {
-        return units.isPresent() && isPopulated(units.get().path());
+        return units.isPresent() && isPopulated(units.get().parent());
     }
 
     @Override
     public void requireUnits() throws RefusedException {
         if (units.isEmpty()) {
-            throw UnitSlice.none();
+            throw UnitSlices.none();
         }
     }
 
     @Override
-    public void allowUnits() throws IOException, RefusedException {
-        units.orElseThrow(UnitSlice::none).thaw();
+    public void allowUnits() throws RefusedException {
+        requireUnits();
     }
 
     @Override

@@ -1,10 +1,20 @@
 package io.fci.guard.host;
 
+import java.util.Optional;
+
 /// One ownership of one group: what a place on the machine belongs to.
 public record GroupEpoch(String group, long epoch) {
     /// The name of its directory. Neither part has a dot in it.
     String directory() {
         return group + "." + epoch;
+    }
+
+    /// Empty if no group has a directory of that name.
+    static Optional<GroupEpoch> ofDirectory(String name) {
+        int dot = name.lastIndexOf('.');
+        return dot > 0 && name.substring(dot + 1).matches("[0-9]{1,19}")
+                ? Optional.of(new GroupEpoch(name.substring(0, dot), Long.parseLong(name.substring(dot + 1))))
+                : Optional.empty();
     }
 
     @Override

@@ -15,8 +15,7 @@ import java.util.Optional;
 /// @param daemon the sibling that the daemon lives in
 /// @param undoing another one
 public record KernelMachine(Processes processes, Processes daemon, Processes undoing, Addresses addresses,
-        Tunnels tunnels,
-        Gate gate, List<String> concerns) implements Machine {
+        Tunnels tunnels, Gate gate, Optional<Freezers> freezers, List<String> concerns) implements Machine {
     /// Reaches the gate first: what an earlier guard left behind is unreachable from here on.
     ///
     /// @param units where the service manager runs the units of groups; empty: there are none
@@ -49,10 +48,12 @@ public record KernelMachine(Processes processes, Processes daemon, Processes und
         var containment = Containment.start(cgroup, undoing, units, run, log);
         var all = new ArrayList<>(concerns);
         all.addAll(containment.concerns());
-        return new KernelMachine(new CgroupProcesses(cgroup, units.map(UnitSlice::new), Optional.of(containment)),
+        var slices = units.map(UnitSlices::new);
+        return new KernelMachine(new CgroupProcesses(cgroup, slices, Optional.of(containment)),
                 new CgroupProcesses(cgroup.resolveSibling(cgroup.getFileName() + ".daemon")),
                 new CgroupProcesses(undoing, Optional.empty(), Optional.of(containment)),
                 new KernelAddresses(netlink, tables, files),
-                new KernelTunnels(netlink, log), gate, List.copyOf(all));
+                new KernelTunnels(netlink, log), gate,
+                Optional.of(new CgroupFreezers(cgroup, slices, containment, IoUring.KERNEL)), List.copyOf(all));
     }
 }

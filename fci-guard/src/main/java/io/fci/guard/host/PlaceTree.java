@@ -80,12 +80,8 @@ abstract class PlaceTree implements Processes {
     public final List<GroupEpoch> open() throws IOException {
         var open = new ArrayList<GroupEpoch>();
         for (var name : directories(root)) {
-            int dot = name.lastIndexOf('.');
-            if (dot > 0 && name.substring(dot + 1).matches("[0-9]{1,19}")) {
-                open.add(new GroupEpoch(name.substring(0, dot), Long.parseLong(name.substring(dot + 1))));
-            } else {
-                throw new IOException("'" + root.resolve(name) + "' does not belong to a group; remove it");
-            }
+            open.add(GroupEpoch.ofDirectory(name).orElseThrow(
+                    () -> new IOException("'" + root.resolve(name) + "' does not belong to a group; remove it")));
         }
         return open;
     }

@@ -27,12 +27,12 @@ final class SessionProcesses extends PlaceTree {
 
     @Override
     public void requireUnits() throws RefusedException {
-        throw UnitSlice.none();
+        throw UnitSlices.none();
     }
 
     @Override
     public void allowUnits() throws RefusedException {
-        throw UnitSlice.none();
+        throw UnitSlices.none();
     }
 
     @Override

@@ -84,7 +84,7 @@ class BackgroundTest {
         var permission = new Permission();
         permission.until(1, Long.MAX_VALUE);
         var plain = LoopbackMachine.in(home);
-        var processes = new CgroupProcesses(cgroup, Optional.of(new UnitSlice(home.resolve("absent.slice"))));
+        var processes = new CgroupProcesses(cgroup, Optional.of(new UnitSlices(home.resolve("absent.slice"))));
         hands = new GuardHands(new LoopbackMachine(processes, plain.daemon(), plain.undoing(), plain.addresses()),
                 Profile.LAN, permission, new Reaper(_ -> {}), home, home, new LeaseFiles(home, permission, _ -> {}),
                 events::add, Optional.empty(), _ -> {});

@@ -85,13 +85,13 @@ class PlacesTest {
     @Test
     void unitsOfGroupsEndWithTheirNodeAndNoneTakesAFirstStepAfterThat() throws Exception {
         cgroups();
-        var slice = cgroup.orElseThrow().resolve("units");
-        var processes = new CgroupProcesses(cgroup.orElseThrow().resolve("groups"), Optional.of(new UnitSlice(slice)));
-        processes.allowUnits();
+        var units = cgroup.orElseThrow().resolve("units");
+        var slice = units.resolve("fci-orders.7.slice");
+        var processes = new CgroupProcesses(cgroup.orElseThrow().resolve("groups"), Optional.of(new UnitSlices(units)));
         processes.killAll();
         assertThat(processes.anyRunning()).isFalse();
 
-        Files.createDirectory(slice);
+        Files.createDirectories(slice);
         var unit = new ProcessBuilder(joining(slice, "ran")).start();
         Deadline.until("it runs", 30_000, () -> Files.exists(home.resolve("ran")));
         assertThat(processes.anyRunning()).isTrue();
@@ -106,13 +106,16 @@ class PlacesTest {
         processes.killAll();
         assertThat(late.waitFor()).isEqualTo(128 + 9);
 
-        processes.allowUnits();
-        var next = new ProcessBuilder(joining(slice, "next")).start();
+        assertThat(units.resolve("cgroup.freeze")).as("the launcher's freezer").hasContent("0");
+        var nextSlice = Files.createDirectory(units.resolve("fci-orders.8.slice"));
+        var next = new ProcessBuilder(joining(nextSlice, "next")).start();
         Deadline.until("the next one runs", 30_000, () -> Files.exists(home.resolve("next")));
         processes.killAll();
         assertThat(next.waitFor()).isEqualTo(128 + 9);
         assertThat(home.resolve("late")).doesNotExist();
         Files.delete(slice);
+        Files.delete(nextSlice);
+        Files.delete(units);
         Files.delete(cgroup.orElseThrow().resolve("groups"));
     }
 

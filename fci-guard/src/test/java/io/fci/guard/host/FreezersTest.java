@@ -1,0 +1,331 @@
+package io.fci.guard.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fci.guard.containment.Cgroups;
+import io.fci.guard.containment.Containment;
+import io.fci.guard.containment.GroupSlices;
+import io.fci.guard.containment.ProcFiles;
+import io.fci.guard.linux.Self;
+import io.fci.guard.testbed.Deadline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Real processes in real cgroups. The test plays systemd and the launcher.
+class FreezersTest {
+    private static final GroupEpoch ORDERS = new GroupEpoch("my-orders", 7);
+    private static final GroupEpoch OTHER = new GroupEpoch("my", 7);
+    private static final String ORDERS_UNIT = "fci.slice/fci-my:orders.7.slice/db.service";
+    private static final String OTHER_UNIT = "fci.slice/fci-my.7.slice/web.service";
+    private static final String IDLE = "echo; exec sleep 1000";
+    private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int KILLED = 128 + 9;
+    /// Its child stays between `vfork` and `exec` until the FIFO has a writer.
+    private static final String SPAWNER = """
+            import os, sys
+            os.mkfifo(sys.argv[1])
+            print(flush=True)
+            os.posix_spawn('/bin/true', ['true'], {}, file_actions=[(os.POSIX_SPAWN_OPEN, 9, sys.argv[1], 0, 0)])
+            """;
+    /// Holds the mutex of the pipe with descriptor 9 by splicing it into a full socket.
+    private static final String PIPE_HOLDER = """
+            import os, socket
+            source, sink = os.pipe()
+            os.dup2(sink, 9)
+            os.write(sink, b'x')
+            full, peer = socket.socketpair()
+            try:
+                while True:
+                    full.send(bytes(4096), socket.MSG_DONTWAIT)
+            except BlockingIOError:
+                print(flush=True)
+            input()
+            print(flush=True)
+            os.splice(source, full.fileno(), 1)
+            """;
+    private static final String RING = """
+            import ctypes, mmap, os, sys, time
+            libc = ctypes.CDLL(None)
+            ring = libc.syscall(425, 4, ctypes.create_string_buffer(120))
+            if ring >= 0 and sys.argv[1] == 'mapping':
+                libc.mmap(None, ctypes.c_size_t(64), mmap.PROT_READ, mmap.MAP_SHARED, ring, ctypes.c_long(0))
+                os.close(ring)
+            print(ring >= 0, flush=True)
+            time.sleep(1000)
+            """;
+
+    @TempDir
+    Path run;
+
+    private Path top;
+    private Containment containment;
+    private CgroupProcesses processes;
+    private Freezers freezers;
+
+    @BeforeEach
+    void open() throws Exception {
+        assumeTrue(Self.root(), "needs root (cgroups)");
+        var mount = Files.readAllLines(Path.of("/proc/self/mountinfo")).stream()
+                .filter(line -> line.contains(" - cgroup2 ")).map(line -> Path.of(line.split(" ")[4])).findFirst();
+        assumeTrue(mount.isPresent(), "needs a mounted cgroup2 file system");
+        top = Files.createDirectory(mount.get().resolve("fci-freezers-" + UUID.randomUUID()));
+        // Without the slice: only the machine's own service may use the timer slack as a marker.
+        containment = Containment.start(top.resolve("n1"), top.resolve("n1.undoing"), Optional.empty(), run,
+                System.out::println);
+        processes = new CgroupProcesses(top.resolve("n1"), Optional.empty(), Optional.of(containment));
+        freezers = freezers(1);
+        processes.open(ORDERS);
+        processes.open(OTHER);
+    }
+
+    private Freezers freezers(long manager) {
+        var units = new UnitSlices(new GroupSlices(top.resolve("fci.slice")), (int) manager);
+        return new CgroupFreezers(top.resolve("n1"), Optional.of(units), containment, new IoUring(run));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        if (containment != null) {
+            containment.close();
+            var all = new CgroupProcesses(top);
+            Deadline.until("everything has stopped", TIMEOUT_MILLIS, () -> {
+                all.killAll();
+                return !all.anyRunning();
+            });
+            all.removeLeaf(top);
+        }
+    }
+
+    /// Returns when the program has printed a line.
+    private static Process start(List<String> command) throws IOException {
+        var process = new ProcessBuilder(command).start();
+        assertThat(process.inputReader().readLine()).isNotNull();
+        return process;
+    }
+
+    private Process resource(GroupEpoch of, String script) throws IOException {
+        return start(processes.joining(of, "db", List.of("/bin/sh", "-c", script, top.toString())));
+    }
+
+    private List<String> joining(String cgroup, String script) throws IOException {
+        return List.of("/bin/sh", "-c", "echo 0 > $0/cgroup.procs; " + script,
+                Files.createDirectories(top.resolve(cgroup)).toString());
+    }
+
+    private void freeze(GroupEpoch of) throws Exception {
+        freezers.freeze(of);
+        Deadline.until(of + " is frozen", TIMEOUT_MILLIS, () -> freezers.isFrozen(of));
+    }
+
+    private static char state(Process process) {
+        return ProcFiles.stat((int) process.pid()).orElseThrow().state();
+    }
+
+    private static void send(Process echo) throws IOException {
+        echo.getOutputStream().write('\n');
+        echo.getOutputStream().flush();
+    }
+
+    private static void answers(Process echo) throws IOException {
+        send(echo);
+        assertThat(echo.inputReader().readLine()).isEmpty();
+    }
+
+    @Test
+    void aGroupAndItsUnitsStopAndContinueWhileTheNeighbourRuns() throws Exception {
+        var own = List.of(resource(ORDERS, "echo; exec cat"), start(joining(ORDERS_UNIT, "echo; exec cat")));
+        var neighbours = List.of(resource(OTHER, "echo; exec cat"), start(joining(OTHER_UNIT, "echo; exec cat")));
+        assertThat(freezers.isFrozen(ORDERS)).isFalse();
+        freeze(ORDERS);
+        for (var process : own) {
+            send(process);
+        }
+        for (var process : neighbours) {
+            answers(process);
+        }
+        for (var process : own) {
+            assertThat(process.inputReader().ready()).isFalse();
+        }
+        freezers.thaw(ORDERS);
+        for (var process : own) {
+            assertThat(process.inputReader().readLine()).isEmpty();
+        }
+    }
+
+    @Test
+    void theLaunchersFreezerIsIndependent() throws Exception {
+        resource(ORDERS, IDLE);
+        assertThat(freezers.isNodeFrozen()).isFalse();
+        Cgroups.setFrozen(top.resolve("n1"), true);
+        Deadline.until("the node is frozen", TIMEOUT_MILLIS, () -> Cgroups.isFrozen(top.resolve("n1")));
+        assertThat(freezers.isFrozen(ORDERS)).isFalse();
+        freeze(ORDERS);
+        freezers.thaw(ORDERS);
+        assertThat(freezers.isNodeFrozen()).isTrue();
+    }
+
+    @Test
+    void aKillLeavesTheGroupFrozenAndSparesASuspendedNeighbour() throws Exception {
+        var script = "trap 'touch " + run.resolve("handler") + "' TERM; echo; read line";
+        var own = List.of(resource(ORDERS, script), start(joining(ORDERS_UNIT, script)));
+        var neighbour = start(joining(OTHER_UNIT, "echo; exec cat"));
+        freeze(ORDERS);
+        freeze(OTHER);
+        own.forEach(process -> process.toHandle().destroy());
+        assertThat(freezers.isEmpty(ORDERS)).isFalse();
+
+        freezers.kill(ORDERS);
+
+        for (var process : own) {
+            assertThat(process.waitFor()).isEqualTo(KILLED);
+        }
+        Deadline.until("it is empty", TIMEOUT_MILLIS, () -> freezers.isEmpty(ORDERS));
+        assertThat(run.resolve("handler")).doesNotExist();
+        assertThat(Cgroups.isFreezerSet(top.resolve(ORDERS_UNIT).getParent())).isTrue();
+        assertThat(freezers.isEmpty(OTHER)).isFalse();
+        freezers.thaw(OTHER);
+        answers(neighbour);
+    }
+
+    @Test
+    void aGroupWithoutCgroupsIsFrozenAndEmpty() throws Exception {
+        var absent = new GroupEpoch("absent", 1);
+        freezers.freeze(absent);
+        freezers.kill(absent);
+        freezers.killUngrouped();
+        assertThat(freezers.isFrozen(absent)).isTrue();
+        assertThat(freezers.isEmpty(absent)).isTrue();
+    }
+
+    @Test
+    void onlyWhatLiesOutsideTheSlicesOfGroupsIsUngrouped() throws Exception {
+        var unit = start(joining(ORDERS_UNIT, "echo; exec cat"));
+        var strays = List.of(start(joining("fci.slice", IDLE)), start(joining("fci.slice/old.service", IDLE)),
+                start(joining("fci.slice/fci-own.slice/box.scope", IDLE)));
+        freezers.killUngrouped();
+        for (var stray : strays) {
+            assertThat(stray.waitFor()).isEqualTo(KILLED);
+        }
+        answers(unit);
+    }
+
+    @Test
+    void aThreadInsideASystemCallIsNotFrozenAlthoughTheCheckBesideItIs() throws Exception {
+        var holder = start(List.of("/usr/bin/python3", "-c", PIPE_HOLDER));
+        try {
+            var writer = resource(ORDERS,
+                    "exec 3> /proc/" + holder.pid() + "/fd/9; echo; read line; echo >&3; read line");
+            start(processes.examining(ORDERS, "db", Invocation.of(List.of("/bin/sh", "-c", IDLE))));
+            send(holder);
+            Deadline.until("the pipe is locked", TIMEOUT_MILLIS,
+                    () -> holder.inputReader().ready() && state(holder) == 'S');
+            send(writer);
+            Deadline.until("the write waits", TIMEOUT_MILLIS, () -> state(writer) == 'D');
+            freezers.freeze(ORDERS);
+            Deadline.until("the check is frozen", TIMEOUT_MILLIS,
+                    () -> Cgroups.isFrozen(top.resolve("n1/my-orders.7/db/fci.check")));
+            assertThat(freezers.isFrozen(ORDERS)).isFalse();
+        } finally {
+            holder.destroyForcibly();
+        }
+        freeze(ORDERS);
+    }
+
+    @Test
+    void aParentThatWaitsForItsVforkChildIsFrozen() throws Exception {
+        var parent = start(processes.joining(ORDERS, "db", spawner()));
+        awaitChild(parent);
+        start(processes.examining(ORDERS, "db", Invocation.of(List.of("/bin/sh", "-c", IDLE))));
+        freeze(ORDERS);
+        assertThat(state(parent)).isEqualTo('D');
+    }
+
+    private List<String> spawner() {
+        return List.of("/usr/bin/python3", "-c", SPAWNER, run.resolve("fifo").toString());
+    }
+
+    private static long awaitChild(Process parent) throws Exception {
+        Deadline.until("it waits for its child", TIMEOUT_MILLIS, () -> parent.children().findAny().isPresent()
+                && state(parent) == 'D');
+        return parent.children().findAny().orElseThrow().pid();
+    }
+
+    @Test
+    void onlyTheChildForWhichSystemdWaitsIsKilled() throws Exception {
+        var unit = start(joining(ORDERS_UNIT, "echo; exec cat"));
+        freeze(ORDERS);
+        var manager = start(spawner());
+        try {
+            Files.writeString(top.resolve(ORDERS_UNIT).resolve("cgroup.procs"), Long.toString(awaitChild(manager)));
+            freezers(manager.pid()).killSpawnedWhileFrozen(ORDERS);
+            Deadline.until("the manager continues", TIMEOUT_MILLIS, () -> !manager.isAlive());
+        } finally {
+            manager.destroyForcibly();
+        }
+        freezers.thaw(ORDERS);
+        answers(unit);
+    }
+
+    @Test
+    void anEscapedProcessIsBackAndFrozenBeforeTheGroupCountsAsFrozen() throws Exception {
+        var escaped = resource(ORDERS, "mkdir $0/other; echo 0 > $0/other/cgroup.procs; echo; exec cat");
+        freeze(ORDERS);
+        assertThat(Cgroups.processes(top.resolve("n1/my-orders.7/db"))).containsExactly((int) escaped.pid());
+        assertThat(Cgroups.isFrozen(top.resolve("n1/my-orders.7/db"))).isTrue();
+        assertThat(freezers.hasForeignCgroup(ORDERS)).isFalse();
+    }
+
+    @Test
+    void anAdoptedScopeIsForeignAndDiesWithItsGroup() throws Exception {
+        Set<GroupEpoch> reported = ConcurrentHashMap.newKeySet();
+        freezers.onForeignCgroup(reported::add);
+        var scoped = resource(ORDERS, "mkdir $0/own.scope; echo 0 > $0/own.scope/cgroup.procs; " + IDLE);
+        freezers.freeze(ORDERS);
+        assertThat(freezers.isFrozen(ORDERS)).isFalse();
+        assertThat(freezers.hasForeignCgroup(ORDERS)).isTrue();
+        assertThat(freezers.hasForeignCgroup(OTHER)).isFalse();
+        assertThat(freezers.isEmpty(ORDERS)).isFalse();
+        assertThat(reported).containsExactly(ORDERS);
+
+        freezers.kill(ORDERS);
+
+        assertThat(scoped.waitFor()).isEqualTo(KILLED);
+        Deadline.until("it is released", TIMEOUT_MILLIS,
+                () -> freezers.isEmpty(ORDERS) && !freezers.hasForeignCgroup(ORDERS));
+    }
+
+    @Test
+    void aRingIsFoundByItsDescriptorOrItsMapping() throws Exception {
+        resource(OTHER, IDLE);
+        for (var kind : List.of("descriptor", "mapping")) {
+            var user = new ProcessBuilder(
+                    processes.joining(ORDERS, "db", List.of("/usr/bin/python3", "-c", RING, kind))).start();
+            assumeTrue(user.inputReader().readLine().equals("True"), "needs io_uring");
+            assertThat(freezers.usesIoUring(ORDERS)).as(kind).isTrue();
+            assertThat(freezers.usesIoUring(OTHER)).isFalse();
+            user.destroyForcibly().waitFor();
+            assertThat(freezers.usesIoUring(ORDERS)).isFalse();
+        }
+    }
+
+    @Test
+    void onlyAnEmptyRequestCacheSavesTheSearch() throws Exception {
+        var ioUring = new IoUring(run);
+        assertThat(ioUring.hasNoRequests()).isFalse();
+        Files.writeString(run.resolve("total_objects"), "32 N0=32\n");
+        assertThat(ioUring.hasNoRequests()).isFalse();
+        Files.writeString(run.resolve("total_objects"), "0\n");
+        assertThat(ioUring.hasNoRequests()).isTrue();
+    }
+}
