@@ -26,6 +26,7 @@ import io.fci.resource.Agents;
 import io.fci.resource.Surroundings;
 import io.fci.resource.logs.Printed;
 import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -58,13 +59,15 @@ public final class Monitor implements AutoCloseable {
     /// millisecond for each so many resources.
     private static final int GATHERED = 20;
     private static final long MOST_GATHER_MILLIS = 100;
+    private static final Set<HandsRefused.Reason> GROUP_NOT_ACTIVE = Set.of(HandsRefused.Reason.NO_LEASE,
+            HandsRefused.Reason.NOT_CURRENT, HandsRefused.Reason.RELEASED);
 
     private final Journal journal;
     private final Hands hands;
     private final NodeName self;
     private final Residents residents;
     private final Printed printed;
-    private final Clock clock;
+    private final PausableClock clock;
     private final Upkeep upkeep;
     private final Work work;
     private final LinkedBlockingQueue<Input> inputs = new LinkedBlockingQueue<>();
@@ -122,9 +125,15 @@ public final class Monitor implements AutoCloseable {
         record StopAll() implements Input {}
     }
 
-    /// @param fatal ends the process: a node whose monitor has died would keep its lease and answer no order
+    /// For a machine that is never suspended.
     public Monitor(NodeName self, Journal journal, Hands hands, Surroundings surroundings, Printed printed, Clock clock,
             Consumer<Throwable> fatal) {
+        this(self, journal, hands, surroundings, printed, new PausableClock(clock), fatal);
+    }
+
+    /// @param fatal ends the process: a node whose monitor has died would keep its lease and answer no order
+    public Monitor(NodeName self, Journal journal, Hands hands, Surroundings surroundings, Printed printed,
+            PausableClock clock, Consumer<Throwable> fatal) {
         this.journal = journal;
         this.hands = hands;
         this.self = self;
@@ -164,7 +173,7 @@ public final class Monitor implements AutoCloseable {
 
     /// This node is about to end. Whatever is stopped from now on is ended by force then, at the latest.
     ///
-    /// @param millis of this clock
+    /// @param millis of the clock that never stands still
     public void endsAt(long millis) {
         shuttingDown = true;
         inputs.add(new Input.EndsAt(millis));
@@ -243,8 +252,8 @@ public final class Monitor implements AutoCloseable {
         try {
             while (open) {
                 long gather = Math.min(MOST_GATHER_MILLIS, residents.count() / GATHERED);
-                var input = inputs.poll(Math.max(gather, upkeep.nextLook(now()) - now()),
-                        TimeUnit.MILLISECONDS);
+                long idle = Math.max(gather, upkeep.nextLook(now()) - now());
+                var input = inputs.poll(clock.blockingNanos(TimeUnit.MILLISECONDS.toNanos(idle)), TimeUnit.NANOSECONDS);
                 long until = now() + gather;
                 boolean calm = true;
                 while (input != null) {
@@ -319,7 +328,7 @@ public final class Monitor implements AutoCloseable {
                 refusal.ifPresent(why -> LOG.info("Resource report rejected: subject={} reason={}", subject, why));
                 upkeep.answered(subject, decided, refusal.isPresent(), now());
             }
-            case Input.EndsAt(var millis) -> upkeep.endsAt(millis);
+            case Input.EndsAt(var millis) -> upkeep.endsAt(millis - clock.pausedNanos() / 1_000_000);
             case Input.StopAll() -> upkeep.stopAll();
         }
     }
@@ -380,7 +389,7 @@ public final class Monitor implements AutoCloseable {
             }
             case Deed.Check(var number, var step, var asks) -> {
                 var agent = residents.agent(step);
-                begin(number, step, () -> withOutput(step, asks, check(agent, asks)));
+                begin(number, step, () -> withOutput(step, asks, check(Residents.claim(step), agent, asks)));
             }
             case Deed.Close(var number, var step) -> {
                 closing.add(number);
@@ -429,14 +438,35 @@ public final class Monitor implements AutoCloseable {
         return result;
     }
 
-    private static Result check(Agent agent, Optional<HealthCheck> asks)
+    private Result check(GroupClaim claim, Agent agent, Optional<HealthCheck> asks)
             throws AgentFailed, HandsRefused, InterruptedException {
-        agent.check();
-        if (asks.isEmpty()) {
-            return new Result.Done(false, agent.mended());
+        try {
+            agent.check();
+            if (asks.isEmpty()) {
+                return new Result.Done(false, agent.mended());
+            }
+            var answer = agent.ask(asks.get());
+            if (!answer.passed()) {
+                requireLease(claim);
+            }
+            return new Result.Answered(answer.passed(), answer.words());
+        } catch (AgentFailed e) {
+            requireLease(claim);
+            throw e;
         }
-        var answer = agent.ask(asks.get());
-        return new Result.Answered(answer.passed(), answer.words());
+    }
+
+    /// A check can notice that the guard has suspended or killed the group before the guard's report arrives.
+    private void requireLease(GroupClaim claim) throws HandsRefused {
+        try {
+            hands.left(claim);
+        } catch (HandsRefused e) {
+            if (GROUP_NOT_ACTIVE.contains(e.reason())) {
+                throw e;
+            }
+            LOG.debug("Could not confirm the lease after a failed check: group={} error={}", claim.group(),
+                    e.getMessage());
+        }
     }
 
     /// What not even force has stopped for so long needs the machine to end: its node fences itself, if it is configured to do

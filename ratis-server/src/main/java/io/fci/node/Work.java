@@ -2,7 +2,7 @@ package io.fci.node;
 
 import io.fci.core.reconcile.Result;
 import io.fci.resource.AgentFailed;
-import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class Work {
     private static final Logger LOG = LoggerFactory.getLogger(Work.class);
 
-    private final Clock clock;
+    private final PausableClock clock;
     private final Consumer<Ended> ends;
     private final Map<Long, Thread> threads = new HashMap<>();
 
@@ -30,7 +30,7 @@ final class Work {
     record Ended(long number, Result result, long elapsedMillis) {}
 
     /// @param ends called on the step's thread: hand over and return
-    Work(Clock clock, Consumer<Ended> ends) {
+    Work(PausableClock clock, Consumer<Ended> ends) {
         this.clock = clock;
         this.ends = ends;
     }
@@ -38,12 +38,20 @@ final class Work {
     /// @param what it is about, for people
     void begin(long number, Object what, Doing doing) {
         long began = clock.monotonicNanos();
-        var thread = Thread.ofVirtual()
-                .name("step " + what)
-                .unstarted(() -> ends.accept(
-                        new Ended(number, result(what, doing), (clock.monotonicNanos() - began) / 1_000_000)));
+        long mark = clock.pausedNanos();
+        var thread = Thread.ofVirtual().name("step " + what).unstarted(() -> {
+            var result = result(what, doing);
+            ends.accept(new Ended(number, result.isFailure() && clock.pausedSince(mark) ? discarded(result) : result,
+                    (clock.monotonicNanos() - began) / 1_000_000));
+        });
         threads.put(number, thread);
         thread.start();
+    }
+
+    /// A frozen process does not answer, and its address is gone, so the step is repeated without counting a failure.
+    private static Result discarded(Result failure) {
+        return Refusals.of(Reason.NO_LEASE, "it overlapped a pause of this node"
+                + (failure.why().isEmpty() ? "" : ": " + failure.why()));
     }
 
     private static Result result(Object what, Doing doing) {

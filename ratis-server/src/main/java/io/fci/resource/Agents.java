@@ -7,7 +7,7 @@ import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.TunnelAddress;
-import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.Tunnel;
@@ -22,12 +22,13 @@ public final class Agents {
     private final Hands hands;
     private final NodeName self;
     private final Surroundings surroundings;
-    private final Clock clock;
+    private final PausableClock clock;
     private final Predicate<GroupName> strict;
     private final PackageUpgrades upgrades;
 
     /// @param strict whether an escaped process fails the group's resource
-    public Agents(Hands hands, NodeName self, Surroundings surroundings, Clock clock, Predicate<GroupName> strict) {
+    public Agents(Hands hands, NodeName self, Surroundings surroundings, PausableClock clock,
+            Predicate<GroupName> strict) {
         this.strict = strict;
         this.clock = clock;
         this.surroundings = surroundings;
@@ -51,10 +52,10 @@ public final class Agents {
             }
             case ResourceKind.NetworkName name -> new NetworkNameAgent();
             case ResourceKind.SystemdUnit unit -> new UnitAgent(hands, claim, resource, unit,
-                    environment(claim, spec, resource), spec.ips(), ending, upgrades);
+                    environment(claim, spec, resource), spec.ips(), ending, upgrades, clock);
             case ResourceKind.Program program -> new ProcessAgent(hands, claim, resource.name().value(), program,
                     environment(claim, spec, resource), spec.ips(),
-                    Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending);
+                    Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending, clock);
         };
     }
 

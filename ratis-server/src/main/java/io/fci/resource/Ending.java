@@ -1,5 +1,6 @@
 package io.fci.resource;
 
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.Remaining;
 import java.time.Duration;
 import java.util.HashMap;
@@ -67,13 +68,13 @@ public final class Ending {
     }
 
     /// False when it still runs after this long.
-    boolean await(Duration atMost) throws InterruptedException {
-        return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
+    boolean await(Duration atMost, PausableClock clock) throws InterruptedException {
+        return clock.await(atMost, nanos -> ended.await(nanos, TimeUnit.NANOSECONDS));
     }
 
     /// The end of a process that runs before the one that counts; empty: nothing was heard for this long.
-    Optional<End> awaitEarlier(long process, Duration atMost) throws InterruptedException {
-        while (news.tryAcquire(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
+    Optional<End> awaitEarlier(long process, Duration atMost, PausableClock clock) throws InterruptedException {
+        while (clock.await(atMost, nanos -> news.tryAcquire(nanos, TimeUnit.NANOSECONDS))) {
             synchronized (this) {
                 if (early.containsKey(process)) {
                     return Optional.of(early.remove(process));

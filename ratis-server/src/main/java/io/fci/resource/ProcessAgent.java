@@ -7,6 +7,7 @@ import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.resource.health.HealthAnswer;
 import io.fci.resource.health.HealthProbes;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.Beginning;
 import io.fci.transport.guard.Examined;
 import io.fci.transport.guard.GroupClaim;
@@ -46,6 +47,7 @@ final class ProcessAgent implements Agent {
     private final List<String> addresses;
     private volatile Duration stopTimeout;
     private final Ending ending;
+    private final PausableClock clock;
     private volatile boolean completed;
     /// What was started last.
     private volatile List<String> begun;
@@ -54,7 +56,8 @@ final class ProcessAgent implements Agent {
     /// @param identity what the process is told about itself: FCI_GROUP and the like
     /// @param addresses of the group
     ProcessAgent(Hands hands, GroupClaim claim, String resource, ResourceKind.Program program,
-            Map<String, String> identity, List<String> addresses, Duration stopTimeout, Ending ending) {
+            Map<String, String> identity, List<String> addresses, Duration stopTimeout, Ending ending,
+            PausableClock clock) {
         this.hands = hands;
         this.claim = claim;
         this.resource = resource;
@@ -66,6 +69,7 @@ final class ProcessAgent implements Agent {
         this.addresses = addresses;
         this.stopTimeout = stopTimeout;
         this.ending = ending;
+        this.clock = clock;
     }
 
     /// It runs in the place of the main process, so under the lease, and a stop ends it. The stop command does not follow it: that might
@@ -82,7 +86,7 @@ final class ProcessAgent implements Agent {
         begun = trial.command();
         long pid = hands.spawn(claim, resource, new MainProcess(trial.command(), environment, kind.user(),
                 kind.workingDirectory(), new Beginning.Started(), terms(kind.provision())));
-        var end = ending.awaitEarlier(pid, limit).orElseThrow(() -> new AgentFailed(
+        var end = ending.awaitEarlier(pid, limit, clock).orElseThrow(() -> new AgentFailed(
                 HealthAnswer.late(program.called(trial.command()), limit.toMillis()).words() + SKIP_VALIDATION));
         if (end.process().signal() != 0 || !program.exit(trial.command(), end.process().status()).well()) {
             throw new AgentFailed(end.sentence() + SKIP_VALIDATION);
@@ -212,7 +216,7 @@ final class ProcessAgent implements Agent {
     private ProcessStop await() throws InterruptedException {
         var allowed = stopTimeout;
         var wait = allowed;
-        while (!ending.await(wait)) {
+        while (!ending.await(wait, clock)) {
             wait = hands.extension(claim, resource);
             if (wait.isZero()) {
                 forced = Optional.of("did not end within " + allowed.toSeconds() + " s and was ended by force");

@@ -5,6 +5,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.resource.health.HealthAnswer;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -46,14 +47,15 @@ final class UnitAgent implements Agent {
     /// @param identity FCI_GROUP and the like
     /// @param addresses of the group
     UnitAgent(Hands hands, GroupClaim claim, ResourceSpec spec, ResourceKind.SystemdUnit kind,
-            Map<String, String> identity, List<String> addresses, Ending ending, PackageUpgrades upgrades) {
+            Map<String, String> identity, List<String> addresses, Ending ending, PackageUpgrades upgrades,
+            PausableClock clock) {
         this.hands = hands;
         this.claim = claim;
         this.resource = spec.name().value();
         this.unit = kind.unit();
         this.upgrades = upgrades;
         this.wrapper = new ProcessAgent(hands, claim, resource, kind, withTimeouts(identity, spec.policy()), addresses,
-                Duration.ofMillis(spec.policy().stopTimeoutMillis()), ending);
+                Duration.ofMillis(spec.policy().stopTimeoutMillis()), ending, clock);
     }
 
     /// Where the policy keeps the default, the unit's own timeout applies.

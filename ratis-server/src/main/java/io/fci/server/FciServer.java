@@ -74,6 +74,7 @@ import io.fci.server.warmup.Rehearsal;
 import io.fci.setup.daemon.CertificateRenewal;
 import io.fci.setup.daemon.SetupServices;
 import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import io.fci.time.SystemClock;
 import io.fci.transport.PeerNetwork;
 import io.fci.transport.guard.GuardLink;
@@ -114,6 +115,8 @@ public final class FciServer implements AutoCloseable {
     private final NodeFileWatcher nodeFile;
     private final boolean rehearses;
     private final Clock clock = new SystemClock();
+    /// For timeouts that must not count a suspension.
+    private final PausableClock timers = new PausableClock(clock);
     private final FatalExit ending = new FatalExit();
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
@@ -162,7 +165,7 @@ public final class FciServer implements AutoCloseable {
             var http = serveHttp(shared, news, api, metrics);
             var dns = answerNames(shared);
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
-                    shared.printed(), clock, ending::because));
+                    shared.printed(), timers, ending::because));
             var publishing = publishNames(shared);
             var followers = new Followers(config.node(), shared.journal(), shared.journal(),
                     shared.journal().patience());
@@ -224,8 +227,8 @@ public final class FciServer implements AutoCloseable {
         keep(nodeFile).start();
         var network = keep(new PeerNetwork(directory, credentials));
         var journal = keep(new RaftJournal(network, Cluster::apply, clock, leading, ending::because));
-        var guard = keep(new GuardLink(config.run().resolve("guard.sock"), news, journal::applies,
-                clock::monotonicNanos, ending::because));
+        var guard = keep(new GuardLink(config.run().resolve("guard.sock"), news, journal::applies, timers,
+                ending::because));
         guard.locateMembers(name -> directory.addressesOf(new NodeName(name)).stream()
                 .map(address -> new InetSocketAddress(address, config.ports().lease())).toList());
         keep(directory.onChange(guard::addressesChanged));
@@ -325,7 +328,7 @@ public final class FciServer implements AutoCloseable {
         shared.networks().start(life::network, ending::because);
         keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
         keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()), shared.units(),
-                clock, ending::because));
+                timers, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
         keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others, Hardware::ofThisMachine,
                 ending::because));
@@ -336,7 +339,8 @@ public final class FciServer implements AutoCloseable {
             return Optional.empty();
         }
         var checker = keep(new MachineChecker(config.node(), new GuardProbes(shared.guard())));
-        return Optional.of(keep(new RequirementLoop(config.node(), shared.journal(), checker, clock, ending::because)));
+        return Optional
+                .of(keep(new RequirementLoop(config.node(), shared.journal(), checker, timers, ending::because)));
     }
 
     private LeadershipTransfer transfer(Shared shared, Losses losses) {

@@ -48,6 +48,7 @@ final class GuardNews implements GuardEvents {
     private final Clock clock;
     private final GuardStatistics statistics;
     private final List<Consumer<ToDaemon>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Concerned concerned;
     private volatile Consumer<NodeName> overdueListener = _ -> {};
     private volatile Optional<LeaseHealth> health = Optional.empty();
@@ -74,6 +75,11 @@ final class GuardNews implements GuardEvents {
                 listener.accept(type.cast(message));
             }
         });
+    }
+
+    /// Runs the listener once per renewal interval, with or without a guard. The listener must not block.
+    void onQuiet(Runnable listener) {
+        tickListeners.add(listener);
     }
 
     @Override
@@ -192,6 +198,7 @@ final class GuardNews implements GuardEvents {
         }
         concerned().timekeeper().look();
         concerned().voice().look(quiet);
+        tickListeners.forEach(Runnable::run);
     }
 
     @Override

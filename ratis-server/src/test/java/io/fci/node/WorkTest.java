@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.reconcile.Result;
 import io.fci.resource.AgentFailed;
 import io.fci.time.ManualClock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.Map;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class WorkTest {
     private final LinkedBlockingQueue<Work.Ended> ends = new LinkedBlockingQueue<>();
     private final ManualClock clock = new ManualClock();
-    private final Work work = new Work(clock, ends::add);
+    private final PausableClock timers = new PausableClock(clock);
+    private final Work work = new Work(timers, ends::add);
 
     @Test
     void theEndOfAStepSaysWhichItWasAndHowLongItTook() throws Exception {
@@ -60,6 +62,24 @@ class WorkTest {
         assertThat(result(() -> {
             throw new IllegalStateException("a mistake");
         }).why()).contains("a mistake");
+    }
+
+    @Test
+    void aFailureThatOverlapsASuspensionIsDiscardedAndASuccessIsNot() throws Exception {
+        assertThat(acrossSuspension(new Result.Answered(false, "timed out")).isFailure()).isFalse();
+        assertThat(acrossSuspension(new Result.Failed("the address is gone"))).isInstanceOfSatisfying(
+                Result.Refused.class, r -> assertThat(r.consequence()).isEqualTo(Result.Consequence.NOTHING));
+        assertThat(acrossSuspension(new Result.Answered(true, "ok"))).isEqualTo(new Result.Answered(true, "ok"));
+        assertThat(result(() -> new Result.Answered(false, "timed out")).isFailure()).isTrue();
+    }
+
+    private Result acrossSuspension(Result outcome) throws InterruptedException {
+        return result(() -> {
+            timers.suspend();
+            clock.advance(20_000);
+            timers.resume();
+            return outcome;
+        });
     }
 
     private Result result(Work.Doing doing) throws InterruptedException {

@@ -21,6 +21,7 @@ import io.fci.core.state.Sorted;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.resource.health.HealthAnswer;
 import io.fci.time.ManualClock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.Beginning;
 import io.fci.transport.guard.FakeHands;
 import io.fci.transport.guard.GroupClaim;
@@ -70,7 +71,8 @@ class AgentsTest {
     private List<Peer> lastClients = List.of();
     private final Ending ending = new Ending(_ -> {});
     private final ManualClock clock = new ManualClock();
-    private final Agents agents = new Agents(hands, new NodeName("n1"), this::taken, clock, _ -> true);
+    private final Agents agents = new Agents(hands, new NodeName("n1"), this::taken, new PausableClock(clock),
+            _ -> true);
 
     @BeforeEach
     void open() throws HandsRefused {

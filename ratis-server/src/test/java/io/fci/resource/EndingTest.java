@@ -2,12 +2,15 @@ package io.fci.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.time.ManualClock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.Remaining;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class EndingTest {
+    private final PausableClock clock = new PausableClock(new ManualClock());
     private final AtomicInteger told = new AtomicInteger();
     private final Ending ending = new Ending(_ -> told.incrementAndGet());
 
@@ -15,12 +18,12 @@ class EndingTest {
     void theEndOfTheProcessThatCountsIsToldOnce() throws Exception {
         ending.expect(7);
         assertThat(ending.running()).isTrue();
-        assertThat(ending.await(Duration.ZERO)).isFalse();
+        assertThat(ending.await(Duration.ZERO, clock)).isFalse();
         ending.exited(process(7), "process 7 exited with status 3");
         ending.exited(process(7), "again");
         assertThat(ending.how()).contains("process 7 exited with status 3");
         assertThat(ending.running()).isFalse();
-        assertThat(ending.await(Duration.ZERO)).isTrue();
+        assertThat(ending.await(Duration.ZERO, clock)).isTrue();
         assertThat(told).hasValue(1);
     }
 

@@ -60,6 +60,16 @@ public sealed interface Result {
         };
     }
 
+    /// Whether it counts against the resource.
+    default boolean isFailure() {
+        return switch (this) {
+            case Done _,Forced _ -> false;
+            case Answered(var passed, _) -> !passed;
+            case Failed _ -> true;
+            case Refused(var consequence, _, _) -> !consequence.saysNothing();
+        };
+    }
+
     /// The word for programs why it was not done.
     default Optional<String> cause() {
         return switch (this) {

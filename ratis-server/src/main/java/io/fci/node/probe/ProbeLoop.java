@@ -9,7 +9,7 @@ import io.fci.core.preflight.ProbeSchedule;
 import io.fci.core.preflight.ProbeSchedule.Round;
 import io.fci.core.state.NodeName;
 import io.fci.resource.systemd.UnitStates;
-import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class ProbeLoop implements AutoCloseable {
             "LEVEL_RAISED", "PROBE_FINDING");
 
     private final Journal journal;
-    private final Clock clock;
+    private final PausableClock clock;
     private final ResourceProber prober;
     private final Consumer<Throwable> fatal;
     /// Guarded by its own monitor.
@@ -43,7 +43,7 @@ public final class ProbeLoop implements AutoCloseable {
     private final Thread loop;
 
     /// @param fatal terminates the daemon; starts would otherwise wait for this node forever
-    public ProbeLoop(NodeName self, Journal journal, GuardProbes guard, UnitStates units, Clock clock,
+    public ProbeLoop(NodeName self, Journal journal, GuardProbes guard, UnitStates units, PausableClock clock,
             Consumer<Throwable> fatal) {
         this.journal = journal;
         this.clock = clock;
@@ -88,12 +88,18 @@ public final class ProbeLoop implements AutoCloseable {
     private void probe(Round round) {
         try {
             try {
+                long mark = clock.pausedNanos();
                 var findings = prober.probe(round);
-                Optional<Command.ReportProbes> report;
-                synchronized (schedule) {
-                    report = schedule.report(journal.state(), round, findings);
+                if (!findings.isEmpty() && clock.pausedSince(mark)) {
+                    LOG.debug("Probe findings discarded after a pause: group={}", round.group().name());
+                    Thread.sleep(RETRY_MILLIS);
+                } else {
+                    Optional<Command.ReportProbes> report;
+                    synchronized (schedule) {
+                        report = schedule.report(journal.state(), round, findings);
+                    }
+                    commit(report);
                 }
-                commit(report);
             } catch (HandsRefused e) {
                 LOG.debug("Probe postponed: group={} error={}", round.group().name(), e.getMessage());
                 Thread.sleep(RETRY_MILLIS);

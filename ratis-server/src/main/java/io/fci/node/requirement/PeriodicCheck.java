@@ -2,7 +2,7 @@ package io.fci.node.requirement;
 
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementResult.Failure;
-import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -21,12 +21,12 @@ final class PeriodicCheck implements Runnable {
 
     private final NodeRequirement requirement;
     private final RequirementChecker checker;
-    private final Clock clock;
+    private final PausableClock clock;
     private final Consumer<Optional<Failure>> results;
     private Optional<Thread> previous = Optional.empty();
     private boolean errorLogged;
 
-    PeriodicCheck(NodeRequirement requirement, RequirementChecker checker, Clock clock,
+    PeriodicCheck(NodeRequirement requirement, RequirementChecker checker, PausableClock clock,
             Consumer<Optional<Failure>> results) {
         this.requirement = requirement;
         this.checker = checker;
@@ -39,7 +39,12 @@ final class PeriodicCheck implements Runnable {
         try {
             while (!Thread.interrupted()) {
                 long next = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(requirement.intervalMillis());
-                results.accept(check());
+                long mark = clock.pausedNanos();
+                var failure = check();
+                // A pause makes any check time out, and would then move groups that have just survived it.
+                if (failure.isEmpty() || !clock.pausedSince(mark)) {
+                    results.accept(failure);
+                }
                 TimeUnit.NANOSECONDS.sleep(next - clock.monotonicNanos());
             }
         } catch (InterruptedException e) {

@@ -9,6 +9,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementResult.Failure;
 import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class RequirementLoop implements AutoCloseable {
 
     private final Journal journal;
     private final RequirementChecker checker;
-    private final Clock clock;
+    private final PausableClock clock;
     private final Consumer<Throwable> fatal;
     private final Semaphore wakeUp = new Semaphore(0);
     private final Thread loop;
@@ -40,8 +41,14 @@ public final class RequirementLoop implements AutoCloseable {
     private final Map<NodeRequirement, Thread> checks = new HashMap<>();
     private boolean closed;
 
-    /// @param fatal terminates the daemon; this node's last results would otherwise stand forever
+    /// For a machine that is never suspended.
     public RequirementLoop(NodeName self, Journal journal, RequirementChecker checker, Clock clock,
+            Consumer<Throwable> fatal) {
+        this(self, journal, checker, new PausableClock(clock), fatal);
+    }
+
+    /// @param fatal terminates the daemon; this node's last results would otherwise stand forever
+    public RequirementLoop(NodeName self, Journal journal, RequirementChecker checker, PausableClock clock,
             Consumer<Throwable> fatal) {
         this.journal = journal;
         this.checker = checker;

@@ -2,6 +2,7 @@ package io.fci.transport.guard;
 
 import io.fci.guard.protocol.DaemonCodec;
 import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardCodec;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
@@ -13,6 +14,7 @@ import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.protocol.ToGuard;
 import io.fci.guard.protocol.Tunnelled;
 import io.fci.guard.protocol.WireException;
+import io.fci.time.PausableClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +41,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The guard over its Unix socket. One thread connects, reads, and connects again; one sends the signs of life and one
@@ -57,7 +59,7 @@ public final class GuardLink implements Hands, AutoCloseable {
     private final Path socket;
     private final GuardEvents events;
     private final BooleanSupplier alive;
-    private final LongSupplier nanos;
+    private final PausableClock clock;
     private final Consumer<Throwable> fatal;
     private final Pulse pulse = new Pulse();
     private final ExtendedTimeouts extensions = new ExtendedTimeouts();
@@ -79,15 +81,15 @@ public final class GuardLink implements Hands, AutoCloseable {
     private Map<String, Integer> failedPaths = Map.of();
     private volatile boolean closed;
 
-    /// `nanos`: a steady clock. `alive` is asked before each sign of life: a daemon whose replica does not apply says false, counts as silent after
+    /// `clock` is paused and resumed by this link. `alive` is asked before each sign of life: a daemon whose replica does not apply says false, counts as silent after
     /// 10 s, and the guard replaces it.
     /// `fatal` ends the process: without one of these threads it would only look alive.
-    public GuardLink(Path socket, GuardEvents events, BooleanSupplier alive, LongSupplier nanos,
+    public GuardLink(Path socket, GuardEvents events, BooleanSupplier alive, PausableClock clock,
             Consumer<Throwable> fatal) {
         this.socket = socket;
         this.events = events;
         this.alive = alive;
-        this.nanos = nanos;
+        this.clock = clock;
         this.fatal = fatal;
     }
 
@@ -251,7 +253,12 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public void open(GroupClaim claim) throws HandsRefused {
-        call(() -> new HandsRequest.Open(claim.wire()));
+        open(claim, GroupTerms.KILL_AT_EXPIRY);
+    }
+
+    @Override
+    public void open(GroupClaim claim, GroupTerms terms) throws HandsRefused {
+        call(() -> new HandsRequest.Open(claim.wire(), terms));
     }
 
     @Override
@@ -288,7 +295,7 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public Duration extension(GroupClaim claim, String resource) {
-        return extensions.remaining(claim, resource, nanos.getAsLong());
+        return extensions.remaining(claim, resource, clock.monotonicNanos());
     }
 
     @Override
@@ -413,17 +420,16 @@ public final class GuardLink implements Hands, AutoCloseable {
         }
     }
 
-    private static HandsAnswer await(CompletableFuture<HandsAnswer> answer, Duration patience, BooleanSupplier extended)
+    private HandsAnswer await(CompletableFuture<HandsAnswer> answer, Duration patience, BooleanSupplier extended)
             throws TimeoutException, InterruptedException, ExecutionException {
-        for (var wait = patience;; wait = ANSWER) {
-            try {
-                return answer.get(wait.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                if (!extended.getAsBoolean()) {
-                    throw e;
-                }
+        var done = new CountDownLatch(1);
+        var _ = answer.whenComplete((_, _) -> done.countDown());
+        for (var wait = patience; !clock.await(wait, nanos -> done.await(nanos, TimeUnit.NANOSECONDS)); wait = ANSWER) {
+            if (!extended.getAsBoolean()) {
+                throw new TimeoutException();
             }
         }
+        return answer.get();
     }
 
     private static HandsAnswer checked(HandsAnswer answer) throws HandsRefused {
@@ -459,7 +465,7 @@ public final class GuardLink implements Hands, AutoCloseable {
     private void feel() {
         while (!closed) {
             LockSupport.parkNanos(profile.renewNanos());
-            events.quiet(pulse.look(nanos.getAsLong()));
+            events.quiet(pulse.look(clock.base().monotonicNanos(), profile.leaseNanos()));
         }
     }
 
@@ -473,7 +479,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                 said = false;
                 while (true) {
                     var message = DaemonCodec.decode(Frames.read(channel));
-                    pulse.heard(nanos.getAsLong());
+                    heard(message);
                     // A daemon that ends asks for no other life because the guard says that this one is over.
                     if (!closed || message instanceof ToDaemon.Reply) {
                         report(message);
@@ -487,12 +493,26 @@ public final class GuardLink implements Hands, AutoCloseable {
         }
     }
 
+    private void heard(ToDaemon message) {
+        pulse.heard(clock.base().monotonicNanos());
+        if (message instanceof ToDaemon.Welcome welcome) {
+            profile = welcome.profile();
+        } else if (message instanceof ToDaemon.Suspended) {
+            clock.suspend();
+        } else if (message instanceof ToDaemon.Resumed || message instanceof ToDaemon.LeaseLost
+                || message instanceof ToDaemon.TornDown) {
+            clock.resume();
+        }
+        clock.heard(profile.leaseNanos());
+    }
+
     /// Said once per connection, not once per attempt to connect again.
     private void ended(String why, boolean said) {
         connected.ifPresent(Outgoing::end);
         guard = Optional.empty();
         connected = Optional.empty();
         plane = Optional.empty();
+        clock.resume();
         pending.values().forEach(answer -> answer.completeExceptionally(new ClosedChannelException()));
         if (!said) {
             events.disconnected(why);
@@ -502,7 +522,6 @@ public final class GuardLink implements Hands, AutoCloseable {
     private void report(ToDaemon message) {
         switch (message) {
             case ToDaemon.Welcome m -> {
-                profile = m.profile();
                 guard = Optional.of(m.guard());
                 events.welcome(m.guard(), m.holds(), m.profile(), m.realTime(), m.demoLoopback(), m.tunnels(),
                         m.concerns(), m.voters());
@@ -524,7 +543,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                 events.exited(m.group(), m.epoch(), m.resource(), m.pid(), m.status(), m.signal());
             case ToDaemon.HandedOver m -> events.handedOver(m.group(), m.epoch(), m.resource());
             case ToDaemon.TimeoutExtended m ->
-                events.timeoutExtended(m.group(), m.epoch(), m.resource(), extensions.update(m, nanos.getAsLong()));
+                events.timeoutExtended(m.group(), m.epoch(), m.resource(), extensions.update(m, clock.monotonicNanos()));
             case ToDaemon.AddressLost m -> events.addressLost(m.group(), m.epoch(), m.resource(), m.address());
             case ToDaemon.Superseded _ -> {
                 // Connected again, this one would supersede the newer in its turn.

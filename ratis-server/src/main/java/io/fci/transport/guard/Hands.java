@@ -1,5 +1,6 @@
 package io.fci.transport.guard;
 
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
@@ -85,6 +86,12 @@ public interface Hands {
 
     /// Creates the place where the processes of this claim live. Repeating it changes nothing.
     void open(GroupClaim claim) throws HandsRefused;
+
+    /// The same with the terms on which the guard suspends or stops the group by itself; repeating it replaces them. A
+    /// machine without a guard has no use for them.
+    default void open(GroupClaim claim, GroupTerms terms) throws HandsRefused {
+        open(claim);
+    }
 
     /// Starts the main process and answers its process id; [GuardEvents#exited] reports its end. Output is appended to
     /// the bounded file `<data>/output/<group>/<resource>.log`.

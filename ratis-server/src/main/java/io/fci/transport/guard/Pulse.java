@@ -4,28 +4,32 @@ import java.time.Duration;
 
 /// Whether the guard still speaks, told from its signs of life and looked at with their rhythm. Safe for use by any thread.
 ///
-/// Silence is counted in looks and not in time: a daemon that stood still itself has looked only once meanwhile, and what
-/// the guard said lies unread in its socket.
+/// Silence begins after a number of looks, and a late look counts for a lease at most: a daemon that stood still itself
+/// has looked only once meanwhile, and what the guard said lies unread in its socket.
 final class Pulse {
     /// One more may be on its way, and one late.
     private static final int LOOKS = 5;
 
     private boolean everHeard;
-    private long heardNanos;
+    private long lastNanos;
+    private long quietNanos;
     private int looks;
 
     synchronized void heard(long now) {
         everHeard = true;
-        heardNanos = now;
+        lastNanos = now;
+        quietNanos = 0;
         looks = 0;
     }
 
     /// How long the guard has said nothing; zero: it speaks, or was never heard.
-    synchronized Duration look(long now) {
+    synchronized Duration look(long now, long leaseNanos) {
+        quietNanos += Math.clamp(now - lastNanos, 0, leaseNanos);
+        lastNanos = now;
         if (looks < LOOKS) {
             looks++;
             return Duration.ZERO;
         }
-        return everHeard ? Duration.ofNanos(Math.max(1, now - heardNanos)) : Duration.ZERO;
+        return everHeard ? Duration.ofNanos(Math.max(1, quietNanos)) : Duration.ZERO;
     }
 }

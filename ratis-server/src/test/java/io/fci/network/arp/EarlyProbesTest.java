@@ -17,6 +17,7 @@ import io.fci.resource.Agents;
 import io.fci.resource.Ending;
 import io.fci.resource.Surroundings;
 import io.fci.server.Station;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.FakeHands;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
@@ -133,7 +134,7 @@ class EarlyProbesTest {
         guard.open(claim);
         guard.takenElsewhere(Station.VIP);
         var spec = station.journal.state().group(new GroupName("orders")).orElseThrow().spec();
-        var agent = new Agents(guard, N1, surroundings(), station.clock, _ -> true).agent(claim, spec,
+        var agent = new Agents(guard, N1, surroundings(), new PausableClock(station.clock), _ -> true).agent(claim, spec,
                 spec.resource(new ResourceName("ip")).orElseThrow(), false, new Ending(_ -> {}));
 
         agent.start();

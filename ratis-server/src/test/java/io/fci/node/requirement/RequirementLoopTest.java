@@ -15,6 +15,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementResult.Failure;
+import io.fci.time.PausableClock;
 import io.fci.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ class RequirementLoopTest {
     private final FakeJournal journal = new FakeJournal(SELF, ScenarioChanges
             .of(List.of("nodes n1 n2 n3", "up n1 n2 n3", "group plain resources app offline")).getLast().after());
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+    private final PausableClock clock = new PausableClock(new SystemClock());
     private final AtomicInteger runs = new AtomicInteger();
 
     @AfterEach
@@ -84,6 +86,21 @@ class RequirementLoopTest {
     }
 
     @Test
+    void failuresDuringASuspensionAreNotCounted() {
+        create("web", PATIENT);
+        clock.suspend();
+        try (var _ = start(_ -> {
+            runs.incrementAndGet();
+            return Optional.of(Failure.of("no carrier", ""));
+        })) {
+            await("more failures than allowed", () -> runs.get() > PATIENT.failures() + 1);
+            assertThat(journal.proposed()).isEmpty();
+            clock.resume();
+            assertThat(awaitResult("web", PATIENT)).contains("no carrier");
+        }
+    }
+
+    @Test
     void aCheckThatThrowsHasFailed() {
         create("web", PATIENT);
         try (var _ = start(_ -> {
@@ -98,7 +115,7 @@ class RequirementLoopTest {
     }
 
     private RequirementLoop start(RequirementChecker checker) {
-        var loop = new RequirementLoop(SELF, journal, checker, new SystemClock(), fatal::add);
+        var loop = new RequirementLoop(SELF, journal, checker, clock, fatal::add);
         loop.start();
         return loop;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.guard.protocol.DaemonCodec;
 import io.fci.guard.protocol.Frames;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardCodec;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
@@ -16,6 +17,8 @@ import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.protocol.ToGuard;
 import io.fci.guard.protocol.WireException;
+import io.fci.time.ManualClock;
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,6 +54,8 @@ class GuardLinkTest {
     private GuardLink link;
     private volatile boolean alive = true;
     private final Semaphore skippedHeartbeats = new Semaphore(0);
+    private final ManualClock base = new ManualClock();
+    private final PausableClock clock = new PausableClock(base);
     private final RecordedEvents events = new RecordedEvents();
     private final CompletableFuture<Throwable> died = new CompletableFuture<>();
 
@@ -58,7 +63,7 @@ class GuardLinkTest {
     void connect() throws Exception {
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         server.bind(UnixDomainSocketAddress.of(home.resolve("guard.sock")));
-        link = new GuardLink(home.resolve("guard.sock"), events, this::isAlive, System::nanoTime, died::complete);
+        link = new GuardLink(home.resolve("guard.sock"), events, this::isAlive, clock, died::complete);
         link.start();
         accept();
     }
@@ -90,6 +95,47 @@ class GuardLinkTest {
         assertThat(first.get(30, TimeUnit.SECONDS)).isEqualTo(4711L);
         assertThat(one.request()).isInstanceOfSatisfying(HandsRequest.Spawn.class,
                 spawn -> assertThat(spawn.user()).contains("nobody"));
+    }
+
+    @Test
+    void anyRequestCanBeSentAndAnAnswerOfAnotherTypeIsARefusal() throws Exception {
+        var open = new HandsRequest.Open(ORDERS.wire(), new GroupTerms(30_000, true, List.of()));
+        var call = async(() -> link.call(() -> open, HandsAnswer.Spawned.class));
+        var sent = request();
+        assertThat(sent.request()).isEqualTo(open);
+        send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Done()));
+        assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(HandsRefused.class,
+                refused -> assertThat(refused.reason()).isEqualTo(Reason.SYSTEM));
+    }
+
+    @Test
+    void theClockStandsStillUntilASuspensionEndsInAnyWay() throws Exception {
+        var suspended = new ToDaemon.Suspended(1, LeaseLossReason.NO_QUORUM, "why", 0);
+        assertThat(countedMillisAfter(new ToDaemon.Alive(), 20_000)).isEqualTo(Profile.LAN.leaseMillis());
+        assertThat(countedMillisAfter(suspended, 100)).isZero();
+        assertThat(countedMillisAfter(new ToDaemon.Resumed(1, LeaseLossReason.NO_QUORUM, "why", 100, 1), 100))
+                .isEqualTo(100);
+        assertThat(countedMillisAfter(suspended, 100)).isZero();
+        send(new ToDaemon.LeaseLost(1, LeaseLossReason.NO_QUORUM, "why"));
+        assertThat(events.next()).isEqualTo("lost 1 why");
+        assertThat(countedMillisAfter(new ToDaemon.Alive(), 100)).isEqualTo(100);
+        assertThat(countedMillisAfter(suspended, 100)).isZero();
+        guard.close();
+        assertThat(events.next()).isEqualTo("disconnected");
+        assertThat(countedMillis(20_000)).isEqualTo(20_000);
+    }
+
+    private long countedMillisAfter(ToDaemon message, long millis) throws Exception {
+        send(message);
+        send(new ToDaemon.Heard("b", "c", 9));
+        assertThat(events.next()).isEqualTo("heard b c 9");
+        return countedMillis(millis);
+    }
+
+    private long countedMillis(long millis) {
+        long before = clock.monotonicNanos();
+        base.advance(millis);
+        return (clock.monotonicNanos() - before) / 1_000_000;
     }
 
     @Test
@@ -148,7 +194,7 @@ class GuardLinkTest {
         var ended = new CompletableFuture<Throwable>();
         try (var other = new GuardLink(home.resolve("guard.sock"), events, () -> {
             throw mistake;
-        }, System::nanoTime, ended::complete)) {
+        }, new PausableClock(base), ended::complete)) {
             other.start();
             assertThat(ended.join()).isSameAs(mistake);
         }
