@@ -183,6 +183,8 @@ public final class FciServer implements AutoCloseable {
                             .toList(),
                     () -> new Conditions(monitor.overlooked(), shared.networks().isolated()));
             var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
+            shared.journal().onDiskStall(
+                    new LivenessWiring(config.node(), news, shared.guard(), shared.journal(), life, losses, clock));
             leading.tell(losses::leading);
             if (!config.witness()) {
                 observeHost(shared, life, others);

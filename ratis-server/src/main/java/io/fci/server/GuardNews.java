@@ -84,6 +84,7 @@ final class GuardNews implements GuardEvents {
 
     @Override
     public void received(ToDaemon message) {
+        statistics.received(message);
         listeners.forEach(listener -> listener.accept(message));
     }
 
@@ -241,6 +242,7 @@ final class GuardNews implements GuardEvents {
     public void disconnected(String why) {
         LOG.warn("Connection to the guard closed: reason={}", why);
         health = Optional.empty();
+        statistics.disconnected();
         concerned().monitor().leaseLost();
         concerned().life().disconnected();
     }

@@ -112,8 +112,17 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     /// No daemon can go on here soon: what runs here ends at once, and goes elsewhere. Takes a moment at most.
     public void giveUp(LeaseLossReason reason, String why) {
+        closeWith(new ToGuard.GiveUp(reason, shortened(why)));
+    }
+
+    /// No daemon can work here soon. The groups keep running until the leader asks for them. Takes a moment at most.
+    public void closeUnavailable(LeaseLossReason reason, String why) {
+        closeWith(new ToGuard.Unavailable(reason, shortened(why)));
+    }
+
+    private void closeWith(ToGuard message) {
         closed = true;
-        var last = GuardCodec.encode(new ToGuard.GiveUp(reason, shortened(why)));
+        var last = GuardCodec.encode(message);
         connected.ifPresent(to -> {
             try {
                 to.endWith(last, LAST_WORD_MILLIS);
@@ -122,10 +131,6 @@ public final class GuardLink implements Hands, AutoCloseable {
                 to.end();
             }
         });
-    }
-
-    public void giveUp(String why) {
-        giveUp(LeaseLossReason.UNKNOWN, why);
     }
 
     @Override
