@@ -48,6 +48,7 @@ import io.fci.core.rules.FailurePolicy;
 import io.fci.core.rules.FencingRules;
 import io.fci.core.rules.GroupRules;
 import io.fci.core.rules.HoldRules;
+import io.fci.core.rules.InterruptionRules;
 import io.fci.core.rules.LackRules;
 import io.fci.core.rules.LevelRules;
 import io.fci.core.rules.MembershipRules;
@@ -64,6 +65,7 @@ import io.fci.core.rules.ReportRules;
 import io.fci.core.rules.RequestRules;
 import io.fci.core.rules.RequirementRules;
 import io.fci.core.rules.ResourceRules;
+import io.fci.core.rules.SettingsRules;
 import io.fci.core.rules.SpecRules;
 import io.fci.core.rules.TakeoverRules;
 import io.fci.core.rules.TimeRules;
@@ -164,6 +166,8 @@ public final class Cluster {
             case ChangeAccess c -> AccessRules.change(turn, c);
             case Command.OfMembership c -> MembershipRules.apply(turn, c);
             case Command.OfNotifications c -> NotificationRules.apply(turn, c);
+            case Command.ChangeSettings c -> SettingsRules.change(turn, c);
+            case Command.OfInterruptions c -> InterruptionRules.apply(turn, c);
             case GuardUp c -> NodeRules.guardUp(turn, c);
             case ReportGuard c -> NodeReports.guard(turn, c);
             case ReportConcerns c -> NodeReports.concerns(turn, c);
@@ -227,6 +231,8 @@ public final class Cluster {
             case ChangeAccess c -> Optional.empty();
             case Command.OfMembership c -> Optional.empty();
             case Command.OfNotifications c -> Optional.empty();
+            case Command.ChangeSettings c -> Optional.empty();
+            case Command.OfInterruptions c -> Optional.empty();
             case ClearFailures c -> Optional.of(c.group());
             case ActOnResource c -> Optional.of(c.group());
             case LockResource c -> Optional.of(c.group());
@@ -280,7 +286,7 @@ public final class Cluster {
                 accepted.receipt());
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(),
-                state.access(), state.membership(), state.notifications());
+                state.access(), state.membership(), state.notifications(), state.settings());
     }
 
     private static State at(State state, long clusterTime) {
@@ -288,7 +294,7 @@ public final class Cluster {
                 ? state
                 : new State(state.clusterId(), state.revision(), clusterTime, state.featureLevel(), state.nodes(),
                         state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                        state.membership(), state.notifications());
+                        state.membership(), state.notifications(), state.settings());
     }
 
     /// Why the command may not even be in the log: some node may run a release that could not read it.
@@ -319,9 +325,7 @@ public final class Cluster {
                 groups = groups.without(name);
             }
         }
-        return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
-                groups, state.operations(), state.requests(), state.events(), state.access(), state.membership(),
-                state.notifications());
+        return state.withGroups(groups);
     }
 
     /// What the command would be answered now, changing nothing. For dry runs.

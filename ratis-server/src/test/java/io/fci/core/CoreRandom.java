@@ -13,6 +13,7 @@ import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
+import io.fci.core.state.EpochState;
 import io.fci.core.state.Event;
 import io.fci.core.state.Failback;
 import io.fci.core.state.Feature;
@@ -362,7 +363,7 @@ public final class CoreRandom {
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
                 new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural(),
-                        some(() -> new AddressReservation(resourceName(), text(), natural()))),
+                        some(() -> new AddressReservation(resourceName(), text(), natural())), EpochState.NONE),
                 probes(), requirementState());
     }
 

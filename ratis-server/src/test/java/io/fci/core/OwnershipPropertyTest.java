@@ -60,13 +60,13 @@ class OwnershipPropertyTest {
 
     private static boolean isProof(State state, Command command, GroupName group, Owned owned) {
         return switch (command) {
-            case Command.Released(var node, var incarnation, var of, var epoch, var stopped) ->
+            case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var _) ->
                 of.equals(group) && isExactly(owned, node, incarnation, epoch)
                         && owned.intent() instanceof Ownership.Intent.Stop;
             case Command.GuardUp c -> c.node().equals(owned.node()) && c.previousIncarnation() == owned.incarnation();
             case Command.NodeLost(var node, var incarnation, var evidence) ->
                 node.equals(owned.node()) && incarnation == owned.incarnation() && switch (evidence) {
-                    case Evidence.Dead(var why, var ended) -> true;
+                    case Evidence.Dead _ -> true;
                     case Evidence.Fenced fenced -> TakeoverPropertyTest.isCurrent(state, node, fenced);
                     case Evidence.Attests(var acceptors, var silent) -> isMajority(state, node, acceptors);
                 };
@@ -208,6 +208,7 @@ class OwnershipPropertyTest {
                         case Command.ReportGuard c -> false;
                         case Command.NodeLost c -> false;
                         case Command.Released c -> false;
+                        case Command.ChangeSettings _,Command.OfInterruptions _ -> false;
                         case Command.ReportResource c -> false;
                         case Command.ReportConcerns c -> false;
                         case Command.ReportNetworks c -> false;

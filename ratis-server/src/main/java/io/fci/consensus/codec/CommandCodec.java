@@ -54,6 +54,9 @@ final class CommandCodec {
             case Command.FenceTested c -> out.setFenceTested(FencingCommandCodec.encode(c));
             case Command.ConfirmDown c -> out.setConfirmDown(FencingCommandCodec.encode(c));
 
+            case Command.ChangeSettings c -> out.setChangeSettings(SettingsCodec.encode(c.values()));
+            case Command.OfInterruptions c -> SuspensionCodec.encode(c, out);
+
             case Command.Released c -> out.setReleased(ReportCodec.encode(c));
             case Command.ReportResource c -> out.setReportResource(ReportCodec.encode(c));
         }
@@ -129,6 +132,15 @@ final class CommandCodec {
             case FENCE_FAILED -> FencingCommandCodec.decode(in.getFenceFailed(), at.in("fence_failed"));
             case FENCE_TESTED -> FencingCommandCodec.decode(in.getFenceTested(), at.in("fence_tested"));
             case CONFIRM_DOWN -> FencingCommandCodec.decode(in.getConfirmDown(), at.in("confirm_down"));
+
+            case CHANGE_SETTINGS ->
+                new Command.ChangeSettings(SettingsCodec.decode(in.getChangeSettings(), at.in("change_settings")));
+            case REPORT_SUSPENSION -> SuspensionCodec.decode(in.getReportSuspension(), at.in("report_suspension"));
+            case REPORT_DISK_STALL -> SuspensionCodec.decode(in.getReportDiskStall(), at.in("report_disk_stall"));
+            case REPORT_SUSPENSION_OBSTACLE ->
+                SuspensionCodec.decode(in.getReportSuspensionObstacle(), at.in("report_suspension_obstacle"));
+            case REPORT_UNATTENDED -> SuspensionCodec.decode(in.getReportUnattended(), at.in("report_unattended"));
+            case REPORT_ATTENDED -> SuspensionCodec.decode(in.getReportAttended(), at.in("report_attended"));
 
             case RELEASED -> ReportCodec.decode(in.getReleased(), at.in("released"));
             case REPORT_RESOURCE -> ReportCodec.decode(in.getReportResource(), at.in("report_resource"));

@@ -3,6 +3,7 @@ package io.fci.consensus.codec;
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
 import io.fci.core.state.AddressReservation;
+import io.fci.core.state.EpochState;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Holds;
@@ -52,6 +53,9 @@ final class GroupCodec {
         if (!group.requirements().equals(RequirementState.NONE)) {
             out.setRequirements(RequirementCodec.encode(group.requirements()));
         }
+        if (!group.epochState().equals(EpochState.NONE)) {
+            out.setEpochState(SuspensionCodec.encode(group.epochState()));
+        }
         if (!group.holds().equals(Holds.NONE)) {
             out.setHolds(HoldCodec.encode(group.holds()));
         }
@@ -79,7 +83,9 @@ final class GroupCodec {
                 at.naturals("failovers", in.getFailoversList()),
                 at.natural("operation", in.hasOperation(), in.getOperation()),
                 at.natural("settled", in.hasSettled(), in.getSettled()),
-                at.list("reservations", in.getReservationsList(), GroupCodec::reservation));
+                at.list("reservations", in.getReservationsList(), GroupCodec::reservation),
+                at.optional("epoch_state", in.hasEpochState(), in.getEpochState(), SuspensionCodec::decode)
+                        .orElse(EpochState.NONE));
         return new Group(meta, specified,
                 at.required("ownership", in.hasOwnership(), in.getOwnership(), GroupCodec::decode),
                 at.map("resources", in.getResourcesList(), GroupCodec::resource, GroupCodec::decode), administration,

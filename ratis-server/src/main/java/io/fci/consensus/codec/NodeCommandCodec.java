@@ -133,7 +133,8 @@ final class NodeCommandCodec {
             }
             case Evidence.Fenced fenced -> out.setFenced(FencingCommandCodec.encode(fenced));
             case Evidence.Dead dead -> out.setDead(EntryProto.Dead.newBuilder().setWhy(dead.why())
-                    .setEndedMillis(dead.endedMillis()));
+                    .setEndedMillis(dead.endedMillis()).setReason(SuspensionCodec.encode(dead.reason()))
+                    .setCommon(dead.common()));
         }
         return out.build();
     }
@@ -145,7 +146,8 @@ final class NodeCommandCodec {
             case DEAD -> {
                 at.in("dead").known(in.getDead());
                 yield new Evidence.Dead(in.getDead().getWhy(),
-                        at.in("dead").natural("ended_millis", in.getDead().getEndedMillis()));
+                        at.in("dead").natural("ended_millis", in.getDead().getEndedMillis()),
+                        SuspensionCodec.lossReason(in.getDead().getReason(), at.in("dead")), in.getDead().getCommon());
             }
             case FENCED -> FencingCommandCodec.decode(in.getFenced(), at.in("fenced"));
             case EVIDENCE_NOT_SET -> throw at.wrong("missing");

@@ -15,20 +15,22 @@ final class ReportCodec {
     private ReportCodec() {}
 
     static EntryProto.Released encode(Command.Released c) {
-        return EntryProto.Released.newBuilder()
+        var out = EntryProto.Released.newBuilder()
                 .setNode(c.node().value())
                 .setIncarnation(c.incarnation())
                 .setGroup(c.group().value())
                 .setEpoch(c.epoch())
-                .addAllStopped(c.stopped().stream().map(ReportCodec::encode).toList())
-                .build();
+                .addAllStopped(c.stopped().stream().map(ReportCodec::encode).toList());
+        c.byGuard().map(SuspensionCodec::encode).ifPresent(out::setByGuard);
+        return out.build();
     }
 
     static Command decode(EntryProto.Released in, At at) {
         at.known(in);
         return new Command.Released(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
                 group(in.getGroup(), at), at.natural("epoch", in.getEpoch()),
-                at.list("stopped", in.getStoppedList(), ReportCodec::decode));
+                at.list("stopped", in.getStoppedList(), ReportCodec::decode),
+                at.optional("by_guard", in.hasByGuard(), in.getByGuard(), SuspensionCodec::decode));
     }
 
     private static EntryProto.Released.Stopped encode(Command.StoppedResource stopped) {

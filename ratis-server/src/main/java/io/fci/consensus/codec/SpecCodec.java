@@ -45,6 +45,7 @@ final class SpecCodec {
         if (spec.priority() != GroupSpec.DEFAULT_PRIORITY) {
             out.setPriority(spec.priority());
         }
+        spec.suspendLimitMillis().ifPresent(out::setSuspendLimitMillis);
         return out.setFailover(failover).setDescription(spec.description()).setTakeover(encode(spec.takeover()))
                 .build();
     }
@@ -61,7 +62,8 @@ final class SpecCodec {
                 at.optional("apart", in.hasApart(), in.getApart(), PlacementCodec::decode)
                         .orElse(GroupSpec.Apart.NONE),
                 in.hasPriority() ? at.natural("priority", in.getPriority()) : GroupSpec.DEFAULT_PRIORITY,
-                at.list("requires", in.getRequiresList(), RequirementCodec::decode));
+                at.list("requires", in.getRequiresList(), RequirementCodec::decode),
+                at.natural("suspend_limit_millis", in.hasSuspendLimitMillis(), in.getSuspendLimitMillis()));
     }
 
     static SpecProto.Takeover encode(Takeover takeover) {

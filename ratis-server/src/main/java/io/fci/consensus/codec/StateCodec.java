@@ -3,6 +3,7 @@ package io.fci.consensus.codec;
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
 import io.fci.core.state.Access;
+import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
@@ -83,6 +84,9 @@ public final class StateCodec {
             out.setMembership(MembershipCodec.encode(state.membership()));
         }
         state.notifications().values().forEach(target -> out.addNotifications(NotificationCodec.encode(target)));
+        if (!state.settings().equals(ClusterSettings.NONE)) {
+            out.setSettings(SettingsCodec.encode(state.settings().values()));
+        }
         state.requests().buckets().forEach((number, answers) -> {
             var bucket = StateProto.Bucket.newBuilder().setNumber(number);
             answers.forEach((request, answer) -> bucket.addAnswers(encode(request, answer)));
@@ -120,7 +124,8 @@ public final class StateCodec {
                 at.optional("membership", in.hasMembership(), in.getMembership(), MembershipCodec::decode)
                         .orElse(MembershipState.INITIAL),
                 at.map("notifications", in.getNotificationsList(), (target, _) -> target.getSpec().getName(),
-                        NotificationCodec::target));
+                        NotificationCodec::target))
+                .withSettings(new ClusterSettings(SettingsCodec.decode(in.getSettings(), at.in("settings"))));
     }
 
     private static StateProto.Node encode(Node node) {
@@ -141,6 +146,7 @@ public final class StateCodec {
             out.setConditions(ConditionsCodec.encode(node.health().conditions()));
         }
         node.quiet().ifPresent(out::setQuiet);
+        node.unattended().map(SuspensionCodec::encode).ifPresent(out::setUnattended);
         if (!node.fencing().equals(Fencing.NONE)) {
             out.setFencing(FencingCodec.encode(node.fencing()));
         }
@@ -169,7 +175,8 @@ public final class StateCodec {
                 new Node.Machine(in.getProfile(), in.getNetworksList(), in.getTunnels(), in.getProbing()),
                 new Node.Health(in.getConcernsList(), at.optional("quiet", in.hasQuiet(), in.getQuiet(), At::text),
                         at.optional("conditions", in.hasConditions(), in.getConditions(), ConditionsCodec::decode)
-                                .orElse(Conditions.NONE)),
+                                .orElse(Conditions.NONE),
+                        at.optional("unattended", in.hasUnattended(), in.getUnattended(), SuspensionCodec::decode)),
                 at.optional("fencing", in.hasFencing(), in.getFencing(), FencingCodec::decode).orElse(Fencing.NONE),
                 administration);
     }

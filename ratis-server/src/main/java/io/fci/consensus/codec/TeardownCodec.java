@@ -8,7 +8,8 @@ final class TeardownCodec {
     private TeardownCodec() {}
 
     static SpecProto.Teardown encode(Teardown teardown) {
-        var out = SpecProto.Teardown.newBuilder().setIncarnation(teardown.incarnation()).setWhy(teardown.why());
+        var out = SpecProto.Teardown.newBuilder().setIncarnation(teardown.incarnation()).setWhy(teardown.why())
+                .setReason(SuspensionCodec.encode(teardown.reason()));
         teardown.steps()
                 .forEach(step -> out.addSteps(
                         SpecProto.Teardown.Step.newBuilder().setWhat(step.what()).setMicros(step.micros())));
@@ -21,6 +22,6 @@ final class TeardownCodec {
                 at.list("steps", in.getStepsList(), (step, place) -> {
                     place.known(step);
                     return new Teardown.Step(step.getWhat(), place.natural("micros", step.getMicros()));
-                }));
+                }), SuspensionCodec.lossReason(in.getReason(), at));
     }
 }

@@ -1,6 +1,7 @@
 package io.fci.core.command;
 
 import io.fci.core.state.Access;
+import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
@@ -10,6 +11,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
 import io.fci.core.state.LegacyText;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.Message;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
@@ -20,6 +22,7 @@ import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.state.StopReason;
 import io.fci.core.state.Teardown;
 import java.util.Comparator;
 import java.util.List;
@@ -110,7 +113,7 @@ public sealed interface Command {
         @Override
         public Optional<Feature> needs() {
             var ofContent = spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
-            return Stream.concat(ofContent.stream(), mask.map(_ -> Feature.MASKED_UPDATES).stream())
+            return Stream.concat(ofContent.stream(), mask.map(UpdateMask::needs).stream())
                     .max(Comparator.comparingInt(Feature::level));
         }
     }
@@ -153,6 +156,9 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
+            if (teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
+                return Optional.of(Feature.LOSS_REASONS);
+            }
             return endedMillis == 0 ? Optional.empty() : Optional.of(Feature.OUTAGES_BEFORE_A_RETURN);
         }
     }
@@ -449,7 +455,10 @@ public sealed interface Command {
     record NodeLost(NodeName node, long incarnation, Evidence evidence) implements Command {
         @Override
         public Optional<Feature> needs() {
-            return evidence instanceof Evidence.Dead(var _, var ended) && ended != 0
+            if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNOWN || dead.common())) {
+                return Optional.of(Feature.LOSS_REASONS);
+            }
+            return evidence instanceof Evidence.Dead dead && dead.endedMillis() != 0
                     ? Optional.of(Feature.OUTAGES_BEFORE_A_RETURN)
                     : Optional.empty();
         }
@@ -458,9 +467,9 @@ public sealed interface Command {
     /// The owner has stopped the group, verified it in the kernel and will never run this epoch again.
     ///
     /// @param stopped what it has not reported yet of the resources that it stopped, in that order
-    record Released(NodeName node, long incarnation, GroupName group, long epoch, List<StoppedResource> stopped)
-            implements
-                Command {
+    /// @param byGuard present if the guard stopped the group, which need not have been told to stop then
+    record Released(NodeName node, long incarnation, GroupName group, long epoch, List<StoppedResource> stopped,
+            Optional<GuardStop> byGuard) implements Command {
         public Released {
             stopped = List.copyOf(stopped);
         }
@@ -468,7 +477,73 @@ public sealed interface Command {
         public Released(NodeName node, long incarnation, GroupName group, long epoch) {
             this(node, incarnation, group, epoch, List.of());
         }
+
+        public Released(NodeName node, long incarnation, GroupName group, long epoch, List<StoppedResource> stopped) {
+            this(node, incarnation, group, epoch, stopped, Optional.empty());
+        }
+
+        public Released(NodeName node, long incarnation, GroupName group, long epoch, GuardStop byGuard) {
+            this(node, incarnation, group, epoch, List.of(), Optional.of(byGuard));
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return byGuard.map(_ -> Feature.SUSPENSION);
+        }
     }
+
+    /// Why a guard stopped a group and closed its epoch.
+    ///
+    /// @param lease why the lease was suspended, or why the node had no daemon
+    /// @param stoppedMillis for how long the group has been out of service, as far as that is known
+    record GuardStop(StopReason reason, LossReason lease, long stoppedMillis) {}
+
+    /// Sets the named settings, in milliseconds. The others stay.
+    record ChangeSettings(SortedMap<ClusterSetting, Long> values) implements Command {
+        public ChangeSettings {
+            values = Sorted.copyOf(values);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return Stream.concat(Stream.of(Feature.SUSPENSION), values.keySet().stream().map(ClusterSetting::feature))
+                    .max(Comparator.comparingInt(Feature::level));
+        }
+    }
+
+    /// Reports trouble that an incarnation survives.
+    sealed interface OfInterruptions extends Command {
+        NodeName node();
+
+        @Override
+        default Optional<Feature> needs() {
+            return Optional.of(Feature.SUSPENSION);
+        }
+    }
+
+    /// The node's lease was suspended and has resumed.
+    ///
+    /// @param id differs between a node's reports and stays the same in a retry, which is then refused as stale
+    /// @param frozenGroups how many groups were frozen and continue
+    record ReportSuspension(NodeName node, long incarnation, long id, LossReason reason, long millis, int frozenGroups)
+            implements OfInterruptions {}
+
+    /// The disk of the node's log was stalled and works again.
+    ///
+    /// @param id as in [ReportSuspension]
+    /// @param detail names the disk or the directory
+    record ReportDiskStall(NodeName node, long id, long millis, String detail) implements OfInterruptions {}
+
+    /// Why the owner's guard would stop the group at expiry although its terms allow a suspension; empty: it would not.
+    record ReportSuspensionObstacle(NodeName node, long incarnation, GroupName group, long epoch,
+            Optional<StopReason> obstacle) implements OfInterruptions {}
+
+    /// The leader has learnt from the node's guard that the node has no working daemon.
+    record ReportUnattended(NodeName node, long incarnation, LossReason reason, String detail)
+            implements OfInterruptions {}
+
+    /// The node's own daemon works again.
+    record ReportAttended(NodeName node, long incarnation) implements OfInterruptions {}
 
     /// The same as a report of [Report.Stopped].
     record StoppedResource(ResourceName resource, int attempt, long elapsedMillis) {}

@@ -1,5 +1,6 @@
 package io.fci.core.command;
 
+import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Sorted;
 import java.util.List;
@@ -19,8 +20,16 @@ public sealed interface Evidence {
 
     /// The node's own guard said that everything of the incarnation is terminated and verified.
     ///
+    /// @param why one clause; with a known `reason` it is a detail, and may be empty
     /// @param endedMillis for how long nothing of it had run, as far as that is known
-    record Dead(String why, long endedMillis) implements Evidence {
+    /// @param reason unknown below [io.fci.core.state.Feature#LOSS_REASONS]
+    /// @param common the proposer knows that no quorum was working when the lease expired, so that the other leases
+    ///        have ended or were suspended too. False below that feature level
+    record Dead(String why, long endedMillis, LossReason reason, boolean common) implements Evidence {
+        public Dead(String why, long endedMillis) {
+            this(why, endedMillis, LossReason.UNKNOWN, false);
+        }
+
         public Dead(String why) {
             this(why, 0);
         }

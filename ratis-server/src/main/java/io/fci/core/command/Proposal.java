@@ -2,6 +2,7 @@ package io.fci.core.command;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,6 +13,8 @@ import java.util.stream.Stream;
 /// @param principal who asks; empty: the cluster itself
 /// @param target refuses the command if another group has taken the name
 public record Proposal(Optional<Request> request, String principal, Command command, Optional<Target> target) {
+    private static final String FOUNDING_REQUEST = "founding feature level";
+
     public Proposal(Optional<Request> request, String principal, Command command) {
         this(request, principal, command, Optional.empty());
     }
@@ -31,6 +34,20 @@ public record Proposal(Optional<Request> request, String principal, Command comm
     /// @param id chosen by the client, unique per request
     /// @param digest of the request's content: the same id with other content is a mistake
     public record Request(String id, String digest) {}
+
+    /// The first proposal of a new cluster, which thereby gets the settings of a new one when its level is raised.
+    ///
+    /// A founding member may run an earlier release, and could not read a new field. So the founder's feature level is
+    /// the digest of a request, which every release remembers.
+    public static Proposal founding(Command.ClusterInit init) {
+        return new Proposal(Optional.of(new Request(FOUNDING_REQUEST, Integer.toString(Feature.NEWEST))), "", init);
+    }
+
+    /// Whether a release with the feature founded the cluster. False once the request is forgotten.
+    public static boolean wasFoundedWith(State state, Feature feature) {
+        return state.requests().answer(FOUNDING_REQUEST).filter(answer -> answer.digest().matches("[0-9]{1,9}")
+                && Integer.parseInt(answer.digest()) >= feature.level()).isPresent();
+    }
 
     /// A proposal of the cluster's own parts.
     public static Proposal of(Command command) {

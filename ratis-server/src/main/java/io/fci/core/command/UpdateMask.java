@@ -1,5 +1,6 @@
 package io.fci.core.command;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Sorted;
 import java.util.SortedMap;
@@ -13,12 +14,18 @@ import java.util.function.Function;
 public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
     /// The names are stored in the log.
     public enum Part {
-        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS, REQUIRES
+        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS, REQUIRES,
+        /// From feature level 4.
+        SUSPEND_LIMIT
     }
 
     public UpdateMask {
         parts = Sorted.copyOf(parts);
         labels = Sorted.copyOf(labels);
+    }
+
+    Feature needs() {
+        return parts.contains(Part.SUSPEND_LIMIT) ? Feature.SUSPENSION : Feature.MASKED_UPDATES;
     }
 
     public GroupSpec merge(GroupSpec stored, GroupSpec given) {
@@ -28,7 +35,7 @@ public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
                 source.apply(Part.RESOURCES).resources(), source.apply(Part.DESCRIPTION).description(),
                 source.apply(Part.TAKEOVER).takeover(), source.apply(Part.FAILBACK).failback(),
                 source.apply(Part.APART).apart(), source.apply(Part.PRIORITY).priority(),
-                source.apply(Part.REQUIRES).requires());
+                source.apply(Part.REQUIRES).requires(), source.apply(Part.SUSPEND_LIMIT).suspendLimitMillis());
     }
 
     public SortedMap<String, String> merge(SortedMap<String, String> stored, SortedMap<String, String> given) {

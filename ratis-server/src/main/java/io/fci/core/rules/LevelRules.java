@@ -40,6 +40,7 @@ public final class LevelRules {
         if (!typed && Feature.TYPED_NODE_STATUS.isIn(turn.state())) {
             turn.state().nodes().values().forEach(node -> turn.put(withTypedStatus(node)));
         }
+        SettingsRules.introduce(turn, before);
         turn.event(Severity.INFO, "LEVEL_RAISED", "cluster", Optional.empty(),
                 MessageCode.LEVEL_RAISED.of(c.level()),
                 OptionalLong.empty(), "level", Integer.toString(c.level()));

@@ -116,8 +116,8 @@ public final class NodeRules {
                         ? MessageCode.NO_HEARTBEAT_FOR.of(attests.silentMillis(), witnesses)
                         : MessageCode.NO_HEARTBEAT.of(witnesses), attests.silentMillis());
             }
-            case Evidence.Dead(var reason, var ended) ->
-                loss(c, Proof.STOPPED, MessageCode.GUARD_STOPPED_GROUPS.of(reason), ended);
+            case Evidence.Dead dead ->
+                loss(c, Proof.STOPPED, MessageCode.GUARD_STOPPED_GROUPS.of(dead.why()), dead.endedMillis());
             case Evidence.Fenced fenced -> {
                 FencingRules.confirmed(turn, node, c.incarnation(), fenced);
                 yield loss(c, Proof.TURNED_OFF, MessageCode.FENCED_BY.of(fenced.by(),
@@ -151,8 +151,8 @@ public final class NodeRules {
                     MessageCode.NODE_PROVED_DOWN.of(loss.node(), loss.why()), OptionalLong.empty(), "incarnation",
                     Long.toString(loss.incarnation()));
         } else {
-            turn.put(lost(turn, node).withLife(new Life.Down(loss.incarnation(), turn.stored(loss.why())),
-                    turn.moment()));
+            turn.put(lost(turn, node).withUnattended(Optional.empty())
+                    .withLife(new Life.Down(loss.incarnation(), turn.stored(loss.why())), turn.moment()));
             boolean planned = isPlanned(turn.state(), node, loss);
             turn.event(planned ? Severity.INFO : Severity.ERROR, "NODE_LOST", "nodes/" + loss.node(),
                     Optional.of(loss.node()),

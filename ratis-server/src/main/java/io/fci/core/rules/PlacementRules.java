@@ -2,6 +2,7 @@ package io.fci.core.rules;
 
 import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 
+import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Failback;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -40,6 +41,8 @@ final class PlacementRules {
             }
         }
         failback(wrong, self, spec.failback());
+        spec.suspendLimitMillis().ifPresent(millis -> SettingsRules
+                .objection(ClusterSetting.SUSPEND_LIMIT, millis, "spec.suspend_limit").ifPresent(wrong::add));
     }
 
     /// An end that equals the start could mean always or never, so it means neither.

@@ -1,11 +1,13 @@
 package io.fci.core.rules;
 
 import io.fci.core.state.Access;
+import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupTable;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
 import io.fci.core.state.Moment;
@@ -14,6 +16,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.Operation;
+import io.fci.core.state.OperationTable;
 import io.fci.core.state.Quota;
 import io.fci.core.state.Shares;
 import io.fci.core.state.Sorted;
@@ -92,37 +95,31 @@ public final class Turn {
     void init(String clusterId) {
         set(new State(Optional.of(clusterId), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                state.membership(), state.notifications()));
+                state.membership(), state.notifications(), state.settings()));
     }
 
     void raise(int level) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), level, state.nodes(), state.groups(),
-                state.operations(), state.requests(), state.events(), state.access(), state.membership(),
-                state.notifications()));
+        set(revised().atLevel(level));
+    }
+
+    void put(ClusterSettings settings) {
+        set(revised().withSettings(settings));
     }
 
     void put(Access access) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests(), state.events(), access, state.membership(),
-                state.notifications()));
+        set(revised(access, state.membership(), state.notifications()));
     }
 
     void put(MembershipState membership) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests(), state.events(), state.access(), membership,
-                state.notifications()));
+        set(revised(state.access(), membership, state.notifications()));
     }
 
     void putNotifications(SortedMap<String, NotificationTarget> targets) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                state.membership(), targets));
+        set(revised(state.access(), state.membership(), targets));
     }
 
     void put(Node node) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(),
-                Sorted.with(state.nodes(), node.name(), node), state.groups(), state.operations(), state.requests(),
-                state.events(), state.access(), state.membership(), state.notifications()));
+        set(revised(Sorted.with(state.nodes(), node.name(), node), state.groups(), state.operations()));
     }
 
     void put(Group group) {
@@ -152,23 +149,17 @@ public final class Turn {
     }
 
     private void touch(Group group) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups().with(group.touched(revision)), state.operations(), state.requests(),
-                state.events(), state.access(), state.membership(), state.notifications()));
+        set(revised(state.nodes(), state.groups().with(group.touched(revision)), state.operations()));
     }
 
     void remove(GroupName group) {
         state.group(group).ifPresent(this::wakeClaimants);
         moved = true;
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups().without(group), state.operations(), state.requests(), state.events(), state.access(),
-                state.membership(), state.notifications()));
+        set(revised(state.nodes(), state.groups().without(group), state.operations()));
     }
 
     void remove(NodeName node) {
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(),
-                Sorted.without(state.nodes(), node), state.groups(), state.operations(), state.requests(),
-                state.events(), state.access(), state.membership(), state.notifications()));
+        set(revised(Sorted.without(state.nodes(), node), state.groups(), state.operations()));
     }
 
     void put(Operation operation) {
@@ -188,9 +179,7 @@ public final class Turn {
         if (!operation.isRunning() && Feature.STATE_QUOTA.isIn(state)) {
             operations = operations.within(Quota.MAX_OPERATION_BYTES, operation.id());
         }
-        set(new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), operations, state.requests(), state.events(), state.access(), state.membership(),
-                state.notifications()));
+        set(revised(state.nodes(), state.groups(), operations));
     }
 
     private static String story(Operation operation) {
@@ -198,6 +187,22 @@ public final class Turn {
             case Operation.About.OfGroup(var group) -> group.value();
             case Operation.About.OfNode(var node) -> "nodes/" + node;
         };
+    }
+
+    private State revised() {
+        return revised(state.nodes(), state.groups(), state.operations());
+    }
+
+    private State revised(SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations) {
+        return new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), nodes, groups,
+                operations, state.requests(), state.events(), state.access(), state.membership(),
+                state.notifications(), state.settings());
+    }
+
+    private State revised(Access access, MembershipState membership, SortedMap<String, NotificationTarget> targets) {
+        return new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
+                state.groups(), state.operations(), state.requests(), state.events(), access, membership,
+                targets, state.settings());
     }
 
     private void set(State next) {

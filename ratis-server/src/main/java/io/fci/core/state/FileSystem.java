@@ -41,9 +41,13 @@ public record FileSystem(String device, String directory, String format, String 
 
     /// Two nodes could write to it at once if another one took over from one that is only out of reach.
     public boolean needsFencing() {
+        return !safeWithoutFencing && isWritable();
+    }
+
+    public boolean isWritable() {
         // As in mount(8), the last of the two wins.
         var all = Arrays.asList(options.split(","));
-        return !safeWithoutFencing && all.lastIndexOf("ro") <= all.lastIndexOf("rw");
+        return all.lastIndexOf("ro") <= all.lastIndexOf("rw");
     }
 
     @Override

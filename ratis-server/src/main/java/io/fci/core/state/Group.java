@@ -108,9 +108,9 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     /// @param settled revision since which it is where it is, and was not sent there by somebody or by its own failure: it goes back
     ///        to nodes that came back after that. Empty: since its epoch
     public record History(Optional<NodeName> lastOwner, List<Long> failovers, OptionalLong operation,
-            OptionalLong settled, List<AddressReservation> reservations) {
+            OptionalLong settled, List<AddressReservation> reservations, EpochState epoch) {
         public static final History NONE = new History(Optional.empty(), List.of(), OptionalLong.empty(),
-                OptionalLong.empty(), List.of());
+                OptionalLong.empty(), List.of(), EpochState.NONE);
 
         public History {
             failovers = List.copyOf(failovers);
@@ -219,10 +219,27 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
         return requirements.deferred();
     }
 
-    /// Ends a deferred start.
+    public EpochState epochState() {
+        return history.epoch();
+    }
+
+    /// The policy that applies if the owner is lost now: the strongest of this epoch.
+    public Takeover takeover() {
+        return epochState().takeover().orElse(spec().takeover());
+    }
+
+    /// Ends a deferred start, and drops the [EpochState] unless the epoch continues.
     public Group withOwnership(Ownership next) {
-        return new Group(meta, specified, next, resources, administration, history, probes,
+        var group = new Group(meta, specified, next, resources, administration, history, probes,
                 requirements.withDeferred(Optional.empty()));
+        boolean sameEpoch = next.owned().map(Ownership.Owned::epoch).equals(owner().map(Ownership.Owned::epoch));
+        return sameEpoch ? group : group.withEpochState(EpochState.NONE);
+    }
+
+    public Group withEpochState(EpochState next) {
+        return next.equals(epochState())
+                ? this
+                : with(new History(lastOwner(), failovers(), operation(), history.settled(), reservations(), next));
     }
 
     public Group withProbes(ProbeState next) {
@@ -242,7 +259,8 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withLastOwner(Optional<NodeName> node) {
-        return with(new History(node, failovers(), operation(), history.settled(), reservations()));
+        return with(new History(node, failovers(), operation(), history.settled(), reservations(),
+                epochState()));
     }
 
     public Group named(GroupName next, Versions nextVersions) {
@@ -275,11 +293,13 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withFailovers(List<Long> next) {
-        return with(new History(lastOwner(), next, operation(), history.settled(), reservations()));
+        return with(new History(lastOwner(), next, operation(), history.settled(), reservations(),
+                epochState()));
     }
 
     public Group withOperation(long id) {
-        return with(new History(lastOwner(), failovers(), OptionalLong.of(id), history.settled(), reservations()));
+        return with(new History(lastOwner(), failovers(), OptionalLong.of(id), history.settled(), reservations(),
+                epochState()));
     }
 
     public List<AddressReservation> reservations() {
@@ -289,11 +309,12 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     public Group withReservations(List<AddressReservation> next) {
         return next.equals(reservations())
                 ? this
-                : with(new History(lastOwner(), failovers(), operation(), history.settled(), next));
+                : with(new History(lastOwner(), failovers(), operation(), history.settled(), next, epochState()));
     }
 
     public Group withSettled(long revision) {
-        return with(new History(lastOwner(), failovers(), operation(), OptionalLong.of(revision), reservations()));
+        return with(new History(lastOwner(), failovers(), operation(), OptionalLong.of(revision), reservations(),
+                epochState()));
     }
 
     public Group withSpec(GroupSpec nextSpec, SortedMap<String, String> nextLabels, Versions nextVersions) {

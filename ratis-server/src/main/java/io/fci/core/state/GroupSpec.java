@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// A group as configured. What it should be (online or offline) is [Group#desired], which operators change on its own.
@@ -14,11 +15,20 @@ import java.util.stream.Stream;
 /// @param priority higher ones are placed first, and leave first, when several have to; 0 to 1000; with 0 it is started by
 ///        persons only
 /// @param takeover what has to be known of an owner that is out of reach before another node may run the group
+/// @param suspendLimitMillis overrides [ClusterSetting#SUSPEND_LIMIT]
 public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
         List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
-        int priority, List<GroupRequirement> requires) {
+        int priority, List<GroupRequirement> requires, OptionalLong suspendLimitMillis) {
     public static final int DEFAULT_PRIORITY = 500;
     public static final int HIGHEST_PRIORITY = 1_000;
+
+    /// With the cluster's suspension limit.
+    public GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
+            List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
+            int priority, List<GroupRequirement> requires) {
+        this(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart, priority,
+                requires, OptionalLong.empty());
+    }
 
     /// Without requirements.
     public GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
@@ -70,17 +80,22 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     public GroupSpec withResources(List<ResourceSpec> next) {
         return new GroupSpec(possibleNodes, preferredNodes, failover, next, description, takeover, failback, apart,
-                priority, requires);
+                priority, requires, suspendLimitMillis);
     }
 
     public GroupSpec withNodes(List<NodeName> possible, List<NodeName> preferred) {
         return new GroupSpec(possible, preferred, failover, resources, description, takeover, failback, apart,
-                priority, requires);
+                priority, requires, suspendLimitMillis);
     }
 
     public GroupSpec withRequires(List<GroupRequirement> next) {
         return new GroupSpec(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart,
-                priority, next);
+                priority, next, suspendLimitMillis);
+    }
+
+    public GroupSpec withSuspendLimit(OptionalLong millis) {
+        return new GroupSpec(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart,
+                priority, requires, millis);
     }
 
     public List<NodeRequirement> nodeRequirements() {
@@ -147,7 +162,8 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
         var ofRoutes = resources.stream().filter(resource -> resource.kind() instanceof ResourceKind.Address address
                 && !address.routing().equals(AddressRouting.NONE)).map(_ -> Feature.ADDRESS_ROUTES);
         return Stream.of(resources.stream().flatMap(resource -> resource.needs().stream()), ofChecks, ofRoutes,
-                requires.stream().map(_ -> Feature.REQUIREMENTS)).flatMap(features -> features)
+                requires.stream().map(_ -> Feature.REQUIREMENTS),
+                suspendLimitMillis.stream().mapToObj(_ -> Feature.SUSPENSION)).flatMap(features -> features)
                 .max(Comparator.comparingInt(Feature::level));
     }
 

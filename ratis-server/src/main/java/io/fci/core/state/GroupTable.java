@@ -26,7 +26,9 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         /// For `placement.requires` and routes.
         REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM,
         /// By address; the empty key lists every group that has one.
-        RESERVATION
+        RESERVATION,
+        /// One key; the longest limit comes first.
+        SUSPEND_LIMIT
     }
 
     private record Key(By by, String value) implements Comparable<Key> {
@@ -38,6 +40,10 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
 
     private record Rank(int priority, GroupName name) implements Comparable<Rank> {
         static Rank of(Key key, Group group) {
+            if (key.by() == By.SUSPEND_LIMIT) {
+                return new Rank(Math.clamp(group.spec().suspendLimitMillis().orElseThrow(), 0, Integer.MAX_VALUE),
+                        group.name());
+            }
             return new Rank(key.by() == By.OWNER ? group.spec().priority() : 0, group.name());
         }
 
@@ -158,6 +164,12 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         return find(By.ROUTING_CLAIM, claim);
     }
 
+    /// Of the groups that have their own, in milliseconds; 0 if none has.
+    long longestSuspendLimit() {
+        var ranks = ranks(By.SUSPEND_LIMIT, "");
+        return ranks.isEmpty() ? 0 : ranks.first().priority();
+    }
+
     public boolean anyReservations() {
         return !ranks(By.RESERVATION, "").isEmpty();
     }
@@ -240,6 +252,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
             }
         }
         if (specified) {
+            group.spec().suspendLimitMillis().ifPresent(_ -> keys.add(new Key(By.SUSPEND_LIMIT, "")));
             group.spec().requiredGroups().forEach(name -> keys.add(new Key(By.REQUIRED_GROUP, name.value())));
             group.spec().apart().keys().forEach(key -> keys.add(new Key(By.APART, key)));
             for (var spec : group.former().isEmpty()

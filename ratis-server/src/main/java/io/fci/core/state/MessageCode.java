@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 /// In a template, `{0}` is the first argument. A template that begins with `{*}` lists all arguments, separated by the
 /// rest of the template.
 public enum MessageCode {
+    /// Cluster settings.
+    SETTING_CHANGED,
     /// Results of requirements.
     FAILS_REQUIREMENT, REQUIREMENT_UNKNOWN, REQUIREMENT_FAILED, REQUIREMENT_PASSED,
     /// Why a group left its owner, and what follows.

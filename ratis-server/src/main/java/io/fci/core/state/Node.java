@@ -116,11 +116,21 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     /// @param quiet what its daemon says of a guard that does not speak, in words; empty when it speaks. What the node runs
     ///        is not known then
     /// @param conditions none below [Feature#TYPED_NODE_STATUS]; read them with [Conditions#of]
-    public record Health(List<String> concerns, Optional<String> quiet, Conditions conditions) {
+    public record Health(List<String> concerns, Optional<String> quiet, Conditions conditions,
+            Optional<Unattended> unattended) {
         public Health {
             concerns = List.copyOf(concerns);
         }
+
+        public Health(List<String> concerns, Optional<String> quiet, Conditions conditions) {
+            this(concerns, quiet, conditions, Optional.empty());
+        }
     }
+
+    /// The guard holds the lease and keeps the groups running, but the node has no working daemon.
+    ///
+    /// @param detail from the node, such as the path of a stalled disk; may be empty
+    public record Unattended(LossReason reason, String detail) {}
 
     /// What persons want of it.
     ///
@@ -248,6 +258,11 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
         return health.quiet();
     }
 
+    /// Empty for a node that is not up.
+    public Optional<Unattended> unattended() {
+        return health.unattended();
+    }
+
     public PauseState pauseState() {
         return administration.pauseState();
     }
@@ -278,15 +293,19 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     }
 
     public Node withConcerns(List<String> next) {
-        return with(new Health(next, health.quiet(), health.conditions()));
+        return with(new Health(next, health.quiet(), health.conditions(), health.unattended()));
     }
 
     public Node withConditions(Conditions next) {
-        return with(new Health(health.concerns(), health.quiet(), next));
+        return with(new Health(health.concerns(), health.quiet(), next, health.unattended()));
     }
 
     public Node withQuiet(Optional<String> words) {
-        return with(new Health(health.concerns(), words, health.conditions()));
+        return with(new Health(health.concerns(), words, health.conditions(), health.unattended()));
+    }
+
+    public Node withUnattended(Optional<Unattended> next) {
+        return with(new Health(health.concerns(), health.quiet(), health.conditions(), next));
     }
 
     public Node withFencing(Fencing next) {

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 public record State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
         SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations,
         Requests requests, SortedMap<Long, Event> events, Access access, MembershipState membership,
-        SortedMap<String, NotificationTarget> notifications) {
+        SortedMap<String, NotificationTarget> notifications, ClusterSettings settings) {
 
     /// Ended operations beyond this are forgotten, the oldest of those of whom there are most.
     public static final int MAX_OPERATIONS = 500;
@@ -56,13 +56,14 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
                 membership, Sorted.empty());
     }
 
-    /// Of plain maps, as a snapshot has them.
+    /// Of plain maps, and without the state of feature level 4.
     public State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
             SortedMap<NodeName, Node> nodes, SortedMap<GroupName, Group> groups, SortedMap<Long, Operation> operations,
             Requests requests, SortedMap<Long, Event> events, Access access, MembershipState membership,
             SortedMap<String, NotificationTarget> notifications) {
         this(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(groups),
-                OperationTable.of(operations), requests, events, access, membership, notifications);
+                OperationTable.of(operations), requests, events, access, membership, notifications,
+                ClusterSettings.NONE);
     }
 
     public Optional<Group> group(GroupName name) {
@@ -80,7 +81,17 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
     /// The same under other rules.
     public State atLevel(int level) {
         return new State(clusterId, revision, clusterTime, level, nodes, groups, operations, requests, events, access,
-                membership, notifications);
+                membership, notifications, settings);
+    }
+
+    public State withGroups(SortedMap<GroupName, Group> next) {
+        return new State(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(next), operations,
+                requests, events, access, membership, notifications, settings);
+    }
+
+    public State withSettings(ClusterSettings next) {
+        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, events,
+                access, membership, notifications, next);
     }
 
     public SortedSet<NodeName> voters() {
@@ -145,7 +156,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
             kept = Sorted.without(kept, kept.firstKey());
         }
         return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept,
-                access, membership, targetsAfterTrimming(all, kept));
+                access, membership, targetsAfterTrimming(all, kept), settings);
     }
 
     private SortedMap<String, NotificationTarget> targetsAfterTrimming(SortedMap<Long, Event> all,

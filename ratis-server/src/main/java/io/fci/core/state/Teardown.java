@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 ///
 /// @param incarnation that was over
 /// @param why it was, one clause
-public record Teardown(long incarnation, String why, List<Step> steps) {
+/// @param reason unknown below [Feature#LOSS_REASONS]
+public record Teardown(long incarnation, String why, List<Step> steps, LossReason reason) {
     /// More are not recorded: one that had to be repeated over and over is told by its beginning.
     static final int MAX_STEPS = 32;
 
@@ -20,6 +21,15 @@ public record Teardown(long incarnation, String why, List<Step> steps) {
 
     public Teardown {
         steps = List.copyOf(steps.subList(0, Math.min(MAX_STEPS, steps.size())));
+    }
+
+    public Teardown(long incarnation, String why, List<Step> steps) {
+        this(incarnation, why, steps, LossReason.UNKNOWN);
+    }
+
+    /// The report that a command may carry at the state's feature level.
+    public Teardown at(State state) {
+        return new Teardown(incarnation, why, steps, reason.at(state));
     }
 
     public long micros() {

@@ -41,6 +41,9 @@ public final class Wording {
             case REMARK_BY -> " (by {0})";
             case REMARK_AND_BY -> " ({0}, by {1})";
 
+            // Settings, suspensions and the reasons of lost leases
+            case SETTING_CHANGED -> "setting {0} changed from {1} ms to {2} ms";
+
             // Why a node cannot run a group; most follow its name
             case NETWORK_ISOLATED -> "is cut off from {0} although the link is up";
             case NETWORK_OF -> "the network of {0}";

@@ -1,0 +1,47 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Group;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Next;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Chooses the groups that the guard of a node without a working daemon must stop. The choice is not stored, so a group
+/// whose last possible successor fails before the guard is asked simply keeps running.
+public final class UnattendedGroups {
+    private UnattendedGroups() {}
+
+    /// Highest priority first; empty unless the node is up and unattended.
+    public static List<Group> toHandOver(State state, NodeName node) {
+        if (state.node(node).flatMap(Node::unattended).isEmpty()) {
+            return List.of();
+        }
+        var chosen = new ArrayList<Group>();
+        var keys = new TreeSet<String>();
+        state.groups().ownedBy(node).forEach(group -> {
+            var intent = group.owner().orElseThrow().intent();
+            if (intent instanceof Intent.Stop(var next) && !(next instanceof Next.Assign)) {
+                chosen.add(group);
+            } else if (mayLeave(group, intent) && hasSuccessor(state, group, node)
+                    // Two groups that are kept apart may count on the same free node, so they leave one at a time.
+                    && (group.spec().apart().soft() || group.spec().apart().keys().stream().noneMatch(keys::contains))) {
+                chosen.add(group);
+                keys.addAll(group.spec().apart().keys());
+            }
+        });
+        return chosen;
+    }
+
+    private static boolean mayLeave(Group group, Intent intent) {
+        return intent instanceof Intent.Stop || (group.spec().startsByItself() && group.holds().locked().isEmpty());
+    }
+
+    private static boolean hasSuccessor(State state, Group group, NodeName owner) {
+        return StartOrder.firstNotOnline(state, group.spec()).isEmpty()
+                && Placement.best(state, group.name(), group.spec(), List.of(owner)).isPresent();
+    }
+}
