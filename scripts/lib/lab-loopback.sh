@@ -18,6 +18,7 @@ ports: {api: 17400, raft: 17401, lease: 17402, dns: 15353}
 data: $base/$node/data
 run: $base/$node/run
 zone: fci.test
+profile: vm
 self_fence: kill
 demo_loopback: true
 YAML

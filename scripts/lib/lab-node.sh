@@ -77,23 +77,27 @@ links_down() {
 
 # A node boots: nothing of an earlier life but its data.
 start_node() {
-  local node=$1 home cgroup
+  local node=$1 home cgroup enter=()
   home=$(home_of "$node")
   connect_node "$node"
   match_http_port "$node"
-  # shellcheck disable=SC2046
-  remove_cgroups $(cgroups_of "$node")
+  cgroup=$(machine_cgroup "$node")
+  remove_cgroups "$cgroup"
   rm -rf "$home/run" "$home/init.pid"
   mkdir "$home/run"
   [ -z "${witness[$node]:-}" ] || chown "${witness[$node]}" "$home/run"
-  cgroup=$(cgroups_of "$node")
-  cgroup=${cgroup%% *}
-  [ -z "$cgroup" ] || mkdir -p "$cgroup"
+  if [ -n "$cgroup" ]; then
+    mkdir -p "$cgroup/init"
+    delegate_controllers "${cgroup%/*/*}" "${cgroup%/*}"
+    # The root of the namespace stays empty, because a cgroup with processes cannot hand controllers down.
+    # shellcheck disable=SC2016
+    enter=(unshare --cgroup sh -ec 'echo $$ > "$0/cgroup.procs"; exec "$@"' "$cgroup/init")
+  fi
   (
     # In its cgroup before anything is started, so that nothing is ever outside.
     [ -z "$cgroup" ] || echo "$BASHPID" > "$cgroup/cgroup.procs"
     exec setsid env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} \
-      nsenter --net="/run/netns/fci-$node" -- unshare --mount --pid --uts --fork --kill-child \
+      "${enter[@]}" nsenter --net="/run/netns/fci-$node" -- unshare --mount --pid --uts --fork --kill-child \
       "$store/lib/node-init" "$node" "$home" "$(programs_of "$node")/bin/fci-node" "$home/fci.yaml" "${witness[$node]:-}"
   ) < /dev/null >> "$home/log" 2>&1 &
   disown
@@ -122,8 +126,7 @@ crash_node() {
   links_down "$node"
   kill -9 "$init"
   # On a paused machine, who made its namespaces would not notice.
-  # shellcheck disable=SC2046
-  freeze 0 $(cgroups_of "$node")
+  freeze 0 "$(machine_cgroup "$node")"
   until_deadline 5 no_processes "fci-$node" || die "processes of $node do not end"
 }
 

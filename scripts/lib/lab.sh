@@ -157,6 +157,25 @@ no_processes() {
   [ -z "$(ip netns pids "$1")" ]
 }
 
+# ---- disks
+
+# make_disk NODE: a file system of its own for the node's data.
+make_disk() {
+  local image=$store/disk-$1.img data=$store/data/$1
+  mkdir -p "$data"
+  truncate -s 2G "$image"
+  mkfs.ext4 -qF "$image"
+  mount -o loop "$image" "$data"
+  rmdir "$data/lost+found"
+}
+
+remove_disks() {
+  local data
+  for data in "$store"/data/*; do
+    ! mountpoint -q "$data" || umount "$data"
+  done
+}
+
 # ---- cgroups
 
 # Prints where the cgroup2 hierarchy is mounted.
@@ -173,11 +192,26 @@ cgroup_root() {
   return 1
 }
 
-# The cgroups of a node: of its init, launcher and guard; of its groups; of its daemon.
-cgroups_of() {
+# The cgroup of a whole machine, and the root of its cgroup namespace. The freezers of the launcher and the guard lie
+# beneath it, so the lab can pause a machine without writing them.
+machine_cgroup() {
   local root
   root=$(cgroup_root) || return 0
-  echo "$root/fci-$cluster/$1" "$root/fci/$cluster/$1" "$root/fci/$cluster/$1.daemon"
+  echo "$root/fci-$cluster/$1"
+}
+
+daemon_cgroup() {
+  echo "$(machine_cgroup "$1")/fci/$cluster/$1.daemon"
+}
+
+# delegate_controllers CGROUP...: lets FCI limit resources beneath these, as far as this machine has the controllers.
+delegate_controllers() {
+  local directory controller
+  for directory in "$@"; do
+    for controller in memory pids; do
+      { echo "+$controller" > "$directory/cgroup.subtree_control"; } 2> /dev/null || true
+    done
+  done
 }
 
 remove_cgroups() {
@@ -188,10 +222,6 @@ remove_cgroups() {
     until_deadline 5 grep -qs '^populated 0' "$directory/cgroup.events" || die "processes in $directory do not end"
     find "$directory" -depth -type d -exec rmdir {} +
   done
-}
-
-remove_empty() {
-  [ ! -d "$1" ] || rmdir "$1" 2> /dev/null || true
 }
 
 freeze() {

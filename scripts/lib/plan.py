@@ -78,8 +78,8 @@ def main(nodes, names, net_text, zone, profile, tls, cluster, second_text=""):
     labels = zone.split(".")
     if len(labels) < 2 or not all(re.fullmatch(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", x) for x in labels):
         die(f"--zone '{zone}' is not a DNS zone like 'fci.test'")
-    if profile not in ("", "fast", "lan", "relaxed", "safe", "wan"):
-        die(f"--profile must be fast, lan, relaxed, safe or wan, not '{profile}'")
+    if profile not in ("", "fast", "lan", "vm", "relaxed", "safe", "wan"):
+        die(f"--profile must be fast, lan, vm, relaxed, safe or wan, not '{profile}'")
     print(f"names=({' '.join(chosen)})")
     print("declare -gA number address address6 second witness")
     for i, name in enumerate(chosen):

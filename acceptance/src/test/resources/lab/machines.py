@@ -1,8 +1,8 @@
-"""Watches which machines have the addresses of a group and which have processes of it, by the kernel's own lists, every few milliseconds.
+"""Watches which machines have the addresses of a group and which have unfrozen processes of it, by the kernel's own lists, every few milliseconds.
 
-Usage: machines.py RECORDING PLACES GROUP NODES ADDRESS[,ADDRESS6] NODE=NAMESPACE-FILE...
+Usage: machines.py RECORDING GROUP NODES ADDRESS[,ADDRESS6] NODE=NAMESPACE-FILE=CGROUP...
 
-PLACES: where the node's directories of cgroups are. NODES: where each node's directory with its init.pid is: a machine whose first process
+CGROUP: the parent of the node's groups. NODES: where each node's directory with its init.pid is: a machine whose first process
 is gone has crashed, and then what its namespaces still contain is nowhere.
 
 The recording has one line for each time that a machine had something, "address <node> 0 <ns> <ns>" or "place <node> <epoch> <ns> <ns>":
@@ -30,6 +30,11 @@ def now():
     return time.clock_gettime_ns(time.CLOCK_BOOTTIME)
 
 
+def read(path: str) -> str:
+    with open(path, encoding="ascii") as f:
+        return f.read()
+
+
 class Machine:
     """One node, through all its lives."""
 
@@ -47,7 +52,7 @@ class Machine:
             return False
 
     def look(self, group, addresses):
-        """{what it has}: 0 for an address, the epoch for a place with processes."""
+        """{what it has}: 0 for an address, the epoch for a place with processes that can run."""
         if not self.runs():
             return set()
         found = set(self.places(group))
@@ -72,11 +77,17 @@ class Machine:
             head, _, epoch = name.rpartition(".")
             if head == group and epoch.isdigit():
                 try:
-                    with open(f"{self.place}/{name}/cgroup.events", encoding="ascii") as f:
-                        if "populated 1" in f.read():
-                            yield int(epoch)
+                    if self.can_run(f"{self.place}/{name}"):
+                        yield int(epoch)
                 except OSError:
                     continue
+
+    def can_run(self, cgroup: str) -> bool:
+        """A task that is killed while frozen shows as "frozen 0" until it has exited, so the freezers count too."""
+        def freezer_set() -> bool:
+            return any(read(f"{each}/cgroup.freeze") == "1\n" for each in (self.place, cgroup))
+
+        return not freezer_set() and read(f"{cgroup}/cgroup.events") == "populated 1\nfrozen 0\n" and not freezer_set()
 
     def enter(self):
         if self.socket is not None:
@@ -125,12 +136,12 @@ def has(data, at, end, wanted):
 
 
 def main():
-    path, places, group, nodes = sys.argv[1:5]
-    addresses = [socket.inet_pton(socket.AF_INET6 if ":" in a else socket.AF_INET, a) for a in sys.argv[5].split(",")]
+    path, group, nodes = sys.argv[1:4]
+    addresses = [socket.inet_pton(socket.AF_INET6 if ":" in a else socket.AF_INET, a) for a in sys.argv[4].split(",")]
     machines = []
-    for pair in sys.argv[6:]:
-        node, namespace = pair.split("=", 1)
-        machines.append(Machine(node, namespace, f"{nodes}/{node}/init.pid", f"{places}/{node}"))
+    for pair in sys.argv[5:]:
+        node, namespace, cgroup = pair.split("=")
+        machines.append(Machine(node, namespace, f"{nodes}/{node}/init.pid", cgroup))
     held, looks, widest, last = {}, 0, 0, now()
     with open(path, "w", encoding="ascii", buffering=1) as recording:
         def over(key):

@@ -203,6 +203,10 @@ public final class Lab implements AutoCloseable {
         return DIRECTORY.resolve("nodes").resolve(node).resolve("log");
     }
 
+    public static Path data(String node) {
+        return DIRECTORY.resolve("data").resolve(node);
+    }
+
     public Path nodeFile(String node) {
         return DIRECTORY.resolve("nodes").resolve(node).resolve("fci.yaml");
     }

@@ -17,13 +17,13 @@ public final class Places {
 
     /// Of the groups that run on the node.
     public static List<Long> ofGroups(String node) {
-        return processes(root().resolve("fci").resolve(CLUSTER).resolve(node));
+        return processes(groupsCgroup(node));
     }
 
     /// Of one group on the node, whatever its epoch.
     public static List<Long> ofGroup(String node, String group) {
         var all = new ArrayList<Long>();
-        for (var place : children(root().resolve("fci").resolve(CLUSTER).resolve(node))) {
+        for (var place : children(groupsCgroup(node))) {
             if (place.getFileName().toString().startsWith(group + ".")) {
                 all.addAll(processes(place));
             }
@@ -32,29 +32,59 @@ public final class Places {
     }
 
     public static List<Long> ofDaemon(String node) {
-        return processes(root().resolve("fci").resolve(CLUSTER).resolve(node + ".daemon"));
+        return processes(daemonCgroup(node));
     }
 
     /// The cgroups of everything on the node but its groups.
     public static List<Path> ofSoftware(String node) {
-        return Stream.of(root().resolve("fci-" + CLUSTER).resolve(node), ofNodes().resolve(node + ".daemon"))
-                .filter(Files::exists).toList();
+        return Stream.of(initCgroup(node), daemonCgroup(node)).filter(Files::exists).toList();
     }
 
-    /// Where the directories of the nodes are.
-    public static Path ofNodes() {
-        return root().resolve("fci").resolve(CLUSTER);
+    /// Everything on the node. Its freezer is the lab's.
+    public static Path machineCgroup(String node) {
+        return root().resolve("fci-" + CLUSTER).resolve(node);
+    }
+
+    /// The parent of the node's groups. Its freezer is the launcher's, and those beneath it are the guard's.
+    public static Path groupsCgroup(String node) {
+        return machineCgroup(node).resolve("fci").resolve(CLUSTER).resolve(node);
+    }
+
+    private static Path daemonCgroup(String node) {
+        return groupsCgroup(node).resolveSibling(node + ".daemon");
+    }
+
+    private static Path initCgroup(String node) {
+        return machineCgroup(node).resolve("init");
+    }
+
+    /// Whether the group has processes on the node that are not frozen.
+    public static boolean runs(String node, String group) {
+        return children(groupsCgroup(node)).stream()
+                .filter(cgroup -> cgroup.getFileName().toString().startsWith(group + "."))
+                .anyMatch(cgroup -> events(cgroup).containsAll(List.of("populated 1", "frozen 0")));
+    }
+
+    private static List<String> events(Path cgroup) {
+        try {
+            return Files.readAllLines(cgroup.resolve("cgroup.events"));
+        } catch (IOException e) {
+            if (Files.exists(cgroup)) {
+                throw new UncheckedIOException(e);
+            }
+            return List.of();
+        }
     }
 
     /// The shell that watches the guard, and nothing that it forked.
     public static long launcher(String node) {
-        return processes(root().resolve("fci-" + CLUSTER).resolve(node)).stream()
+        return processes(initCgroup(node)).stream()
                 .filter(pid -> commandLine(pid).stream().limit(3).anyMatch(word -> word.endsWith("/fci-launcher")))
                 .findFirst().orElseThrow(() -> new AssertionError("no launcher runs on " + node));
     }
 
     public static long guard(String node) {
-        for (long pid : processes(root().resolve("fci-" + CLUSTER).resolve(node))) {
+        for (long pid : processes(initCgroup(node))) {
             var words = commandLine(pid);
             if (words.getFirst().endsWith("/java")
                     && words.stream().anyMatch(w -> w.matches(".*/fci-guard-[0-9].*\\.jar"))) {
@@ -66,8 +96,7 @@ public final class Places {
 
     /// The cgroups of this cluster that still exist.
     public static List<Path> all() {
-        return Stream.of(root().resolve("fci").resolve(CLUSTER), root().resolve("fci-" + CLUSTER)).filter(Files::exists)
-                .toList();
+        return Stream.of(root().resolve("fci-" + CLUSTER)).filter(Files::exists).toList();
     }
 
     public static List<String> commandLine(long pid) {

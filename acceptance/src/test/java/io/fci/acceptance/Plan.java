@@ -10,8 +10,8 @@ public record Plan(List<String> nodes, String net, String zone, boolean tls, Lis
 
     public static final Plan DEFAULT = new Plan(List.of("n1", "n2", "n3"), "10.77.0", "fci.test", false, List.of());
 
-    /// For what is not about time. A machine that others use too may stand still for half a second at any moment: leases of
-    /// 300 ms end by that, and every group starts anew, as it should.
+    /// For what is not about time. A machine that others use too may stand still for half a second at any moment: the default
+    /// lease expires by that, and groups are suspended or taken over, as they should be.
     public static final Plan PATIENT = DEFAULT.withProfile("relaxed");
 
     public static Plan of(List<String> nodes, String net, String zone, boolean tls) {
@@ -35,6 +35,18 @@ public record Plan(List<String> nodes, String net, String zone, boolean tls, Lis
         var more = new ArrayList<>(options);
         more.addAll(List.of("--dist", dist.toString()));
         return new Plan(nodes, net, zone, tls, more);
+    }
+
+    /// With a file system for each node's data.
+    public Plan withDisks() {
+        var more = new ArrayList<>(options);
+        more.add("--disks");
+        return new Plan(nodes, net, zone, tls, more);
+    }
+
+    /// The node's port of the switch.
+    public String port(String node) {
+        return "p" + (nodes.indexOf(node) + 1);
     }
 
     /// The node's own address.

@@ -1,6 +1,6 @@
 package io.fci.acceptance.safety;
 
-import static io.fci.acceptance.Eventually.eventually;
+import static io.fci.acceptance.Lab.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.Lab;
@@ -130,10 +130,6 @@ final class Disks {
                         && seen.group(scene.instance.group())
                                 .filter(group -> group.online() && !group.owner().equals(node)).isPresent()
                         && seen.node(node).concerns().stream().anyMatch(concern -> concern.contains(why)));
-    }
-
-    private static Path data(String node) {
-        return Lab.directory().resolve("data").resolve(node);
     }
 
     private static Path image(Path data) {

@@ -51,8 +51,8 @@ class UnsafePeerIT {
     void bothOwnersOfAPartitionedPairAreSeenByEveryWitnessThatCouldSeeThem() throws IOException {
         var nodes = new LinkedHashMap<String, String>();
         Stream.of("a", "b").forEach(node -> nodes.put(hardwareAddress(node), node));
-        start(program("machines.py"), file("machines"), "/nowhere", "peer", directory.toString(), ADDRESS,
-                "a=/run/netns/unsafe-peer-a", "b=/run/netns/unsafe-peer-b");
+        start(program("machines.py"), file("machines"), "peer", directory.toString(), ADDRESS,
+                "a=/run/netns/unsafe-peer-a=/nowhere", "b=/run/netns/unsafe-peer-b=/nowhere");
         var wire = new ArrayList<>(List.of(program("wire.py"), "eth0", file("wire"), "8080", ADDRESS));
         wire.addAll(nodes.keySet());
         startAtTheClient(wire.toArray(String[]::new));

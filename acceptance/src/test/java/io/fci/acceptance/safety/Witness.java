@@ -8,9 +8,10 @@ enum Witness {
     FRAME("frames on the wire"),
     /// The node's kernel has an address of the group.
     ADDRESS("the kernels' addresses"),
-    /// The node's kernel has processes in a place of the group.
+    /// The node's kernel has processes of the group that are not frozen.
     PLACE("the kernels' processes"),
-    /// The service, which writes while it lives.
+    /// The service, which writes while it runs. Its timer expires while it is frozen, so it also records a thaw that is
+    /// too short for [#PLACE] to see.
     PROCESS("the service's own diary");
 
     final String words;

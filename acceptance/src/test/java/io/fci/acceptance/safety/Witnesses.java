@@ -59,9 +59,10 @@ final class Witnesses implements AutoCloseable {
 
     private List<String> machinesCommand(Lab lab, List<String> addresses) {
         var command = new ArrayList<>(List.of(Tool.python(), lab.bring("machines.py").toString(), file("machines"),
-                Places.ofNodes().toString(), instance.group(), Lab.directory().resolve("nodes").toString(),
+                instance.group(), Lab.directory().resolve("nodes").toString(),
                 String.join(",", addresses)));
-        lab.plan.nodes().forEach(node -> command.add(node + "=" + Lab.namespaceFile(node)));
+        lab.plan.nodes().forEach(
+                node -> command.add(node + "=" + Lab.namespaceFile(node) + "=" + Places.groupsCgroup(node)));
         return command;
     }
 
