@@ -20,8 +20,8 @@ final class Cases {
     /// Those that a full run plays. What changes the machines lastingly comes last.
     static Map<String, Case> usual() {
         var all = new LinkedHashMap<String, Case>();
-        Stream.of(Moves.all(), Crashes.all(), Cuts.all(), Freezes.all(), Reads.all(), Returns.all(), Disks.all(),
-                Machines.all(), Certificates.all())
+        Stream.of(Moves.all(), Crashes.all(), Cuts.all(), Heals.all(), Freezes.all(), Reads.all(), Returns.all(),
+                Disks.all(), Machines.all(), Certificates.all())
                 .flatMap(List::stream)
                 .forEach(one -> all.put(one.name(), one));
         return all;

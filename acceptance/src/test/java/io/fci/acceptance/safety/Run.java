@@ -7,6 +7,7 @@ import io.fci.acceptance.BootTime;
 import io.fci.acceptance.Instance;
 import io.fci.acceptance.Lab;
 import io.fci.acceptance.Measured;
+import io.fci.acceptance.Places;
 import io.fci.acceptance.Seen;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 
 /// One cluster with names of its own and an instance on it, in which cases are played one after the other.
 final class Run implements AutoCloseable {
@@ -29,6 +31,7 @@ final class Run implements AutoCloseable {
     private final Instance instance;
     private final List<String> addresses;
     private final Path recordings;
+    private final long seed;
 
     /// @param tls whether the cluster has certificates
     Run(long seed, boolean tls, Path recordings) {
@@ -36,6 +39,7 @@ final class Run implements AutoCloseable {
         var plan = draw.plan(tls);
         int host = draw.host();
         this.recordings = recordings;
+        this.seed = seed;
         lab = Lab.up(plan);
         try {
             var six = "fd77::" + Integer.toHexString(0x1000 + host);
@@ -60,7 +64,7 @@ final class Run implements AutoCloseable {
         var seen = arrange(played.owner());
         var directory = recordings.resolve(played.name());
         try (var witnesses = new Witnesses(instance, addresses, hardwareAddresses(), directory)) {
-            var scene = new Scene(instance, witnesses, seen);
+            var scene = new Scene(instance, witnesses, seen, new Random(seed + played.name().hashCode()));
             var since = Instant.now();
             played.act().play(scene);
             var moved = check(played.outcome(), scene);
@@ -72,9 +76,17 @@ final class Run implements AutoCloseable {
             long epoch = instance.online().epoch();
             eventually("the owner answers", Scene.FAILOVER, witnesses::answering, now -> now.filter(e -> e == epoch)
                     .isPresent());
+            awaitOldOwnersEmpty();
             scene.lasting(AFTERMATH);
             return judged(played, scene, witnesses.end(), split.orElse(null));
         }
+    }
+
+    /// A frozen process does not count as running, so the witnesses must watch until it is dead.
+    private void awaitOldOwnersEmpty() {
+        eventually("only the owner has processes of the group", Scene.FAILOVER, () -> lab.plan.nodes().stream()
+                .filter(node -> !Places.ofGroup(node, instance.group()).isEmpty()).toList(),
+                nodes -> nodes.equals(List.of(instance.online().owner())));
     }
 
     private Table.Result judged(Case played, Scene scene, Recording recording,

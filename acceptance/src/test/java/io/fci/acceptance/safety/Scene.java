@@ -10,6 +10,7 @@ import io.fci.acceptance.Seen;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /// A whole cluster with an instance online and everybody watching: what a case acts in.
@@ -26,12 +27,15 @@ final class Scene {
     final String leader;
     /// Figures of the case's own.
     final Map<String, Double> figures = new LinkedHashMap<>();
+    /// Repeats with the seed of the run.
+    final Random random;
 
     private long struck;
     private long over = Long.MAX_VALUE;
     private boolean manyHandovers;
 
-    Scene(Instance instance, Witnesses witnesses, Seen seen) {
+    Scene(Instance instance, Witnesses witnesses, Seen seen, Random random) {
+        this.random = random;
         lab = instance.lab();
         this.instance = instance;
         this.witnesses = witnesses;

@@ -63,7 +63,7 @@ final class SteeredClocks {
         lab.threeNodes("heal");
         scene.up(slow);
 
-        // Its launcher ends the group, by a clock that is slow.
+        // Its launcher freezes the group, by a clock that is slow.
         epoch = owns(scene, slow);
         lab.pause(slow, "guard");
         scene.answeredAfter(epoch);
