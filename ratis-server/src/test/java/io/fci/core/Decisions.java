@@ -25,6 +25,7 @@ import java.util.zip.GZIPOutputStream;
 record Decisions(String log, int level, List<Decision> decisions) {
     private static final int LONGEST = 100;
     private static final int RANDOM_LOGS = 30;
+    private static final int MIXED_LOGS = 16;
 
     Decisions {
         decisions = List.copyOf(decisions);
@@ -60,6 +61,9 @@ record Decisions(String log, int level, List<Decision> decisions) {
         for (int seed = 0; seed < RANDOM_LOGS; seed++) {
             logs.add(of("random " + seed, State.EMPTY,
                     CommandSequences.of(3 + seed % 3, new Random(seed).longs(LONGEST).boxed().toList()).entries()));
+        }
+        for (int seed = 0; seed < MIXED_LOGS; seed++) {
+            logs.add(of("mixed " + seed, State.EMPTY, MixedLog.of(seed).entries()));
         }
         try (var out = new DataOutputStream(
                 new BufferedOutputStream(new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))))) {

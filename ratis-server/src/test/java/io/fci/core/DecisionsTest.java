@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// What a release decided is decided by this one, too: its nodes share a log with these while a cluster is upgraded, and what they
@@ -23,6 +24,12 @@ class DecisionsTest {
     @TestFactory
     Stream<DynamicTest> theSecondReleaseDecidedAlike() throws IOException {
         return replayAll("second-release.decisions");
+    }
+
+    @TestFactory
+    @Tag("thorough")
+    Stream<DynamicTest> theThirdReleaseDecidedAlike() throws IOException {
+        return replayAll("third-release.decisions");
     }
 
     private static Stream<DynamicTest> replayAll(String file) throws IOException {

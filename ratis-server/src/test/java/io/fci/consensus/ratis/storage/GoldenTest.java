@@ -2,11 +2,21 @@ package io.fci.consensus.ratis.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.consensus.codec.BackupFormat;
 import io.fci.consensus.codec.EntryCodec;
 import io.fci.consensus.codec.StateDigest;
+import io.fci.core.Invariants;
+import io.fci.core.RecoveredState;
 import io.fci.core.command.Command;
 import io.fci.core.command.Entry;
 import io.fci.core.command.Proposal;
+import io.fci.core.command.RecoveryDecision;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.NotificationTarget;
+import io.fci.core.state.State;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -183,6 +193,43 @@ class GoldenTest {
         var snapshot = SnapshotFile.read(GOLDEN.resolve("second-release.snapshot"), 7, 4_711);
         assertThat(StateDigest.of(snapshot.state()).hex())
                 .isEqualTo("036df7ebc8c5b2227929f4ab93cbac0a5361a0f266a6e65f0cf72c4307e4db51");
+    }
+
+    /// Recorded by commit 8e47cbb4, at feature level 3.
+    @Test
+    void theLogAndSnapshotOfTheThirdReleaseAreUnchanged() throws IOException {
+        var entries = log("third-release");
+        assertThat(entries.stream().flatMap(e -> e.proposals().stream()).map(Proposal::command).map(Object::getClass)
+                .collect(Collectors.toSet())).hasSize(48);
+        assertThat(digest(entries)).isEqualTo("f8d748c35841a25b0117f24b395684fd763ba88bd0b3f4bcda232c32638759de");
+        var snapshot = SnapshotFile.read(GOLDEN.resolve("third-release.snapshot"), 7, 4_711);
+        assertThat(StateDigest.of(snapshot.state()).hex())
+                .isEqualTo("d6c7f0653f7a6ff5628ba962a190e937e734dd650c944c07abdf07c756528294");
+    }
+
+    /// Format 1, written by commit 8e47cbb4.
+    @Test
+    void theBackupOfTheThirdReleaseRestores() throws IOException {
+        final State before;
+        try (var in = Files.newInputStream(GOLDEN.resolve("third-release.backup"))) {
+            before = BackupFormat.read(in).state();
+        }
+        assertThat(StateDigest.of(before).hex())
+                .isEqualTo("5729f1cd6bbee57db292c74ed774655862814f747a758014d145c2be07cae951");
+
+        var node = new NodeName("new");
+        var member = new Command.ClusterInit.Member(node, new Node.Addresses("new:1", "new:2", "new:3"), true);
+        var after = RecoveredState.apply(before, new RecoveryDecision(node, true, List.of(member),
+                List.copyOf(before.nodes().keySet()), before.revision() + 1_000, 1_800_000_000_000L));
+
+        assertThat(Invariants.broken(after)).isEmpty();
+        assertThat(after.featureLevel()).isEqualTo(Feature.NEWEST);
+        assertThat(after.voters()).containsExactly(node);
+        assertThat(after.access()).isEqualTo(before.access());
+        assertThat(after.notifications().values()).map(NotificationTarget::spec)
+                .isEqualTo(before.notifications().values().stream().map(NotificationTarget::spec).toList());
+        assertThat(after.groups().values()).isNotEmpty().allMatch(group -> group.owner().isEmpty()).map(Group::spec)
+                .isEqualTo(before.groups().values().stream().map(Group::spec).toList());
     }
 
     private static List<Entry> log(String name) throws IOException {

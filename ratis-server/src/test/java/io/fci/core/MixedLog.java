@@ -1,0 +1,281 @@
+package io.fci.core;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Command.ChangeAccess;
+import io.fci.core.command.Command.Report;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Proposal;
+import io.fci.core.command.UpdateMask;
+import io.fci.core.membership.VoterChangePlanner;
+import io.fci.core.membership.VoterStep;
+import io.fci.core.state.Access;
+import io.fci.core.state.AddressRoute;
+import io.fci.core.state.AddressRouting;
+import io.fci.core.state.Conditions;
+import io.fci.core.state.Event;
+import io.fci.core.state.Feature;
+import io.fci.core.state.FileSystem;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.HealthCheck;
+import io.fci.core.state.Message;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.NotificationTarget;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.RequirementResult;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// A random log for the recordings of a release. It mixes [PlausibleCommands] with what they leave out: members, users,
+/// notifications, requirements, probes, routes, storage, masks and preconditions.
+public final class MixedLog {
+    private static final long WALL = 1_700_000_000_000L;
+    private static final int COMMANDS = 400;
+
+    private final Random random;
+    private final List<Entry> entries = new ArrayList<>();
+    private State state = State.EMPTY;
+
+    private MixedLog(long seed) {
+        random = new Random(seed);
+    }
+
+    /// Every fourth cluster spends its first commands at the previous feature level.
+    public static History of(int seed) {
+        var log = new MixedLog(seed);
+        CommandSequences.allUp(3 + seed % 3).entries().forEach(log::append);
+        if (seed % 4 == 3) {
+            log.propose(new Command.RaiseLevel(Feature.NEWEST - 1));
+            log.run(COMMANDS / 4);
+        }
+        log.propose(new Command.RaiseLevel(Feature.NEWEST));
+        log.state.nodes().values().forEach(node -> log.propose(log.enrol(node)));
+        log.run(COMMANDS);
+        return new History(log.entries);
+    }
+
+    private void run(int commands) {
+        // PlausibleCommands needs two nodes.
+        for (int i = 0; i < commands && state.nodes().size() > 1; i++) {
+            var command = next();
+            if (!(command instanceof Command.RemoveNode) || state.nodes().size() > 3) {
+                propose(command);
+            }
+        }
+    }
+
+    private void propose(Command command) {
+        long time = state.clusterTime() + random.nextInt(random.nextInt(30) == 0 ? 600_000 : 500);
+        var request = maybe(new Proposal.Request("r" + random.nextInt(2_000), CommandSequences.digest(command)));
+        var target = command instanceof Command.MoveGroup move
+                ? state.group(move.group()).map(group -> new Proposal.Target(group.name(),
+                        random.nextInt(4) == 0 ? maybe("another") : Optional.of(group.uid())))
+                : Optional.<Proposal.Target>empty();
+        append(new Entry(time, WALL + time, List.of(new Proposal(request, "alice", command, target))));
+    }
+
+    private void append(Entry entry) {
+        entries.add(entry);
+        state = Cluster.apply(state, entry).state();
+    }
+
+    private Command next() {
+        var node = pick(state.nodes().values());
+        return switch (random.nextInt(20)) {
+            case 0 -> access();
+            case 1 -> notification();
+            case 2, 3 -> membership(node);
+            case 4, 5 -> leaderStep().orElseGet(this::plausible);
+            case 6, 7, 8, 9, 10, 11, 12 -> state.groups().isEmpty()
+                    ? plausible()
+                    : report(node, pick(state.groups().values()));
+            default -> plausible();
+        };
+    }
+
+    private Command plausible() {
+        return switch (new PlausibleCommands(random, state).next()) {
+            case Command.CreateGroup c -> new Command.CreateGroup(c.group(), extend(c.spec()), c.labels(), c.desired());
+            case Command.UpdateGroup c -> new Command.UpdateGroup(c.group(), extend(c.spec()), c.labels(),
+                    c.generation(), c.allowDisruption(), c.defer())
+                    .withMask(maybe(new UpdateMask(some(List.of(UpdateMask.Part.values())), some(List.of("tier")))));
+            case Command.DrainNode c -> new Command.DrainNode(c.node(), c.reason(), c.target(), c.keepGroups(),
+                    random.nextBoolean(), 2, random.nextBoolean());
+            case Command other -> other;
+        };
+    }
+
+    private GroupSpec extend(GroupSpec spec) {
+        var resources = new ArrayList<>(spec.resources().stream().map(this::extend).toList());
+        if (!resources.isEmpty() && random.nextInt(3) == 0) {
+            resources.add(new ResourceSpec(new ResourceName("disk" + resources.size()), List.of(),
+                    resources.getFirst().policy(), storage()));
+        }
+        return spec.withResources(resources).withRequires(random.nextBoolean()
+                ? List.of()
+                : Words.requirements(pick(List.of("eth1", "eth1!", "eth2,eth1!", "group:sql", "group:mail,eth1"))));
+    }
+
+    private ResourceSpec extend(ResourceSpec resource) {
+        if (random.nextInt(3) > 0) {
+            return resource;
+        }
+        if (resource.kind() instanceof ResourceKind.IpAddress ip) {
+            var route = new AddressRoute("192.0.2.0/24", maybe("10.77.0.1"), Optional.empty(),
+                    OptionalLong.of(random.nextInt(4)), OptionalLong.empty(), random.nextBoolean());
+            return new ResourceSpec(resource.name(), resource.dependsOn(), resource.policy(),
+                    new ResourceKind.IpAddress(ip.ip(), ip.prefixLength(), ip.iface(), ip.announce(),
+                            ip.conflictCheck(), ip.clients(), ip.foreign(),
+                            new AddressRouting(List.of(route), random.nextInt(3) == 0)));
+        }
+        var check = new HealthCheck(new HealthCheck.Grpc(new HealthCheck.Port(50_051, Optional.of("127.0.0.1")), true,
+                "", maybe("orders.fci.test")), 1_000, 1_000, 2, 0);
+        return resource.kind() instanceof ResourceKind.Process
+                ? new ResourceSpec(resource.name(), resource.dependsOn(), resource.policy(), resource.kind(),
+                        List.of(check), resource.probe())
+                : resource;
+    }
+
+    private ResourceKind storage() {
+        int disk = random.nextInt(4);
+        return random.nextInt(3) == 0
+                ? new OcfAgent("heartbeat:Filesystem", new TreeMap<>(), List.of(), 10_000, List.of(),
+                        random.nextBoolean())
+                : new FileSystem("/dev/disk" + disk, pick(List.of("/srv/", "/srv/0/")) + disk, "ext4",
+                        pick(List.of("", "ro", "ro,rw")), true, random.nextBoolean());
+    }
+
+    private Command report(Node node, Group group) {
+        var owner = group.owner().filter(_ -> random.nextBoolean());
+        return owner.flatMap(each -> progress(group, each)).orElseGet(() -> switch (random.nextInt(8)) {
+            case 0 -> new Command.ReportConcerns(node.name(), node.life().last(), List.of(), Optional.of(
+                    new Conditions(List.of(), random.nextInt(3) == 0 ? List.of("10.77.0.0/24") : List.of())));
+            case 1, 2, 3 -> probes(node, group);
+            default -> requirements(node, group);
+        });
+    }
+
+    /// What an owner reports when it carries out its orders.
+    private Optional<Command> progress(Group group, Ownership.Owned owner) {
+        if (owner.intent() instanceof Ownership.Intent.Stop) {
+            return Optional.of(new Command.Released(owner.node(), owner.incarnation(), group.name(), owner.epoch()));
+        }
+        return group.resources().keySet().stream()
+                .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE).findFirst()
+                .map(name -> new Command.ReportResource(owner.node(), owner.incarnation(), group.name(), owner.epoch(),
+                        name, group.resource(name).attempt(),
+                        random.nextInt(8) == 0 ? new Report.Stopped(true) : new Report.Online(), 1));
+    }
+
+    private Command probes(Node node, Group group) {
+        var findings = group.resources().keySet().stream().filter(_ -> random.nextInt(12) == 0)
+                .map(name -> new ProbeFinding(name, pick(List.of(ProbeFinding.Kind.values())), "runs it")).toList();
+        return new Command.ReportProbes(node.name(), node.life().last(), Optional
+                .of(new Command.ProbeResult(group.name(), state.revision(), findings))
+                .filter(_ -> random.nextInt(8) > 0));
+    }
+
+    private Command requirements(Node node, Group group) {
+        var results = new TreeMap<Integer, Optional<RequirementResult.Failure>>();
+        group.spec().nodeRequirements().forEach(each -> results.put(group.spec().indexOfCheck(each),
+                Optional.of(RequirementResult.Failure.of("no carrier", "")).filter(_ -> random.nextInt(4) == 0)));
+        return Command.ReportRequirements.of(node, group, results);
+    }
+
+    private Command access() {
+        var name = "user" + random.nextInt(4);
+        return new ChangeAccess(switch (random.nextInt(5)) {
+            case 0 -> new ChangeAccess.Revoke(name);
+            case 1 -> new ChangeAccess.Enforce(random.nextInt(4) > 0);
+            default -> new ChangeAccess.Add(new Access.Grant(name, pick(List.of(Access.Role.values())),
+                    MembershipScript.fingerprint(name + random.nextInt(2)), random.nextBoolean(),
+                    random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(2 * WALL)));
+        });
+    }
+
+    private Command notification() {
+        var name = pick(List.of("chat", "pager"));
+        var target = state.notifications().get(name);
+        if (target == null || random.nextInt(6) == 0) {
+            return new Command.SetNotificationTarget(new NotificationTarget.Spec(name, random.nextBoolean()
+                    ? new NotificationTarget.Webhook("http://127.0.0.1/hook")
+                    : new NotificationTarget.Program(List.of("/usr/bin/true")),
+                    pick(List.of(Event.Severity.values()))));
+        }
+        var pending = target.pending(state);
+        var failure = maybe("HTTP 500");
+        return pending.isEmpty() || random.nextInt(8) == 0
+                ? new Command.RemoveNotificationTarget(name)
+                : new Command.RecordDelivery(name, target.revision(), pick(pending).getKey(), failure,
+                        failure.isPresent() && random.nextBoolean());
+    }
+
+    private Command membership(Node node) {
+        int number = random.nextInt(7);
+        var name = new NodeName(String.valueOf((char) ('a' + number)));
+        var tokens = state.membership().tokens().values();
+        return switch (random.nextInt(14)) {
+            case 0, 1, 2 -> new Command.CreateJoinToken(MembershipScript.fingerprint("token " + state.revision()), name,
+                    random.nextInt(5) == 0, state.node(name).isPresent(), 3_600_000);
+            case 3, 4, 5 -> tokens.isEmpty()
+                    ? enrol(node)
+                    : new Command.JoinNode(pick(tokens).fingerprint(), MembershipScript.keys("key " + state.revision()),
+                            MembershipScript.addresses("10.77.0." + (100 + random.nextInt(100))), Optional.empty());
+            case 6 -> new Command.RevokeJoinTokens(name);
+            case 7 -> new Command.ChangeVoters(some(state.nodes().keySet()), new TreeSet<>());
+            case 8 -> new Command.ChangeVoters(new TreeSet<>(), some(state.voters()));
+            case 9 -> state.membership().wanted().filter(_ -> random.nextBoolean())
+                    .<Command>map(change -> new Command.AbandonVoterChange(change.operation(), Message.text("stalled")))
+                    .orElseGet(Command.CancelVoterChange::new);
+            case 10 -> new Command.RevokeLease(node.name(), node.life().last());
+            case 11 -> new Command.RemoveNode(node.name());
+            default -> enrol(node);
+        };
+    }
+
+    private Command enrol(Node node) {
+        return new Command.EnrolNode(node.name(), MembershipScript.keys("key " + state.revision()), node.addresses(),
+                Optional.empty());
+    }
+
+    private Optional<Command> leaderStep() {
+        if (!state.notCounting().isEmpty()) {
+            return Optional.of(MembershipScript.counts(state, pick(state.notCounting())));
+        }
+        var up = state.nodes().values().stream().filter(Node::isUp).map(Node::name).collect(Collectors.toSet());
+        return state.voters().stream().filter(up::contains).findFirst().map(leader -> switch (VoterChangePlanner
+                .next(new VoterChangePlanner.View(state, leader, up, state.clusterTime(), false))) {
+            case VoterStep.Propose(var command) -> command;
+            case VoterStep.ConfigureRaft(var version, _) -> new Command.RaftFollows(version);
+            case VoterStep _ -> plausible();
+        });
+    }
+
+    private <T extends Comparable<T>> SortedSet<T> some(Collection<T> from) {
+        return new TreeSet<>(from.stream().filter(_ -> random.nextInt(3) == 0).toList());
+    }
+
+    private <T> Optional<T> maybe(T value) {
+        return random.nextBoolean() ? Optional.of(value) : Optional.empty();
+    }
+
+    private <T> T pick(Collection<T> from) {
+        return List.copyOf(from).get(random.nextInt(from.size()));
+    }
+}
