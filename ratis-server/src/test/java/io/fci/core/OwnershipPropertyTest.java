@@ -60,6 +60,7 @@ class OwnershipPropertyTest {
 
     private static boolean isProof(State state, Command command, GroupName group, Owned owned) {
         return switch (command) {
+            case Command.ChangeSettings _,Command.OfInterruptions _ -> false;
             case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var _) ->
                 of.equals(group) && isExactly(owned, node, incarnation, epoch)
                         && owned.intent() instanceof Ownership.Intent.Stop;

@@ -139,6 +139,8 @@ final class CommandCodec {
             case REPORT_DISK_STALL -> SuspensionCodec.decode(in.getReportDiskStall(), at.in("report_disk_stall"));
             case REPORT_SUSPENSION_OBSTACLE ->
                 SuspensionCodec.decode(in.getReportSuspensionObstacle(), at.in("report_suspension_obstacle"));
+            case REPORT_WATCHDOG_UNITS ->
+                SuspensionCodec.decode(in.getReportWatchdogUnits(), at.in("report_watchdog_units"));
             case REPORT_UNATTENDED -> SuspensionCodec.decode(in.getReportUnattended(), at.in("report_unattended"));
             case REPORT_ATTENDED -> SuspensionCodec.decode(in.getReportAttended(), at.in("report_attended"));
 

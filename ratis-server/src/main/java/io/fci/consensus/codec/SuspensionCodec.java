@@ -2,14 +2,17 @@ package io.fci.consensus.codec;
 
 import static io.fci.consensus.codec.SpecCodec.GROUP;
 import static io.fci.consensus.codec.SpecCodec.NODE;
+import static io.fci.consensus.codec.SpecCodec.RESOURCE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Node;
+import io.fci.core.state.ResourceName;
 import io.fci.core.state.StopReason;
 import io.fci.proto.journal.EntryProto;
 import io.fci.proto.journal.SuspensionProto;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /// Encodes the commands and the state for suspended leases and unattended nodes.
@@ -40,6 +43,9 @@ final class SuspensionCodec {
                 c.obstacle().map(StopReason::name).ifPresent(report::setObstacle);
                 out.setReportSuspensionObstacle(report);
             }
+            case Command.ReportWatchdogUnits c -> out.setReportWatchdogUnits(SuspensionProto.ReportWatchdogUnits
+                    .newBuilder().setNode(c.node().value()).setIncarnation(c.incarnation()).setGroup(c.group().value())
+                    .setEpoch(c.epoch()).addAllUnits(c.units().stream().map(ResourceName::value).toList()));
             case Command.ReportUnattended c -> out.setReportUnattended(SuspensionProto.ReportUnattended.newBuilder()
                     .setNode(c.node().value()).setIncarnation(c.incarnation()).setReason(encode(c.reason()))
                     .setDetail(c.detail()));
@@ -67,6 +73,13 @@ final class SuspensionCodec {
                 at.natural("incarnation", in.getIncarnation()), GROUP.apply(in.getGroup(), at.in("group")),
                 at.natural("epoch", in.getEpoch()),
                 at.optional("obstacle", in.hasObstacle(), in.getObstacle(), STOP_REASON));
+    }
+
+    static Command decode(SuspensionProto.ReportWatchdogUnits in, At at) {
+        at.known(in);
+        return new Command.ReportWatchdogUnits(NODE.apply(in.getNode(), at.in("node")),
+                at.natural("incarnation", in.getIncarnation()), GROUP.apply(in.getGroup(), at.in("group")),
+                at.natural("epoch", in.getEpoch()), new TreeSet<>(at.list("units", in.getUnitsList(), RESOURCE)));
     }
 
     static Command decode(SuspensionProto.ReportUnattended in, At at) {
@@ -106,6 +119,7 @@ final class SuspensionCodec {
         var out = SuspensionProto.EpochState.newBuilder();
         epoch.takeover().map(SpecCodec::encode).ifPresent(out::setTakeover);
         epoch.obstacle().map(StopReason::name).ifPresent(out::setObstacle);
+        epoch.watchdogUnits().forEach(unit -> out.addWatchdogUnits(unit.value()));
         return out.build();
     }
 
@@ -114,6 +128,7 @@ final class SuspensionCodec {
         return new EpochState(
                 at.optional("takeover", in.hasTakeover(), in.getTakeover(),
                         (takeover, _) -> SpecCodec.decode(takeover, in.getTakeoverValue(), at)),
-                at.optional("obstacle", in.hasObstacle(), in.getObstacle(), STOP_REASON));
+                at.optional("obstacle", in.hasObstacle(), in.getObstacle(), STOP_REASON),
+                new TreeSet<>(at.list("watchdog_units", in.getWatchdogUnitsList(), RESOURCE)));
     }
 }

@@ -538,6 +538,14 @@ public sealed interface Command {
     record ReportSuspensionObstacle(NodeName node, long incarnation, GroupName group, long epoch,
             Optional<StopReason> obstacle) implements OfInterruptions {}
 
+    /// Replaces the group's [io.fci.core.state.EpochState#watchdogUnits]. Names that are no units of it are ignored.
+    record ReportWatchdogUnits(NodeName node, long incarnation, GroupName group, long epoch,
+            SortedSet<ResourceName> units) implements OfInterruptions {
+        public ReportWatchdogUnits {
+            units = Sorted.copyOf(units);
+        }
+    }
+
     /// The leader has learnt from the node's guard that the node has no working daemon.
     record ReportUnattended(NodeName node, long incarnation, LossReason reason, String detail)
             implements OfInterruptions {}

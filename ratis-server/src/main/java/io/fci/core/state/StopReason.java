@@ -5,5 +5,7 @@ package io.fci.core.state;
 public enum StopReason {
     NOT_SUSPENDABLE, LIMIT_EXCEEDED, FREEZE_FAILED, IO_URING, FOREIGN_CGROUP, WATCHDOG, NO_FREEZER, KILLED_BY_LAUNCHER,
     /// The node has no working daemon, and the leader asked for the group.
-    HANDED_OVER
+    HANDED_OVER,
+    /// The daemon missed the guard's report. The guard has no such constant.
+    UNKNOWN
 }
