@@ -140,7 +140,7 @@ public final class Guard {
         // What the start left behind is collected while there is no lease to be late for: the first collection with one would
         // have to copy it, for 5 ms.
         System.gc();
-        lease.start(teardown::begin, keeper::replace, () -> {
+        lease.start(teardown::begin, _ -> {}, io.fci.guard.lease.OpenGroups.NONE, keeper::replace, () -> {
             log.error("Launcher exited, stopping all groups and exiting");
             Thread.ofPlatform().name("exit").start(() -> System.exit(UNWATCHED));
         });

@@ -1,6 +1,6 @@
 package io.fci.guard;
 
-import io.fci.guard.lease.Walls;
+import io.fci.guard.lease.LauncherDeadlines;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.PipeEnd;
 import io.fci.guard.linux.SteeredClock;
@@ -8,22 +8,21 @@ import io.fci.guard.protocol.Profile;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What the guard says to its launcher: until when the launcher may let the groups live without hearing more. So they end
-/// in time also when this guard is frozen or hangs. Used by the lease thread only; never blocks.
+/// Sends the launcher its deadlines, so that the groups stop in time even if this guard hangs. Used by the lease thread
+/// only; never blocks.
 ///
-/// `D T`: end the groups at T, unless a later line says otherwise. T is in hundredths of a second of `/proc/uptime`, the one
-/// clock that a shell can read, and is absolute: a line that is read late extends nothing.
-/// `Q`: nothing is held. `A`: nothing new, said about once a second. A guard that holds nothing and says nothing for some
-/// seconds is taken for stuck and replaced.
-///
-/// Which T that is: [Walls#launcherHundredths].
+/// | Line | Meaning |
+/// |---|---|
+/// | `D KILL FREEZE ESCALATE WINDOW` | The [LauncherDeadlines]. They are absolute, so a line that is read late extends nothing. |
+/// | `V` | The guard has suspended the groups and verified the freeze. Valid until the next `D`. |
+/// | `Q` | Nothing is held. |
+/// | `A` | Nothing new; sent once a second. A guard without a valid lease that stays silent is replaced. |
 final class LauncherLine {
     private static final long ALIVE_NANOS = 1_000_000_000;
 
     private final Optional<PipeEnd> pipe;
     private final long reactionNanos;
     private final long behindNanos;
-    private long newest;
     private long nextAlive;
     private boolean gone;
     // Written by the lease thread alone, read by others.
@@ -40,17 +39,16 @@ final class LauncherLine {
     /// The lease ends at `deadlineNanos` of [BootClock].
     void heldUntil(long deadlineNanos) {
         long steered = SteeredClock.now() - behindNanos;
-        long hundredths = Walls.launcherHundredths(steered, deadlineNanos - BootClock.now(), reactionNanos);
-        if (hundredths == newest) {
-            return;
-        }
-        newest = hundredths;
-        pipe.ifPresent(to -> count(to.write('D', hundredths)));
+        var times = LauncherDeadlines.of(steered, deadlineNanos - BootClock.now(), reactionNanos);
+        pipe.ifPresent(to -> count(to.write('D', times.kill(), times.freeze(), times.escalate(), times.window())));
+    }
+
+    void freezeVerified() {
+        pipe.ifPresent(to -> count(to.write('V')));
     }
 
     /// Nothing runs, and nothing will before the next [#heldUntil].
     void nothingHeld() {
-        newest = 0;
         pipe.ifPresent(to -> count(to.write('Q')));
     }
 

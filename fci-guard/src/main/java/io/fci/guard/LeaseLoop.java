@@ -6,6 +6,8 @@ import io.fci.guard.host.Machine;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.MachineEffect;
+import io.fci.guard.lease.OpenGroup;
+import io.fci.guard.lease.OpenGroups;
 import io.fci.guard.lease.OverdueHolders;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
@@ -42,6 +44,7 @@ final class LeaseLoop {
     private final LauncherLine launcher;
     private final Watchdog watchdog;
     private final Vitals vitals;
+    private final Log log;
     private final LeaseKeeper keeper;
     private final LeaseOrders orders;
     private final DeadlineWatch deadline;
@@ -50,6 +53,7 @@ final class LeaseLoop {
     private final Consumer<ToDaemon.Overdue> overdueReporter = this::reportOverdue;
     private Consumer<TeardownWorker.Loss> teardown = _ -> {};
     private Consumer<MachineEffect> machineEffects = _ -> {};
+    private OpenGroups groups = OpenGroups.NONE;
     private Runnable daemonSilent = () -> {};
     private Runnable launcherGone = () -> {};
     private long nextHealth;
@@ -70,20 +74,35 @@ final class LeaseLoop {
         this.machine = machine;
         this.launcher = launcher;
         this.watchdog = watchdog;
+        this.log = log;
         var acceptors = new TreeSet<>(settings.lease().peers().keySet());
         var others = new TreeSet<>(acceptors);
         others.remove(settings.node());
         long now = BootClock.now();
         this.vitals = new Vitals(settings.node(), profile, others);
         this.health = vitals.told(now, 0, plane.arrived());
-        this.keeper = new LeaseKeeper(settings.node(), guard, profile, acceptors, vitals, found, now);
+        this.keeper = new LeaseKeeper(settings.node(), guard, profile, acceptors, vitals, found, new OpenGroups() {
+            // The executor is built after this loop, and is set before its thread starts.
+            @Override
+            public List<OpenGroup> list() {
+                return groups.list();
+            }
+
+            @Override
+            public boolean supportsSuspension() {
+                return groups.supportsSuspension();
+            }
+        }, now);
         this.orders = new LeaseOrders(keeper, log);
         this.deadline = new DeadlineWatch(plane::wake);
     }
 
     /// None of them may block: `begin`, `silent`, which ends a daemon that hangs, and `unwatched`, which ends this guard.
-    void start(Consumer<TeardownWorker.Loss> begin, Runnable silent, Runnable unwatched) {
+    void start(Consumer<TeardownWorker.Loss> begin, Consumer<MachineEffect> onMachine, OpenGroups open, Runnable silent,
+            Runnable unwatched) {
         teardown = begin;
+        machineEffects = onMachine;
+        groups = open;
         daemonSilent = silent;
         launcherGone = unwatched;
         deadline.start();
@@ -234,6 +253,8 @@ final class LeaseLoop {
             case Effect.SignOfLife m -> m.daemon().alive();
             case Effect.Supersede m -> m.daemon().supersede();
             case Effect.HangUp m -> m.daemon().close(m.why());
+            case Effect.Log m -> log.warn(m.message(), "incarnation", m.incarnation(), "reason", m.reason());
+            case Effect.Plain.FREEZE_VERIFIED -> launcher.freezeVerified();
             case Effect.Plain.WITHDRAW -> permission.withdraw();
             case Effect.Plain.STARVE -> watchdog.starve();
             case Effect.Plain.KILL_ALL -> machine.processes().killAll();

@@ -47,9 +47,11 @@ final class LeaseOrders {
             case LeaseOrder.Connected(var line) -> keeper.connected(now, line);
             case LeaseOrder.Disconnected(var line, var why) -> keeper.disconnected(now, line, why);
             case LeaseOrder.TookOver(var line) -> keeper.tookOver(now, line);
-            case LeaseOrder.GiveUp(var line, _, var why) -> keeper.givesUp(now, line, why);
-            case LeaseOrder.Unavailable(var line, _, var why) -> keeper.givesUp(now, line, why);
-            case LeaseOrder.Available _,LeaseOrder.HandOver _,LeaseOrder.FromMachine _ -> List.of();
+            case LeaseOrder.GiveUp(var line, var reason, var why) -> keeper.giveUp(now, line, reason, why);
+            case LeaseOrder.Unavailable(var line, var reason, var why) -> keeper.unavailable(now, line, reason, why);
+            case LeaseOrder.Available(var line) -> keeper.available(now, line);
+            case LeaseOrder.HandOver(var line, var node, var group) -> keeper.askForHandOver(now, line, node, group);
+            case LeaseOrder.FromMachine(var event) -> keeper.onMachineEvent(now, event);
             case LeaseOrder.Adopt(var line, var request, var reply) -> keeper.adopt(now, line, request, reply);
             case LeaseOrder.View(var line, var view) -> keeper.view(now, line, view);
             case LeaseOrder.Ask(var line, var node, var incarnation) ->

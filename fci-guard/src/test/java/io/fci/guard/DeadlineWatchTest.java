@@ -20,4 +20,18 @@ class DeadlineWatchTest {
         }
         assertThat(woken).isEmpty();
     }
+
+    @Test
+    void aDeadlineThatMovesEarlierIsNotMissed() throws InterruptedException {
+        var woken = new LinkedBlockingQueue<Long>();
+        var watch = new DeadlineWatch(() -> woken.add(BootClock.now()));
+        watch.start();
+        for (long ahead : new long[]{3_600_000_000_000L, 1_800_000_000_000L}) {
+            watch.until(BootClock.now() + ahead);
+            assertThat(woken.poll(20, TimeUnit.MILLISECONDS)).isNull();
+        }
+        long deadline = BootClock.now() + 10_000_000;
+        watch.until(deadline);
+        assertThat(woken.poll(30, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(deadline);
+    }
 }

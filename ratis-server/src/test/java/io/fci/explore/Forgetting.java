@@ -4,6 +4,7 @@ import io.fci.guard.lease.Acceptor;
 import io.fci.guard.lease.Acceptor.Watch;
 import io.fci.guard.lease.AcceptorClocks;
 import io.fci.guard.lease.Holder;
+import io.fci.guard.lease.LeaseState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,7 +31,7 @@ final class Forgetting {
         var h = m.holder();
         var acked = new TreeMap<String, Long>();
         h.acked().forEach((by, sent) -> acked.put(by, sent - tick));
-        var holder = new Holder(h.profile(), h.acceptors(), h.phase(), h.incarnation(), h.seq(),
+        var holder = new Holder(h.profile(), h.acceptors(), h.state(), h.incarnation(), h.seq(),
                 h.sent().stream().map(sent -> sent - tick).toList(), acked,
                 h.deadline().isPresent() ? OptionalLong.of(h.deadline().getAsLong() - tick) : h.deadline());
         var watches = new TreeMap<String, Watch>();
@@ -65,7 +66,7 @@ final class Forgetting {
 
     Member of(Member m) {
         var kept = m.with(holder(m)).with(acceptor(m)).deciding(m.decided().filter(run -> mayYetStart(m, run)));
-        boolean believes = m.holder().at(ticks.now()).renewing() || m.runs().isPresent();
+        boolean believes = FinalExpiry.at(m.holder(), ticks.now()).renewing() || m.runs().isPresent();
         boolean compares = scope.stops() > 0 && m.name().equals("a") && believes;
         return compares
                 ? kept
@@ -81,14 +82,14 @@ final class Forgetting {
         var h = m.holder();
         if (!h.renewing() || m.name().equals("c")) {
             // Node c never owns anything: its lease is of no interest.
-            return new Holder(h.profile(), h.acceptors(), h.incarnation() == 0 ? h.phase() : Holder.Phase.LOST,
+            return new Holder(h.profile(), h.acceptors(), h.incarnation() == 0 ? h.state() : LeaseState.ENDED,
                     h.incarnation(), SEQ,
                     List.of(), new TreeMap<>(), OptionalLong.empty());
         }
         long oldest = ticks.ago(scope.useful());
         var acked = new TreeMap<>(h.acked());
         acked.values().removeIf(sent -> sent <= ticks.ago(ticks.lease()));
-        return new Holder(h.profile(), h.acceptors(), h.phase(), h.incarnation(), SEQ,
+        return new Holder(h.profile(), h.acceptors(), h.state(), h.incarnation(), SEQ,
                 h.sent().stream().filter(sent -> sent > oldest).toList(), acked, deadline(m));
     }
 

@@ -77,7 +77,7 @@ final class MachineSteps implements Steps.Part {
         if (m.doomed()) {
             steps.offer(w, i, new Deed.Ends(), out, () -> m.name() + " has ended everything");
         }
-        boolean ended = !holder.at(now).renewing() || known.life(m.name()).last() > holder.incarnation()
+        boolean ended = !FinalExpiry.at(holder, now).renewing() || known.life(m.name()).last() > holder.incarnation()
                 || !known.isCurrent(m.name(), holder.incarnation());
         if (!cannotEnd(m) && holder.renewing() && (ended || scope.quitters().contains(m.name()))) {
             var next = steps.forget(steps.silence(steps.done(w, i, new Deed.GivesUp()), i));

@@ -131,7 +131,7 @@ final class Wiring {
             return told;
         }
         if (scope.has(CLOCKS_ARE_COMPARED) && m.clocks().stoodStillNanos(now, by, answer).isPresent()) {
-            return told.with(m.holder().lose()).running(Optional.empty());
+            return told.with(m.holder().end()).running(Optional.empty());
         }
         var compared = told.with(m.clocks().read(now, by, answer));
         return answer instanceof Datagram.Ack ack ? compared.with(m.holder().acknowledged(now, by, ack)) : compared;
@@ -157,7 +157,7 @@ final class Wiring {
     }
 
     private static Holder with(Holder h, List<Long> sent) {
-        return new Holder(h.profile(), h.acceptors(), h.phase(), h.incarnation(), h.seq(), sent, h.acked(),
+        return new Holder(h.profile(), h.acceptors(), h.state(), h.incarnation(), h.seq(), sent, h.acked(),
                 h.deadline());
     }
 
@@ -201,7 +201,7 @@ final class Wiring {
     /// The guard withdraws the permission and ends everything; between the two nothing can happen that could not happen
     /// before them, so they are one step, which may come as late as the reaction allows.
     private Result givesUp(Member m) {
-        var lost = m.with(m.holder().lose());
+        var lost = m.with(m.holder().end());
         var dead = Optional.<Fact>of(new Fact.Dead(m.name(), m.holder().incarnation()));
         return new Result(scope.has(DEAD_AFTER_TEARDOWN) ? lost.running(Optional.empty()) : lost.dooming(), dead);
     }

@@ -1,8 +1,8 @@
 package io.fci.sim;
 
 import io.fci.core.state.NodeName;
-import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.LeaseState;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.Profile;
@@ -55,7 +55,7 @@ record Bending(World world, LeaseKeeper keeper) {
     SortedMap<String, Datagram> forgedAcks(NodeName self) {
         var acks = new TreeMap<String, Datagram>();
         var holder = keeper.holder();
-        if (!world.keeps(Rule.NEW_VOTERS_ARE_TRIED_FIRST) && holder.phase() == Holder.Phase.HELD) {
+        if (!world.keeps(Rule.NEW_VOTERS_ARE_TRIED_FIRST) && holder.state() == LeaseState.HELD) {
             holder.transition().next().stream().filter(voter -> !holder.acceptors().contains(voter))
                     .forEach(voter -> acks.put(voter, new Datagram.Ack(Long.MAX_VALUE, self.value(),
                             holder.incarnation(), holder.seq(), holder.sent().getLast(), 0)));

@@ -3,9 +3,10 @@ package io.fci.sim;
 import io.fci.core.state.NodeName;
 import io.fci.guard.lease.Acceptor;
 import io.fci.guard.lease.Effect;
-import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.LeaseState;
 import io.fci.guard.lease.MachineEffect;
+import io.fci.guard.lease.OpenGroups;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
@@ -60,7 +61,7 @@ public final class GuardTwin {
         this.looked = now();
         this.keeper = new LeaseKeeper(host.name.value(), uuid, host.profile, names,
                 new Vitals(host.name.value(), host.profile, others),
-                Optional.empty(), looked);
+                Optional.empty(), OpenGroups.NONE, looked);
         this.bending = new Bending(world, keeper);
         alive.now(LEASE, this::round);
     }
@@ -123,7 +124,7 @@ public final class GuardTwin {
     }
 
     private boolean mayLose() {
-        return world.keeps(Rule.THE_LEASE_ENDS_EVERYTHING) || keeper.holder().phase() != Holder.Phase.HELD;
+        return world.keeps(Rule.THE_LEASE_ENDS_EVERYTHING) || keeper.holder().state() != LeaseState.HELD;
     }
 
     private void lookUntil(long time) {
@@ -224,7 +225,7 @@ public final class GuardTwin {
                 hands.permit(incarnation, until);
             }
             case Effect.OpenUntil(var nanos) -> host.openUntil(nanos);
-            case Effect.PetUntil(var nanos) -> host.petUntil(nanos, keeper.holder().phase() == Holder.Phase.HELD);
+            case Effect.PetUntil(var nanos) -> host.petUntil(nanos, keeper.holder().state() == LeaseState.HELD);
             case Effect.TearDown down -> tearDown(down);
             case MachineEffect _ -> throw new IllegalStateException("not simulated: " + effect);
             case Effect.Reply(var to, var answer) -> to.accept(answer);
@@ -233,6 +234,8 @@ public final class GuardTwin {
             case Effect.SignOfLife(var daemon) -> daemon.alive();
             case Effect.Supersede(var daemon) -> daemon.supersede();
             case Effect.HangUp(var daemon, var why) -> daemon.close(why);
+            case Effect.Log _ -> {}
+            case Effect.Plain.FREEZE_VERIFIED -> {}
             case Effect.Plain.WITHDRAW -> hands.withdraw();
             case Effect.Plain.STARVE -> {
                 // Whoever pets says until when; nobody does now.
@@ -310,7 +313,7 @@ public final class GuardTwin {
 
     /// Lets the daemon stop the groups under the lease, at most until `deadline`.
     void drain(long deadline, Runnable then) {
-        if (emptied || now() >= deadline || keeper.holder().phase() != Holder.Phase.HELD
+        if (emptied || now() >= deadline || keeper.holder().state() != LeaseState.HELD
                 || !world.keeps(Rule.A_SHUTDOWN_DRAINS_THE_NODE)) {
             then.run();
         } else {

@@ -7,6 +7,7 @@ import io.fci.core.state.NodeName;
 import io.fci.guard.executor.GuardHands;
 import io.fci.guard.executor.ownership.Deeds;
 import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.lease.LauncherDeadlines;
 import io.fci.guard.lease.Walls;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.Profile;
@@ -496,7 +497,7 @@ public final class Host {
         long left = nanos - leaseClock().now();
         long now = steered.now();
         deadline = OptionalLong.of(world.keeps(Rule.A_SLOW_LAUNCHER_ENDS_IN_TIME)
-                ? Walls.launcherHundredths(now, left, profile.reactionNanos()) * HUNDREDTH
+                ? LauncherDeadlines.of(now, left, profile.reactionNanos()).kill() * HUNDREDTH
                 : now + left + profile.reactionNanos() / 10);
         watchDeadline();
     }

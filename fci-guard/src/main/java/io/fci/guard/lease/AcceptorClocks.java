@@ -47,16 +47,36 @@ public record AcceptorClocks(Profile profile, SortedMap<String, Reading> reading
 
     /// After [#stoodStillNanos] said nothing of this answer.
     public AcceptorClocks read(long now, String from, Datagram.Answer answer) {
+        return read(now, from, answer, Long.MIN_VALUE);
+    }
+
+    /// @param stopNanos when a stop was detected; a reading from before is replaced
+    public AcceptorClocks read(long now, String from, Datagram.Answer answer, long stopNanos) {
         var then = Optional.ofNullable(readings.get(from));
         boolean recent = then
                 .filter(old -> old.acceptorIncarnation() == answer.acceptorIncarnation()
-                        && now - old.sentNanos() < profile.leaseNanos())
+                        && now - old.sentNanos() < profile.leaseNanos() && old.sentNanos() >= stopNanos)
                 .isPresent();
         if (recent) {
             return this;
         }
         var next = new TreeMap<>(readings);
         next.put(from, new Reading(answer.acceptorIncarnation(), answer.sentNanos(), answer.clockNanos()));
+        return new AcceptorClocks(profile, next);
+    }
+
+    /// Accounts for lost time, so that further replies reveal only the rest of the same stop.
+    public AcceptorClocks correctedBy(long lostNanos) {
+        var next = new TreeMap<>(readings);
+        next.replaceAll((_, old) -> new Reading(old.acceptorIncarnation(), old.sentNanos() - lostNanos,
+                old.clockNanos()));
+        return new AcceptorClocks(profile, next);
+    }
+
+    /// Drops the readings from before that time.
+    public AcceptorClocks since(long nanos) {
+        var next = new TreeMap<>(readings);
+        next.values().removeIf(old -> old.sentNanos() < nanos);
         return new AcceptorClocks(profile, next);
     }
 }

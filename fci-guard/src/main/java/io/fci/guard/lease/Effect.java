@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 public sealed interface Effect
         permits MachineEffect, Effect.Send, Effect.EndAt, Effect.Permit, Effect.OpenUntil, Effect.PetUntil,
         Effect.TearDown, Effect.Reply, Effect.Tell, Effect.Welcome, Effect.SignOfLife, Effect.Supersede, Effect.HangUp,
-        Effect.Plain {
+        Effect.Log, Effect.Plain {
     /// To the guard of another node.
     record Send(String to, Datagram message) implements Effect {}
 
-    /// The launcher ends the groups then, unless it hears of a later time.
+    /// The launcher freezes or kills the groups then, unless it gets another deadline first. Until then it thaws them.
     record EndAt(long nanos) implements Effect {}
 
     /// The hands may act for the incarnation until then.
@@ -48,6 +48,9 @@ public sealed interface Effect
 
     record HangUp(Daemon daemon, String why) implements Effect {}
 
+    /// A warning in the guard's log.
+    record Log(String message, long incarnation, String reason) implements Effect {}
+
     enum Plain implements Effect {
         /// The hands may not act any more.
         WITHDRAW,
@@ -57,6 +60,8 @@ public sealed interface Effect
         KILL_ALL,
         /// No address of a group answers any more.
         CLOSE_GATE,
+        /// The launcher need not kill the unfenced groups, nor remove the addresses, until it gets another deadline.
+        FREEZE_VERIFIED,
         /// The launcher has nothing to end.
         NOTHING_HELD,
         /// The daemon hangs: it is ended and replaced.

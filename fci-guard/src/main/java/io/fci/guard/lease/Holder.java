@@ -12,27 +12,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What this node may believe of its own lease. Stepped by the lease thread only.
+/// The lease of this node as a value, with the transitions of [LeaseState].
 ///
-/// The lease of an `incarnation` ends at s* + D, where s* is the greatest send time acknowledged by a majority of the
-/// acceptors. Counting from the *send* is what makes a late acknowledgement harmless. Once lost it is lost for good: there
-/// is no way from [Phase#LOST] but a newer incarnation.
+/// The lease expires at s* + D, where s* is the latest send time that a quorum has acknowledged. Counting from the *send*
+/// makes a late acknowledgement harmless.
 ///
 /// @param acceptors the voters that count
 /// @param sent the send times of the newest renewals, that of `seq` last
-/// @param acked per acceptor the greatest send time of a renewal that it acknowledged
-public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, long incarnation, long seq, List<Long> sent,
-        SortedMap<String, Long> acked, OptionalLong deadline, VoterTransition transition) {
-    public enum Phase {
-        /// No incarnation was adopted yet.
-        NONE,
-        /// Renewing, and no majority has acknowledged yet: nothing may be done.
-        ASKING,
-        HELD,
-        /// The incarnation is over for ever.
-        LOST
-    }
-
+/// @param acked by acceptor, the latest send time that it has acknowledged
+/// @param deadline present while the lease is held or suspended
+public record Holder(Profile profile, SortedSet<String> acceptors, LeaseState state, long incarnation, long seq,
+        List<Long> sent, SortedMap<String, Long> acked, OptionalLong deadline, VoterTransition transition) {
     public Holder {
         acceptors = Frozen.copy(acceptors);
         sent = List.copyOf(sent);
@@ -40,13 +30,13 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
     }
 
     /// A holder whose voters have never changed.
-    public Holder(Profile profile, SortedSet<String> acceptors, Phase phase, long incarnation, long seq, List<Long> sent,
-            SortedMap<String, Long> acked, OptionalLong deadline) {
-        this(profile, acceptors, phase, incarnation, seq, sent, acked, deadline, VoterTransition.INITIAL);
+    public Holder(Profile profile, SortedSet<String> acceptors, LeaseState state, long incarnation, long seq,
+            List<Long> sent, SortedMap<String, Long> acked, OptionalLong deadline) {
+        this(profile, acceptors, state, incarnation, seq, sent, acked, deadline, VoterTransition.INITIAL);
     }
 
     public static Holder without(Profile profile, SortedSet<String> acceptors) {
-        return new Holder(profile, acceptors, Phase.NONE, 0, 0, List.of(), new TreeMap<>(), OptionalLong.empty());
+        return new Holder(profile, acceptors, LeaseState.NONE, 0, 0, List.of(), new TreeMap<>(), OptionalLong.empty());
     }
 
     /// Whether `next` may be adopted: not while another is alive, and never an old one again.
@@ -56,22 +46,23 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
 
     public Holder adopt(long next) {
         if (!mayAdopt(next)) {
-            throw new IllegalStateException("incarnation " + next + " after " + incarnation + " in phase " + phase);
+            throw new IllegalStateException("incarnation " + next + " after " + incarnation + " in state " + state);
         }
-        // The sequence goes on, so that an acknowledgement of an older incarnation matches no renewal of this one.
-        return new Holder(profile, acceptors, Phase.ASKING, next, seq, List.of(), new TreeMap<>(),
+        // The sequence continues, so that an acknowledgement of an older incarnation matches no renewal of this one.
+        return new Holder(profile, acceptors, LeaseState.ACQUIRING, next, seq, List.of(), new TreeMap<>(),
                 OptionalLong.empty(), transition)
                 .withVoters(transition.nextVersion(), transition.isTrying() ? transition.next() : acceptors);
     }
 
-    /// The newest roster names these voters. Without a lease they count at once. A lease keeps its deadline, and rests on
-    /// the present voters until a quorum of the new ones answers (L4).
+    /// The newest roster names these voters. Without a lease they count at once. A held or suspended lease keeps its
+    /// deadline, and rests on the present voters until a quorum of the new ones answers (L4).
     public Holder withVoters(long version, SortedSet<String> voters) {
-        if (phase != Phase.HELD) {
+        if (!state.hasGroups()) {
             return with(voters, VoterTransition.counting(version, true));
         }
         if (voters.equals(acceptors)) {
-            return with(voters, VoterTransition.counting(version, transition.proven() && version == transition.version()));
+            return with(voters,
+                    VoterTransition.counting(version, transition.proven() && version == transition.version()));
         }
         return with(acceptors, transition.trying(version, voters));
     }
@@ -79,7 +70,7 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
     private Holder with(SortedSet<String> counted, VoterTransition progress) {
         var kept = new TreeMap<>(acked);
         kept.keySet().removeIf(name -> !counted.contains(name) && !progress.next().contains(name));
-        return new Holder(profile, counted, phase, incarnation, seq, sent, kept, deadline, progress);
+        return new Holder(profile, counted, state, incarnation, seq, sent, kept, deadline, progress);
     }
 
     /// The nodes that get renewals: during a change, the voters of both sets.
@@ -94,44 +85,43 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
 
     /// The version to report to the log, once its voters have moved the deadline (L5).
     public OptionalLong provenVersion() {
-        return phase == Phase.HELD && transition.proven() ? OptionalLong.of(transition.version()) : OptionalLong.empty();
+        return state == LeaseState.HELD && transition.proven()
+                ? OptionalLong.of(transition.version())
+                : OptionalLong.empty();
     }
 
     public boolean renewing() {
-        return switch (phase) {
-            case ASKING, HELD -> true;
-            case NONE, LOST -> false;
-        };
+        return state == LeaseState.ACQUIRING || state.hasGroups();
     }
 
-    /// The next renewal, sent at `now`: read the clock, step, send, in this order. The same holder when there is none to send:
-    /// what has ended is not asked for again, though the thread that has to notice stood still and a majority would still agree.
+    /// Adds a renewal that is sent at `now`. Returns this holder if there is none to send: the caller has to act on an
+    /// expiry first, because the expiry may be final.
     public Holder renew(long now) {
-        if (!at(now).renewing()) {
+        if (!renewing() || isOverdue(now)) {
             return this;
         }
         var times = new ArrayList<>(sent.subList(Math.max(0, sent.size() - renewalsInLease()), sent.size()));
         times.add(now);
-        return new Holder(profile, acceptors, phase, incarnation, seq + 1, times, acked, deadline, transition);
+        return new Holder(profile, acceptors, state, incarnation, seq + 1, times, acked, deadline, transition);
     }
 
-    /// Of the acknowledgement of an older one nothing follows any more.
+    /// An acknowledgement of an older renewal would give a deadline in the past.
     private int renewalsInLease() {
         return (int) (profile.leaseNanos() / profile.renewNanos()) + 1;
     }
 
-    /// Whether it was asked for so often that somebody must have answered: no matter how long this machine stood still meanwhile.
+    /// Whether a whole lease's worth of renewals has been sent, however long this machine was paused meanwhile.
     public boolean askedForALease() {
         return sent.size() > profile.leaseNanos() / profile.renewNanos();
     }
 
-    /// What [#renew] made due.
+    /// The renewal that [#renew] has added.
     public Datagram.Renew renewal() {
         return new Datagram.Renew(incarnation, seq, sent.getLast(), profile);
     }
 
-    /// An acknowledgement was read. One that does not match a remembered renewal of this incarnation, or comes from
-    /// nobody who counts, changes nothing.
+    /// Counts an acknowledgement. One that does not match a remembered renewal of this incarnation, or whose sender is
+    /// no recipient, changes nothing.
     public Holder acknowledged(long now, String from, Datagram.Ack ack) {
         if (!counts(now, from, ack)) {
             return this;
@@ -145,21 +135,24 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
     }
 
     private Holder extended(long now, SortedMap<String, Long> times) {
-        var end = later(deadline, majoritySent(acceptors, times));
-        boolean held = phase == Phase.HELD || end.isPresent() && now < end.getAsLong();
-        return new Holder(profile, acceptors, held ? Phase.HELD : Phase.ASKING, incarnation, seq, sent, times,
-                held ? end : OptionalLong.empty(), end.equals(deadline) ? transition : transition.deadlineMoved());
+        var quorum = quorumSent(acceptors, times);
+        long end = quorum.orElse(0) + profile.leaseNanos();
+        boolean later = quorum.isPresent() && end > deadline.orElse(Long.MIN_VALUE);
+        return later && (state == LeaseState.HELD || now < end)
+                ? new Holder(profile, acceptors, LeaseState.HELD, incarnation, seq, sent, times, OptionalLong.of(end),
+                        transition.deadlineMoved())
+                : new Holder(profile, acceptors, state, incarnation, seq, sent, times, deadline, transition);
     }
 
     private boolean nextVotersAnswer(long now) {
         if (!transition.isTrying()) {
             return false;
         }
-        var newest = majoritySent(transition.next(), acked);
+        var newest = quorumSent(transition.next(), acked);
         return newest.isPresent() && now < newest.getAsLong() + profile.leaseNanos();
     }
 
-    /// When the acknowledged renewal counts as sent. An acceptor whose clock is steered may wait for less than a whole lease.
+    /// When the acknowledged renewal counts as sent. An acceptor with a slewed clock may wait for less than a lease.
     private long counted(Datagram.Ack ack) {
         return ack.steered()
                 ? ack.sentNanos() - profile.leaseNanos() + Steering.leaseNanos(profile)
@@ -168,22 +161,44 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
 
     /// Whether the answer is to a remembered renewal of this incarnation, by one of its recipients.
     public boolean counts(long now, String from, Datagram.Answer answer) {
-        return renewing() && answer.incarnation() == incarnation && (acceptors.contains(from) || transition.next().contains(from)) && matches(answer)
+        return renewing() && answer.incarnation() == incarnation
+                && (acceptors.contains(from) || transition.next().contains(from)) && matches(answer)
                 && answer.sentNanos() <= now;
     }
 
-    /// The deadline compared with the clock: at the deadline itself the lease is lost.
-    public Holder at(long now) {
-        return phase == Phase.HELD && now >= deadline.getAsLong() ? lose() : this;
+    /// Whether the lease has expired and is not suspended yet. It has expired at the deadline itself.
+    public boolean isOverdue(long now) {
+        return state == LeaseState.HELD && now >= deadline.getAsLong();
     }
 
-    /// The incarnation is given up, whatever the clock says.
-    public Holder lose() {
-        return renewing() ? new Holder(profile, acceptors, Phase.LOST, incarnation, seq, sent, acked, OptionalLong.empty(), transition) : this;
+    public Holder suspend() {
+        if (!state.hasGroups()) {
+            throw new IllegalStateException("a lease in state " + state + " cannot be suspended");
+        }
+        return new Holder(profile, acceptors, LeaseState.SUSPENDED, incarnation, seq, sent, acked, deadline,
+                transition);
+    }
+
+    /// A reply has revealed that this machine's clock lost at least `lostNanos`. Earlier renewals are forgotten, because
+    /// an acknowledgement of one may have waited throughout a takeover.
+    public Holder clockStopped(long lostNanos) {
+        return state.hasGroups()
+                ? new Holder(profile, acceptors, LeaseState.SUSPENDED, incarnation, seq, List.of(), new TreeMap<>(),
+                        OptionalLong.of(deadline.getAsLong() - lostNanos), transition)
+                : new Holder(profile, acceptors, state, incarnation, seq, List.of(), new TreeMap<>(), deadline,
+                        transition);
+    }
+
+    /// Ends the incarnation for good.
+    public Holder end() {
+        return renewing()
+                ? new Holder(profile, acceptors, LeaseState.ENDED, incarnation, seq, sent, acked, OptionalLong.empty(),
+                        transition)
+                : this;
     }
 
     public boolean valid(long claimed, long now) {
-        return phase == Phase.HELD && claimed == incarnation && now < deadline.getAsLong();
+        return state == LeaseState.HELD && claimed == incarnation && now < deadline.getAsLong();
     }
 
     private boolean matches(Datagram.Answer answer) {
@@ -191,8 +206,9 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
         return answer.seq() <= seq && index >= 0 && sent.get((int) index) == answer.sentNanos();
     }
 
-    private static OptionalLong majoritySent(SortedSet<String> voters, SortedMap<String, Long> times) {
-        // No streams: this runs for every acknowledgement, and what it leaves behind is a pause of the whole guard.
+    /// The latest time that a quorum of the voters has reached.
+    private static OptionalLong quorumSent(SortedSet<String> voters, SortedMap<String, Long> times) {
+        // No streams: this runs for every acknowledgement, and garbage pauses the whole guard.
         var sorted = new long[voters.size()];
         int count = 0;
         for (var voter : voters) {
@@ -201,19 +217,11 @@ public record Holder(Profile profile, SortedSet<String> acceptors, Phase phase, 
                 sorted[count++] = time;
             }
         }
-        int majority = voters.size() / 2 + 1;
-        if (count < majority) {
+        int quorum = voters.size() / 2 + 1;
+        if (count < quorum) {
             return OptionalLong.empty();
         }
         Arrays.sort(sorted, 0, count);
-        return OptionalLong.of(sorted[count - majority]);
-    }
-
-    private OptionalLong later(OptionalLong end, OptionalLong newest) {
-        if (newest.isEmpty()) {
-            return end;
-        }
-        long since = newest.getAsLong() + profile.leaseNanos();
-        return end.isPresent() && end.getAsLong() >= since ? end : OptionalLong.of(since);
+        return OptionalLong.of(sorted[count - quorum]);
     }
 }

@@ -1,5 +1,6 @@
 package io.fci.guard.lease;
 
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
@@ -18,51 +19,64 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// What follows for this machine from what other guards, the daemon and the clock say: it joins the node's own lease ([NodeLease]), this
-/// guard's word about the leases of all ([Testimony]), who answers it ([Answering]) and who commands it ([Commander]). Every call brings
-/// the time, read after whatever else it brings was received, and answers what is to be done at once and in that order; the list is good
-/// until the next call.
+/// The logic of the lease thread. It routes datagrams, the daemon's messages and the executor's reports to the node's own
+/// lease ([LeaseStateMachine]), its acceptor ([AcceptorReporter]) and its view of the daemon ([DaemonConnection],
+/// [DaemonWatch]).
 ///
-/// In each round the deadline is compared first ([#isInDoubt]); what lies in the sockets is received before the verdict
-/// ([#judge]), since it may hold the acknowledgement that saves the lease; then come orders, and [#round].
+/// Every call takes the time, read after its other arguments were received. It returns the effects to perform at once
+/// and in order; the list is valid until the next call.
+///
+/// A round begins with [#isInDoubt]. If so, the caller drains the sockets, which may hold the acknowledgement that saves
+/// the lease, and calls [#judge]. Datagrams, orders and [#round] follow.
 public final class LeaseKeeper {
+    /// After a stall of the lease thread as long as this, the daemon may have been paused too.
+    private static final long PAUSE_NANOS = 1_000_000_000;
+
     private final String self;
     private final UUID guard;
     private final Profile profile;
     private final Vitals vitals;
+    private final OpenGroups groups;
     private final ArrayList<Effect> effects = new ArrayList<>();
+    private final QuorumContact contact;
     private final NodeLease lease;
-    private final Testimony testimony;
+    private final LeaseStateMachine states;
+    private final AcceptorReporter reporter;
     private final Answering answering;
-    private final Commander commander;
-    private final Attendance attendance = new Attendance();
-    private final Recurring signsOfLife;
+    private final DaemonConnection daemon;
+    private final DaemonWatch daemonWatch = new DaemonWatch();
+    private final Recurring heartbeats;
     private GuardRoster roster = GuardRoster.EMPTY;
-    /// From the roster, by member: read for every answer.
+    /// From the roster, by member; read for every reply.
     private Map<String, Long> minAcceptors = Map.of();
-    /// The version of the voters that the present daemon was told of for this incarnation.
+    /// The version of the voters that was reported to the present daemon for this incarnation.
     private OptionalLong reportedVersion = OptionalLong.empty();
     private boolean tearingDown;
-    /// It was told to stop, or its launcher ended: from now on no life begins here.
-    private boolean ending;
-    private boolean stopping;
-    private long looked;
+    /// The guard is going to exit, and adopts no further incarnation.
+    private boolean exiting;
+    /// [Effect.Plain#STOPPED] is owed.
+    private boolean stopRequested;
+    private long lastRun;
+    /// The end of the last suspension or pause. The daemon's timeouts count from then.
+    private long resumed = Long.MIN_VALUE;
 
-    /// @param self this node
     /// @param probed the nodes to probe until the first roster arrives; they never count for a lease (L3)
-    /// @param found what an earlier guard left behind and this one ended, if anything
+    /// @param found the teardown of an earlier guard's leftovers, if there were any
     public LeaseKeeper(String self, UUID guard, Profile profile, SortedSet<String> probed, Vitals vitals,
-            Optional<ToDaemon.TornDown> found, long now) {
+            Optional<ToDaemon.TornDown> found, OpenGroups groups, long now) {
         this.self = self;
         this.guard = guard;
         this.profile = profile;
         this.vitals = vitals;
-        this.looked = now;
-        this.lease = new NodeLease(profile, new TreeSet<>(), vitals);
-        this.testimony = new Testimony(profile);
+        this.groups = groups;
+        this.lastRun = now;
+        this.contact = new QuorumContact(self);
+        this.lease = new NodeLease(profile, new TreeSet<>(), vitals, contact);
+        this.daemon = new DaemonConnection(effects, found);
+        this.states = new LeaseStateMachine(profile, lease, groups, daemon, effects, this::beforeEnd);
+        this.reporter = new AcceptorReporter(profile);
         this.answering = new Answering(profile, probed, now);
-        this.commander = new Commander(effects, found);
-        this.signsOfLife = new Recurring(profile);
+        this.heartbeats = new Recurring(profile);
     }
 
     public Holder holder() {
@@ -74,23 +88,27 @@ public final class LeaseKeeper {
     }
 
     public Acceptor acceptor() {
-        return testimony.acceptor();
+        return reporter.acceptor();
     }
 
     public AcceptorClocks clocks() {
         return lease.clocks();
     }
 
-    /// The clock was read: between two readings the thread may have stood still, and not heard what lies in its sockets.
+    /// Notes a reading of the clock. A gap between two readings is a stall, in which no datagram was received.
     public void look(long now) {
-        testimony.stoodStill(looked, now);
-        vitals.looked(looked, now);
-        looked = Math.max(looked, now);
+        reporter.stalled(lastRun, now);
+        vitals.looked(lastRun, now);
+        states.stalled(now - lastRun);
+        if (now - lastRun >= PAUSE_NANOS || states.isSuspended()) {
+            resumed = now;
+        }
+        lastRun = Math.max(lastRun, now);
     }
 
-    /// The thread slept until then because nothing was due, and a datagram would have woken it: that is no standstill.
+    /// The thread slept until then because nothing was due. That is no stall, because a datagram would have woken it.
     public void slept(long until) {
-        looked = Math.max(looked, until);
+        lastRun = Math.max(lastRun, until);
     }
 
     private void begin(long now) {
@@ -98,137 +116,132 @@ public final class LeaseKeeper {
         effects.clear();
     }
 
-    // ---- the deadline
+    // ---- deadlines
 
-    /// Whether [#judge] would give up the lease, if nothing else were received.
+    /// Whether [#judge] would act, if nothing else were received.
     public boolean isInDoubt(long now) {
         look(now);
-        return lease.isOverdue(now) || asksInVain(now) || lease.firstLeaseTimedOut(now);
+        return now >= states.nextCheck() || acquiresWithoutQuorum(now) || lease.firstLeaseTimedOut(now);
     }
 
     public List<Effect> judge(long now) {
         begin(now);
-        if (lease.isOverdue(now)) {
-            lose(now, "the lease expired: no quorum acknowledged a renewal in time", holder().deadline().orElse(now));
-        } else if (asksInVain(now)) {
-            lose(now, "no quorum answers lease requests");
+        states.check(now);
+        if (acquiresWithoutQuorum(now)) {
+            states.end(now, LeaseLossReason.NO_QUORUM, "no quorum answers lease requests");
         } else if (lease.firstLeaseTimedOut(now)) {
-            lose(now, "no quorum granted a first lease in time");
+            states.end(now, LeaseLossReason.NO_FIRST_LEASE, "no quorum granted a first lease in time");
         }
         return effects;
     }
 
-    /// What has no lease yet is given up as soon as one that is held would be: the node's groups wait for it.
-    private boolean asksInVain(long now) {
-        return holder().phase() == Holder.Phase.ASKING && holder().askedForALease() && !answering.majority(now);
+    /// Such an incarnation ends after one lease duration, because the groups assigned to it are waiting.
+    private boolean acquiresWithoutQuorum(long now) {
+        return holder().state() == LeaseState.ACQUIRING && holder().askedForALease() && !answering.majority(now);
     }
 
-    private void lose(long now, String why) {
-        lose(now, why, now);
-    }
-
-    private void lose(long now, String why, long lostNanos) {
-        if (!holder().renewing()) {
-            return;
-        }
-        long incarnation = holder().incarnation();
-        effects.add(Effect.Plain.WITHDRAW);
-        effects.add(Effect.Plain.STARVE);
-        effects.add(Effect.Plain.KILL_ALL);
-        effects.add(Effect.Plain.CLOSE_GATE);
-        effects.add(new Effect.TearDown(incarnation, LeaseLossReason.UNKNOWN, why, lostNanos));
-        answering.begin(now, lostNanos, holder());
-        lease.lose();
-        attendance.isDone();
+    private void beforeEnd(long lostNanos) {
+        answering.begin(lastRun, lostNanos, holder());
+        daemonWatch.clear();
         tearingDown = true;
-        commander.leaseLost(new ToDaemon.LeaseLost(incarnation, LeaseLossReason.UNKNOWN, why));
     }
 
-    // ---- what is due
+    // ---- periodic work
 
-    /// Everything that is said at its time.
     public List<Effect> round(long now) {
         begin(now);
+        noteQuorum(now);
         lease.renew(now).ifPresent(renewal -> sendAll(now, renewal));
+        states.maintain(now);
         probe(now);
-        tellReach(now);
+        reportReach(now);
         reportVersion();
-        testify(now);
+        reportAsAcceptor(now);
         watchDaemon(now);
-        if (signsOfLife.isDue(now)) {
-            commander.alive();
+        if (heartbeats.isDue(now)) {
+            daemon.sendHeartbeat();
         }
-        petWatchdogOfNothing(now);
+        // An empty node needs no lease to stay as it is. A suspended one is not empty.
+        if (!holder().state().hasGroups() && !tearingDown) {
+            effects.add(new Effect.PetUntil(now + profile.renewNanos()));
+        }
         return effects;
     }
 
-    /// When there is something to do, if nothing comes before.
+    /// When the next round is due, unless a datagram or an order comes first.
     public long next() {
-        long next = Math.min(Math.min(testimony.next(), signsOfLife.next()), lease.next());
-        return lease.isHeld() ? next : Math.min(next, answering.next());
+        long next = Math.min(Math.min(reporter.next(), heartbeats.next()),
+                Math.min(lease.nextRenewal(lastRun), states.nextCheck()));
+        return holder().state() == LeaseState.HELD ? next : Math.min(next, answering.next());
     }
 
-    /// While a lease is held, its acknowledgements say who answers.
+    private void noteQuorum(long now) {
+        reporter.quorumHeard(contact.lastQuorum(now, answering.voters()));
+    }
+
     private void probe(long now) {
-        if (!lease.isHeld() && answering.isDue(now)) {
-            sendTo(now, answering.voters(), new Datagram.Probe(now));
+        boolean withoutLease = holder().state() != LeaseState.HELD && answering.isDue(now);
+        if (reporter.isProbeDue(now) || withoutLease) {
+            sendTo(now, holder().state().hasGroups() ? holder().recipients() : answering.voters(),
+                    new Datagram.Probe(now));
         }
     }
 
-    private void tellReach(long now) {
-        if (commander.isWelcomed() && !lease.isHeld()) {
-            answering.news(now).ifPresent(commander::report);
+    private void reportReach(long now) {
+        if (daemon.isWelcomed() && !holder().state().hasGroups()) {
+            answering.news(now).ifPresent(daemon::report);
         }
     }
 
     private void reportVersion() {
         var proven = holder().provenVersion();
-        if (commander.isWelcomed() && proven.isPresent() && !proven.equals(reportedVersion)) {
+        if (daemon.isWelcomed() && proven.isPresent() && !proven.equals(reportedVersion)) {
             reportedVersion = proven;
-            commander.report(new ToDaemon.Counts(holder().incarnation(), proven.getAsLong()));
+            daemon.report(new ToDaemon.Counts(holder().incarnation(), proven.getAsLong()));
         }
     }
 
-    private void testify(long now) {
-        if (!testimony.isDue(now)) {
+    private void reportAsAcceptor(long now) {
+        if (!reporter.isDue(now)) {
             return;
         }
-        for (var word : testimony.say(now)) {
-            sendAll(now, word);
+        for (var report : reporter.reports(now)) {
+            sendAll(now, report);
         }
-        if (stopping && !tearingDown && testimony.saidEnough()) {
-            stopping = false;
+        if (stopRequested && !tearingDown && reporter.hasReportedEnd()) {
+            stopRequested = false;
             effects.add(Effect.Plain.STOPPED);
         }
     }
 
     private void watchDaemon(long now) {
-        if (commander.fellSilent(now)) {
-            leave(now, "the daemon did not respond for " + Commander.SILENCE_NANOS / 1_000_000_000L + " s");
+        if (daemon.timedOut(now, resumed)) {
+            daemonMissing(now,
+                    "the daemon did not respond for " + DaemonConnection.TIMEOUT_NANOS / 1_000_000_000L + " s");
             effects.add(Effect.Plain.REPLACE_DAEMON);
         }
-        if (attendance.isOver(now)) {
-            lose(now, attendance.words());
+        var fault = daemonWatch.unattended(now, resumed);
+        if (fault.isEmpty()) {
+            return;
         }
-    }
-
-    /// Nobody commands any more. What runs goes on for the next daemon; what has no lease yet has nothing to lose.
-    private void leave(long now, String why) {
-        if (lease.isHeld()) {
-            attendance.ends(now, why);
+        // Below feature level 4 no leader would ever ask for the groups.
+        if (!roster.rules().levelFour() || daemonWatch.graceIsOver(now, resumed) && groups.list().isEmpty()) {
+            states.end(now, fault.get().reason(), fault.get().why());
         } else {
-            lose(now, why);
+            daemonWatch.report(now, holder().incarnation()).ifPresent(report -> sendAll(now, report));
         }
     }
 
-    /// Where nothing runs and nothing may be started, no lease is needed for the machine to stay as it is.
-    private void petWatchdogOfNothing(long now) {
-        if (!lease.isHeld() && !tearingDown) {
-            effects.add(new Effect.PetUntil(now + profile.renewNanos()));
+    /// The groups keep running for the next daemon. An incarnation without a first lease has nothing to keep.
+    private void daemonMissing(long now, String why) {
+        if (holder().state().hasGroups()) {
+            daemonWatch.missing(now, why);
+        } else {
+            states.end(now, LeaseLossReason.DAEMON_FAILED, why);
         }
     }
 
-    // ---- what guards say to each other
+    // ---- datagrams
 
     private void sendAll(long now, Datagram message) {
         sendTo(now, holder().recipients(), message);
@@ -242,7 +255,7 @@ public final class LeaseKeeper {
 
     private void send(long now, String to, Datagram message) {
         if (to.equals(self)) {
-            hear(now, to, message);
+            handle(now, to, message);
         } else {
             effects.add(new Effect.Send(to, message));
         }
@@ -250,27 +263,30 @@ public final class LeaseKeeper {
 
     public List<Effect> receive(long now, String from, Datagram message) {
         begin(now);
-        hear(now, from, message);
+        contact.received(now, from);
+        noteQuorum(now);
+        handle(now, from, message);
         return effects;
     }
 
-    private void hear(long now, String from, Datagram message) {
+    private void handle(long now, String from, Datagram message) {
         switch (message) {
             case Datagram.Renew renewal ->
-                testimony.renew(now, from, renewal).ifPresent(answer -> send(now, from, answer));
+                reporter.renew(now, from, renewal).ifPresent(answer -> send(now, from, answer));
             case Datagram.Answer answer -> answered(now, from, answer);
-            case Datagram.Ask question -> testimony.ask(now, question).ifPresent(answer -> send(now, from, answer));
-            case Datagram.Silent m ->
-                commander.report(
-                        new ToDaemon.Silent(from, m.acceptorIncarnation(), m.holder(), m.incarnation(), m.ageMillis()));
-            case Datagram.Attest m ->
-                commander.report(
-                        new ToDaemon.Attest(from, m.acceptorIncarnation(), m.holder(), m.incarnation(), m.ageMillis()));
-            case Datagram.Heard m -> commander.report(new ToDaemon.Heard(from, m.holder(), m.incarnation()));
-            case Datagram.Dead m -> commander.report(new ToDaemon.Dead(from, m.incarnation(), m.reason()));
-            case Datagram.Unattended _,Datagram.HandOver _,Datagram.Released _ -> {}
+            case Datagram.Ask question -> reporter.ask(now, question).ifPresent(answer -> send(now, from, answer));
+            case Datagram.Silent m -> daemon.report(
+                    new ToDaemon.Silent(from, m.acceptorIncarnation(), m.holder(), m.incarnation(), m.ageMillis()));
+            case Datagram.Attest m -> daemon.report(
+                    new ToDaemon.Attest(from, m.acceptorIncarnation(), m.holder(), m.incarnation(), m.ageMillis()));
+            case Datagram.Heard m -> daemon.report(new ToDaemon.Heard(from, m.holder(), m.incarnation()));
+            case Datagram.Dead m -> daemon.report(new ToDaemon.Dead(from, m.incarnation(), m.reason()));
             case Datagram.Probe probe -> send(now, from, new Datagram.Here(probe.sentNanos()));
             case Datagram.Here here -> answering.answered(now, from, here.sentNanos());
+            case Datagram.Unattended m ->
+                daemon.report(new ToDaemon.Unattended(from, m.incarnation(), m.reason(), m.why()));
+            case Datagram.HandOver(var group) -> handOver(now, from, group);
+            case Datagram.Released(var group) -> daemon.report(new ToDaemon.Released(from, group));
         }
     }
 
@@ -282,188 +298,141 @@ public final class LeaseKeeper {
         if (answer.acceptorIncarnation() < minAcceptors.getOrDefault(from, 0L)) {
             return;
         }
-        var stoodStill = lease.stoodStillNanos(now, from, answer);
-        if (stoodStill.isPresent()) {
-            lose(now, "this machine's clock stalled for " + stoodStill.getAsLong() / 1_000_000
-                    + " ms while that of " + from + " kept running");
-            return;
-        }
-        boolean first = !lease.isHeld();
-        if (first && answer instanceof Datagram.Ack) {
+        if (holder().state() == LeaseState.ACQUIRING && answer instanceof Datagram.Ack) {
             answering.answered(now, from, answer.sentNanos());
         }
-        if (lease.answered(now, from, answer)) {
-            act(holder().incarnation(), holder().deadline().orElseThrow());
-            if (first) {
-                commander.report(new ToDaemon.LeaseHeld(holder().incarnation(), 0));
-            }
+        states.answered(now, from, answer);
+    }
+
+    /// A node whose daemon works again stops its groups through the log.
+    private void handOver(long now, String from, Claim group) {
+        if (group.incarnation() != holder().incarnation() || daemonWatch.unattended(now, resumed).isEmpty()) {
+            return;
+        }
+        if (daemonWatch.isStopped(group)) {
+            send(now, from, new Datagram.Released(group));
+        } else if (!states.isSuspended() && daemonWatch.request(group)) {
+            effects.add(new MachineEffect.HandOver(group));
         }
     }
 
-    /// The machine may act for the incarnation until the deadline of its lease.
-    private void act(long incarnation, long deadline) {
-        // The launcher first: nothing is started that it does not know an end for.
-        effects.add(new Effect.EndAt(deadline));
-        effects.add(new Effect.Permit(incarnation, deadline));
-        effects.add(new Effect.OpenUntil(deadline));
-        effects.add(new Effect.PetUntil(deadline - profile.leaseNanos() + profile.renewNanos()));
-    }
+    // ---- the daemon's messages
 
-    // ---- what this machine says
-
-    /// From now on this daemon commands, and no older one.
-    public List<Effect> connected(long now, Daemon daemon) {
+    /// From now on the guard obeys this daemon, and no older one.
+    public List<Effect> connected(long now, Daemon newer) {
         begin(now);
-        commander.connected(daemon);
+        daemon.connected(newer);
         answering.forgetTold();
         reportedVersion = OptionalLong.empty();
-        leave(now, "a new daemon connected");
+        daemonMissing(now, "a new daemon connected");
         welcome();
+        states.reportSuspension(now);
         return effects;
     }
 
-    public List<Effect> disconnected(long now, Daemon daemon, String why) {
-        begin(now);
-        if (commander.is(daemon)) {
-            commander.disconnected();
-            leave(now, "the daemon's connection closed (" + why + ")");
-        }
-        return effects;
-    }
-
-    /// It ends, and none can follow it soon: what runs here is not kept for the next one.
-    public List<Effect> givesUp(long now, Daemon daemon, String why) {
-        begin(now);
-        if (commander.is(daemon)) {
-            lose(now, why);
-        }
-        return effects;
-    }
-
-    /// It knows what runs here, and looks after it from now on.
-    public List<Effect> tookOver(long now, Daemon daemon) {
-        begin(now);
-        if (commander.is(daemon)) {
-            attendance.isDone();
-        }
-        return effects;
-    }
-
-    /// The log's newest word on every node.
-    public List<Effect> view(long now, Daemon from, GuardRoster view) {
-        begin(now);
-        if (commander.is(from)) {
-            believe(now, view);
-        }
-        return effects;
-    }
-
-    /// All acceptors are asked about a node.
-    public List<Effect> passOn(long now, Daemon from, Datagram order) {
-        begin(now);
-        if (commander.is(from)) {
-            sendAll(now, order);
-        }
-        return effects;
-    }
-
-    /// Whoever commands is told.
-    public List<Effect> report(long now, ToDaemon message) {
-        begin(now);
-        commander.report(message);
-        return effects;
-    }
-
-    /// The hands verified that nothing is left.
-    public List<Effect> tornDown(long now, ToDaemon.TornDown report) {
-        begin(now);
-        tearingDown = false;
-        effects.add(Effect.Plain.NOTHING_HELD);
-        testimony.ended(report.incarnation());
-        commander.tornDown(report);
-        // A daemon that hears of it asks for the next life, which this guard would never hold and which counts as up until
-        // the others have waited for its first word.
-        if (!ending) {
-            commander.tellTeardown();
-            welcome();
-        }
-        return effects;
-    }
-
-    /// The guard is to end: the lease is given up and that is said; [Effect.Plain#STOPPED] follows.
-    public List<Effect> stop(long now) {
-        begin(now);
-        stopping = true;
-        ending = true;
-        lose(now, "the guard was told to stop");
-        testimony.hurry();
-        return effects;
-    }
-
-    /// Without its launcher nobody would end the groups of a guard that hangs or dies.
-    public List<Effect> unwatched(long now) {
-        begin(now);
-        if (!ending) {
-            ending = true;
-            lose(now, "the launcher exited, so nothing would stop the groups if the guard hung");
-            effects.add(Effect.Plain.UNWATCHED);
-        }
-        return effects;
-    }
-
-    /// Only a daemon that hears that nothing is held may propose that the last incarnation is over.
+    /// A daemon that is welcomed without an incarnation may propose that the last one is over.
     private void welcome() {
-        commander.welcome(!tearingDown && !ending, lease.isHeld() ? holder().incarnation() : 0);
+        if (!tearingDown && !exiting) {
+            daemon.welcome(holder().state().hasGroups() ? holder().incarnation() : 0);
+        }
+    }
+
+    private List<Effect> obey(long now, Daemon from, Runnable order) {
+        begin(now);
+        if (daemon.is(from)) {
+            order.run();
+        }
+        return effects;
+    }
+
+    public List<Effect> disconnected(long now, Daemon from, String why) {
+        return obey(now, from, () -> {
+            daemon.disconnected();
+            daemonMissing(now, "the daemon's connection closed (" + why + ")");
+        });
+    }
+
+    public List<Effect> giveUp(long now, Daemon from, LeaseLossReason reason, String why) {
+        return obey(now, from, () -> states.end(now, reason, why));
+    }
+
+    public List<Effect> unavailable(long now, Daemon from, LeaseLossReason reason, String why) {
+        return obey(now, from, () -> {
+            if (holder().state().hasGroups()) {
+                daemonWatch.unavailable(now, reason, why);
+            } else {
+                states.end(now, reason, why);
+            }
+        });
+    }
+
+    public List<Effect> available(long now, Daemon from) {
+        return obey(now, from, daemonWatch::available);
+    }
+
+    /// The daemon knows what runs here, and manages it from now on.
+    public List<Effect> tookOver(long now, Daemon from) {
+        return obey(now, from, daemonWatch::clear);
+    }
+
+    public List<Effect> view(long now, Daemon from, GuardRoster view) {
+        return obey(now, from, () -> apply(now, view));
+    }
+
+    /// Sends a question to all voters.
+    public List<Effect> passOn(long now, Daemon from, Datagram order) {
+        return obey(now, from, () -> sendAll(now, order));
+    }
+
+    public List<Effect> askForHandOver(long now, Daemon from, String node, Claim group) {
+        return obey(now, from, () -> send(now, node, new Datagram.HandOver(group)));
     }
 
     public List<Effect> adopt(long now, Daemon from, HandsRequest.Adopt request, Consumer<HandsAnswer> reply) {
         begin(now);
-        var answer = adopt(now, from, request);
+        var answer = daemon.is(from) ? adopt(now, request) : Adoption.superseded(request);
         effects.add(new Effect.Reply(reply, answer));
         return effects;
     }
 
-    private HandsAnswer adopt(long now, Daemon from, HandsRequest.Adopt request) {
-        if (!commander.is(from)) {
-            return Adoption.superseded(request);
-        }
+    private HandsAnswer adopt(long now, HandsRequest.Adopt request) {
         return switch (Adoption.of(request, guard, holder(), readiness())) {
             case Adoption.Refused(var answer) -> answer;
             case Adoption.Goes() -> {
-                believe(now, request.roster());
-                if (lease.isHeld() && attendance.isMissing()) {
-                    commander.report(new ToDaemon.LeaseHeld(request.incarnation(), attendance.millis(now)));
+                apply(now, request.roster());
+                if (holder().state().hasGroups() && daemonWatch.awaitedMillis(now) > 0) {
+                    daemon.report(new ToDaemon.LeaseHeld(request.incarnation(), daemonWatch.awaitedMillis(now)));
                 }
                 yield new HandsAnswer.Done();
             }
             case Adoption.Begins() -> {
-                hold(now, request);
+                acquire(now, request);
                 yield new HandsAnswer.Done();
             }
         };
     }
 
     private Adoption.Readiness readiness() {
-        if (ending) {
+        if (exiting) {
             return Adoption.Readiness.STOPPING;
         }
-        return tearingDown || !commander.isWelcomed() ? Adoption.Readiness.TEARING_DOWN : Adoption.Readiness.READY;
+        return tearingDown || !daemon.isWelcomed() ? Adoption.Readiness.TEARING_DOWN : Adoption.Readiness.READY;
     }
 
-    private void hold(long now, HandsRequest.Adopt request) {
+    private void acquire(long now, HandsRequest.Adopt request) {
         // The voters first, so that the lease statistics begin with them.
-        believe(now, request.roster());
+        apply(now, request.roster());
         lease.begin(now, request.incarnation());
         reportedVersion = OptionalLong.empty();
-        testimony.adopted(now, request.acceptorIncarnation(), roster.standings());
-        // All that recurs is done in one round, so that the thread wakes once for it.
-        testimony.keepStep(now);
-        signsOfLife.dueFrom(now);
-        believe(now, roster);
+        reporter.adopted(now, request.acceptorIncarnation(), roster.standings());
+        // All periodic work falls into one round, so that the thread wakes once for it.
+        reporter.alignWith(now);
+        heartbeats.dueFrom(now);
+        apply(now, roster);
     }
 
     /// Takes voters and standings in one step, and never goes back to an older roster (L3).
-    private void believe(long now, GuardRoster offered) {
+    private void apply(long now, GuardRoster offered) {
         if (offered.revision() < roster.revision()) {
             return;
         }
@@ -471,21 +440,77 @@ public final class LeaseKeeper {
         minAcceptors = roster.members().stream()
                 .collect(Collectors.toMap(GuardRoster.Member::name, GuardRoster.Member::minAcceptor));
         var voters = roster.voters();
-        testimony.roster(now, roster, voters.contains(self));
+        contact.retain(minAcceptors.keySet());
+        states.rules(roster.rules());
+        reporter.roster(now, roster, voters.contains(self));
         answering.voters(now, voters);
-        roster.member(self).ifPresentOrElse(member -> heed(now, member),
-                () -> lose(now, "this node is no longer a member of the cluster"));
+        roster.member(self).ifPresentOrElse(member -> applyOwnStanding(now, member),
+                () -> states.end(now, LeaseLossReason.REMOVED, "this node is no longer a member of the cluster"));
         lease.voters(now, roster.version(), voters);
     }
 
-    /// The log may say that this node itself is over.
-    private void heed(long now, GuardRoster.Member own) {
+    private void applyOwnStanding(long now, GuardRoster.Member own) {
         long held = holder().incarnation();
         var standing = own.standing();
         if (standing.incarnation() > held || standing.incarnation() == held && standing.over()) {
-            lose(now, "the cluster has ended incarnation " + held);
+            states.endByLog(now, "the cluster has ended incarnation " + held);
         } else if (standing.incarnation() == held && own.revoked()) {
-            lose(now, "an operator revoked the lease");
+            states.end(now, LeaseLossReason.REVOKED, "an operator revoked the lease");
         }
+    }
+
+    // ---- the guard's other threads
+
+    /// Passes a message on to the daemon.
+    public List<Effect> report(long now, ToDaemon message) {
+        begin(now);
+        daemon.report(message);
+        return effects;
+    }
+
+    public List<Effect> onMachineEvent(long now, MachineEvent event) {
+        begin(now);
+        states.on(now, event);
+        if (event instanceof MachineEvent.Stopped(var group, _) && daemonWatch.stopped(group)) {
+            sendAll(now, new Datagram.Released(group));
+        }
+        return effects;
+    }
+
+    /// The executor has verified that nothing of the incarnation is left.
+    public List<Effect> tornDown(long now, ToDaemon.TornDown report) {
+        begin(now);
+        tearingDown = false;
+        effects.add(Effect.Plain.NOTHING_HELD);
+        reporter.ended(report.incarnation(), report.reason());
+        daemon.tornDown(report);
+        // The daemon would request a new incarnation, which an exiting guard never holds and which would count as up.
+        if (!exiting) {
+            daemon.reportTeardown();
+            welcome();
+        }
+        return effects;
+    }
+
+    /// Ends the incarnation for a shutdown. [Effect.Plain#STOPPED] follows once DEAD has been sent.
+    public List<Effect> stop(long now) {
+        begin(now);
+        stopRequested = true;
+        exiting = true;
+        states.end(now, LeaseLossReason.SHUTDOWN, "the guard was told to stop");
+        reporter.reportNow();
+        return effects;
+    }
+
+    /// The launcher has exited.
+    public List<Effect> unwatched(long now) {
+        begin(now);
+        if (!exiting) {
+            exiting = true;
+            states.end(now, LeaseLossReason.LAUNCHER_FAILED,
+                    "the launcher exited, so nothing would stop the groups if the guard hung");
+            effects.add(Effect.Plain.UNWATCHED);
+        }
+        return effects;
     }
 }

@@ -2,25 +2,35 @@ package io.fci.guard.lease;
 
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.Profile;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 
-/// The lease of this node: what is sent for it, and what the answers of the acceptors make of it. Every answer also tells what time it
-/// is elsewhere, which shows whether this machine's clock stood still.
+/// The protocol side of this node's lease: schedules the renewals, and steps the [Holder] and the [AcceptorClocks] with
+/// the replies.
 final class NodeLease {
     private static final long FIRST_LEASE_NANOS = 10_000_000_000L;
 
     private final Profile profile;
     private final Vitals vitals;
+    private final QuorumContact contact;
     private final Recurring renewals;
+    /// The acceptors that have acknowledged this incarnation at some time.
+    private final Set<String> supporters = new HashSet<>();
     private Holder holder;
     private AcceptorClocks clocks;
     private long begunNanos;
+    /// A renewal is sent even if no quorum is heard.
+    private boolean urgent;
+    /// When a reply last revealed a stopped clock, until the lease is renewed.
+    private OptionalLong clockStop = OptionalLong.empty();
 
-    NodeLease(Profile profile, SortedSet<String> acceptors, Vitals vitals) {
+    NodeLease(Profile profile, SortedSet<String> acceptors, Vitals vitals, QuorumContact contact) {
         this.profile = profile;
         this.vitals = vitals;
+        this.contact = contact;
         this.renewals = new Recurring(profile);
         this.holder = Holder.without(profile, acceptors);
         this.clocks = AcceptorClocks.none(profile);
@@ -34,18 +44,9 @@ final class NodeLease {
         return clocks;
     }
 
-    boolean isHeld() {
-        return holder.phase() == Holder.Phase.HELD;
-    }
-
-    /// Whether its deadline has passed and nothing followed from that yet.
-    boolean isOverdue(long now) {
-        return holder.at(now).phase() != holder.phase();
-    }
-
     /// Whether the incarnation has waited too long for its first lease (L12).
     boolean firstLeaseTimedOut(long now) {
-        return holder.phase() == Holder.Phase.ASKING && holder.askedForALease()
+        return holder.state() == LeaseState.ACQUIRING && holder.askedForALease()
                 && now - begunNanos >= Math.max(FIRST_LEASE_NANOS, 2 * profile.leaseNanos());
     }
 
@@ -54,66 +55,101 @@ final class NodeLease {
         vitals.renewsTo(now, holder.recipients(), holder.seq());
     }
 
-    /// The lease of a new incarnation is asked for.
     void begin(long now, long incarnation) {
         holder = holder.adopt(incarnation);
         begunNanos = now;
         vitals.began(now, incarnation, holder.seq() + 1);
         clocks = AcceptorClocks.none(profile);
+        clockStop = OptionalLong.empty();
+        supporters.clear();
         renewals.dueFrom(now);
     }
 
-    void lose() {
-        holder = holder.lose();
+    void suspend(long now) {
+        holder = holder.suspend();
+        renewAtOnce(now);
+    }
+
+    private void renewAtOnce(long now) {
+        urgent = true;
+        renewals.dueFrom(now);
+    }
+
+    void end() {
+        holder = holder.end();
         vitals.ended();
     }
 
-    /// When there is something to send or to lose, if no answer comes before.
-    long next() {
-        return Math.min(holder.renewing() ? renewals.next() : Long.MAX_VALUE,
-                holder.deadline().orElse(Long.MAX_VALUE));
+    long nextRenewal(long now) {
+        return mayRenew(now) ? renewals.next() : Long.MAX_VALUE;
     }
 
-    /// What is to be sent to every acceptor now.
+    /// A suspended holder that hears no quorum only probes. If only its incoming traffic is lost, renewals would keep
+    /// the acceptors from declaring it lost for the whole suspension limit.
+    private boolean mayRenew(long now) {
+        if (holder.state() != LeaseState.SUSPENDED || urgent) {
+            return holder.renewing();
+        }
+        long since = now - profile.leaseNanos();
+        return contact.hasQuorumSince(now, holder.acceptors(), since)
+                || contact.hasQuorumSince(now, holder.transition().next(), since);
+    }
+
+    /// The renewal that is due for all recipients, if any.
     Optional<Datagram.Renew> renew(long now) {
-        if (!holder.renewing() || !renewals.isDue(now)) {
+        if (!mayRenew(now) || holder.isOverdue(now) || !renewals.isDue(now)) {
             return Optional.empty();
         }
-        var renewed = holder.renew(now);
-        if (renewed == holder) {
-            return Optional.empty();
-        }
-        holder = renewed;
+        urgent = false;
+        holder = holder.renew(now);
         vitals.renewed(holder.seq());
         return Optional.of(holder.renewal());
     }
 
-    /// For how long this machine's clock stood still at least, as an answer shows. What was believed of the lease is wrong then.
-    OptionalLong stoodStillNanos(long now, String from, Datagram.Answer answer) {
-        return clocks.stoodStillNanos(now, from, answer);
-    }
-
-    /// Takes in an answer, after [#stoodStillNanos] said nothing of it.
+    /// Compares the clock in a reply with this machine's. If time was lost, the lease is corrected, and the reply must
+    /// not be used further.
     ///
-    /// @return whether the lease lasts longer than before
-    boolean answered(long now, String from, Datagram.Answer answer) {
-        clocks = clocks.read(now, from, answer);
-        return answer instanceof Datagram.Ack ack && acknowledged(now, from, ack);
+    /// @return a lower bound of the lost time
+    OptionalLong compareClocks(long now, String from, Datagram.Answer answer) {
+        var lost = clocks.stoodStillNanos(now, from, answer);
+        if (lost.isEmpty()) {
+            clocks = clocks.read(now, from, answer, clockStop.orElse(Long.MIN_VALUE));
+            return lost;
+        }
+        holder = holder.clockStopped(lost.getAsLong());
+        clocks = clocks.correctedBy(lost.getAsLong());
+        clockStop = OptionalLong.of(now);
+        vitals.stalled(lost.getAsLong());
+        renewAtOnce(now);
+        return lost;
     }
 
-    private boolean acknowledged(long now, String from, Datagram.Ack ack) {
+    /// Whether a refusal by this acceptor is permanent. One that has never acknowledged the incarnation may only have
+    /// an old roster (L8). Any quorum that attests contains an acceptor that has acknowledged.
+    boolean isSupporter(String acceptor) {
+        return supporters.contains(acceptor);
+    }
+
+    /// Returns whether the deadline has moved.
+    boolean acknowledged(long now, String from, Datagram.Ack ack) {
         var before = holder;
         holder = holder.acknowledged(now, from, ack);
+        supporters.add(from);
         if (before.transition().isTrying() && !holder.transition().isTrying()) {
             vitals.renewsTo(now, holder.recipients(), holder.seq());
         }
-        if (holder != before) {
-            vitals.acknowledged(now, from, ack.seq());
-        }
-        if (!isHeld() || before.deadline().equals(holder.deadline())) {
+        vitals.acknowledged(now, from, ack.seq());
+        if (before.deadline().equals(holder.deadline())) {
             return false;
         }
-        before.deadline().ifPresent(deadline -> vitals.prolonged(deadline - now));
+        if (clockStop.isPresent()) {
+            // A quorum has confirmed the lease, so the rest of that stop no longer matters.
+            clocks = clocks.since(clockStop.getAsLong());
+            clockStop = OptionalLong.empty();
+        }
+        if (before.state() == LeaseState.HELD) {
+            vitals.prolonged(before.deadline().getAsLong() - now);
+        }
         return true;
     }
 }

@@ -4,6 +4,19 @@ import java.util.List;
 
 /// The lease thread's view of the executor. No method blocks.
 public interface OpenGroups {
+    /// A node that suspends nothing, so that every expiry is final.
+    OpenGroups NONE = new OpenGroups() {
+        @Override
+        public List<OpenGroup> list() {
+            return List.of();
+        }
+
+        @Override
+        public boolean supportsSuspension() {
+            return false;
+        }
+    };
+
     /// In a repeatable order. A group stays listed until its stop is verified and its epoch closed.
     List<OpenGroup> list();
 

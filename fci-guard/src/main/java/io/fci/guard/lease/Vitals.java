@@ -50,7 +50,11 @@ public final class Vitals {
 
     /// The thread read its clock, and did so again: it did not look up in between.
     void looked(long from, long to) {
-        long gap = to - from;
+        stalled(to - from);
+    }
+
+    /// The thread did not run for this long, whether or not its clock did.
+    void stalled(long gap) {
         longestGap = Math.max(longestGap, gap);
         gaps += gap > profile.renewNanos() ? 1 : 0;
         longGaps += gap > profile.leaseNanos() / 2 ? 1 : 0;

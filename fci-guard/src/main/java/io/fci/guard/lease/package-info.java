@@ -7,5 +7,5 @@
 /// Safety rests on one inequality: what an acceptor waits after it processed a renewal is longer than what a holder
 /// believes after it sent that renewal, plus the time in which everything of it ends, whatever the two clocks' rates.
 ///
-/// Deliberately absent: who is asked and when, sockets, and what losing a lease does to the machine.
+/// Deliberately absent: sockets, and how an effect is carried out on the machine.
 package io.fci.guard.lease;

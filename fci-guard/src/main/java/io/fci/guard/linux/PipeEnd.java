@@ -27,8 +27,8 @@ public final class PipeEnd {
     private static final int CLOSE_ON_EXEC = 1;
     private static final int NONBLOCKING = 0x800;
     private static final int BROKEN_PIPE = 32;
-    /// A letter, a space, the digits of the largest number, the end of the line.
-    private static final int LONGEST = 1 + 1 + 19 + 1;
+    /// A letter, four numbers with their spaces, the end of the line.
+    private static final int LONGEST = 1 + 4 * (1 + 19) + 1;
 
     private static final MethodHandle FCNTL = Libc.variadic("fcntl", 2,
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
@@ -56,18 +56,24 @@ public final class PipeEnd {
         return write(0, 2);
     }
 
-    /// `word value`, of a value that is not negative. The digits are set from the right.
-    public Written write(char word, long value) {
-        int at = LONGEST - 1;
-        line.set(JAVA_BYTE, at, (byte) '\n');
-        long rest = value;
+    /// `word a b c d`. A negative number is written as 0.
+    public Written write(char word, long a, long b, long c, long d) {
+        line.set(JAVA_BYTE, LONGEST - 1, (byte) '\n');
+        int at = prepend(a, prepend(b, prepend(c, prepend(d, LONGEST - 1))));
+        line.set(JAVA_BYTE, --at, (byte) word);
+        return write(at, LONGEST - at);
+    }
+
+    /// Puts a space and the number in front of position `end`, and returns the position of the space.
+    private int prepend(long value, int end) {
+        int at = end;
+        long rest = Math.max(0, value);
         do {
             line.set(JAVA_BYTE, --at, (byte) ('0' + rest % 10));
             rest /= 10;
         } while (rest > 0);
         line.set(JAVA_BYTE, --at, (byte) ' ');
-        line.set(JAVA_BYTE, --at, (byte) word);
-        return write(at, LONGEST - at);
+        return at;
     }
 
     private Written write(long from, long length) {

@@ -32,8 +32,8 @@ class HolderPropertyTest {
         var deadline = OptionalLong.empty();
         for (int step = 0; step < 100; step++) {
             now += random.nextInt(40_000_000);
-            holder = holder.at(now);
-            if (holder.phase() == Holder.Phase.LOST) {
+            holder = FinalExpiry.at(holder, now);
+            if (holder.state() == LeaseState.ENDED) {
                 return;
             }
             if (random.nextInt(3) == 0) {
@@ -45,7 +45,7 @@ class HolderPropertyTest {
                 newest.merge(from, acked.sentNanos(), Math::max);
                 holder = holder.acknowledged(now, from, ack(acked));
             }
-            if (holder.phase() == Holder.Phase.HELD) {
+            if (holder.state() == LeaseState.HELD) {
                 var times = newest.values().stream().sorted(Comparator.reverseOrder()).toList();
                 assertThat(holder.deadline()).hasValue(times.get(voters / 2) + LAN.leaseNanos());
                 assertThat(holder.deadline().getAsLong()).isGreaterThanOrEqualTo(deadline.orElse(0));
@@ -63,15 +63,15 @@ class HolderPropertyTest {
         assertThat(holder.valid(5, 2_000)).isTrue();
         long now = 1_000 + LAN.leaseNanos() + random.nextInt(1_000);
         assertThat(holder.valid(5, now)).isFalse();
-        holder = holder.at(now);
+        holder = FinalExpiry.at(holder, now);
         for (int step = 0; step < 50; step++) {
             long then = random.nextBoolean() ? now : random.nextLong(now);
             holder = switch (random.nextInt(3)) {
                 case 0 -> holder.renew(then);
-                case 1 -> holder.at(then);
+                case 1 -> FinalExpiry.at(holder, then);
                 default -> holder.acknowledged(then, "n" + random.nextInt(3), ack(renewal));
             };
-            assertThat(holder.phase()).isEqualTo(Holder.Phase.LOST);
+            assertThat(holder.state()).isEqualTo(LeaseState.ENDED);
             assertThat(holder.valid(5, then)).isFalse();
         }
         assertThat(holder.mayAdopt(5)).isFalse();
@@ -111,7 +111,7 @@ class HolderPropertyTest {
     void acknowledgementsOfAnEarlierIncarnationDoNotCountForTheNext() {
         var first = adopted(3).renew(1_000);
         var old = ack(first.renewal());
-        var second = first.lose().adopt(6).renew(2_000);
+        var second = first.end().adopt(6).renew(2_000);
         assertThat(second.acknowledged(3_000, "n1", old)).isEqualTo(second);
     }
 
@@ -119,9 +119,9 @@ class HolderPropertyTest {
     void oneOfThreeIsNoMajorityAndALeaseThatArrivesTooLateIsNotHeld() {
         var holder = adopted(3).renew(0);
         var ack = ack(holder.renewal());
-        assertThat(holder.acknowledged(1, "n0", ack).phase()).isEqualTo(Holder.Phase.ASKING);
+        assertThat(holder.acknowledged(1, "n0", ack).state()).isEqualTo(LeaseState.ACQUIRING);
         var late = holder.acknowledged(1, "n0", ack).acknowledged(LAN.leaseNanos(), "n1", ack);
-        assertThat(late.phase()).isEqualTo(Holder.Phase.ASKING);
+        assertThat(late.state()).isEqualTo(LeaseState.ACQUIRING);
         assertThat(late.valid(5, LAN.leaseNanos())).isFalse();
     }
 

@@ -14,7 +14,7 @@ class NodeLeaseTest {
     private static final long BEGIN = 1_000;
 
     private final NodeLease lease = new NodeLease(LAN, new TreeSet<>(List.of("a", "b", "c")),
-            new Vitals("a", LAN, List.of("b", "c")));
+            new Vitals("a", LAN, List.of("b", "c")), new QuorumContact("a"));
 
     @Test
     void whatWasMissedIsNotSentLater() {
@@ -23,7 +23,7 @@ class NodeLeaseTest {
         assertThat(lease.renew(BEGIN)).map(Datagram.Renew::incarnation).hasValue(7L);
         assertThat(lease.renew(BEGIN)).isEmpty();
         long late = BEGIN + 10 * LAN.renewNanos();
-        assertThat(lease.next()).isEqualTo(BEGIN + LAN.renewNanos());
+        assertThat(lease.nextRenewal(BEGIN)).isEqualTo(BEGIN + LAN.renewNanos());
         assertThat(lease.renew(late)).isPresent();
         assertThat(lease.renew(late + LAN.renewNanos() - 1)).isEmpty();
         assertThat(lease.renew(late + LAN.renewNanos())).isPresent();
@@ -34,17 +34,17 @@ class NodeLeaseTest {
         lease.begin(BEGIN, 7);
         var renewal = lease.renew(BEGIN).orElseThrow();
         long now = BEGIN + 100;
-        assertThat(lease.answered(now, "a", ack(renewal))).isFalse();
-        assertThat(lease.answered(now, "b", ack(renewal))).isTrue();
-        assertThat(lease.isHeld()).isTrue();
-        assertThat(lease.answered(now, "c", ack(renewal))).as("adds nothing").isFalse();
+        assertThat(lease.acknowledged(now, "a", ack(renewal))).isFalse();
+        assertThat(lease.acknowledged(now, "b", ack(renewal))).isTrue();
+        assertThat(lease.holder().state()).isEqualTo(LeaseState.HELD);
+        assertThat(lease.acknowledged(now, "c", ack(renewal))).as("adds nothing").isFalse();
         long end = BEGIN + LAN.leaseNanos();
         assertThat(lease.holder().deadline()).hasValue(end);
-        assertThat(lease.isOverdue(end - 1)).isFalse();
-        assertThat(lease.isOverdue(end)).isTrue();
+        assertThat(lease.holder().isOverdue(end - 1)).isFalse();
+        assertThat(lease.holder().isOverdue(end)).isTrue();
         assertThat(lease.renew(end)).as("what has ended is not asked for").isEqualTo(Optional.empty());
-        lease.lose();
-        assertThat(lease.isOverdue(end)).as("what follows was done").isFalse();
+        lease.end();
+        assertThat(lease.holder().isOverdue(end)).as("what follows was done").isFalse();
     }
 
     private static Datagram.Ack ack(Datagram.Renew renewal) {

@@ -38,11 +38,11 @@ class ReachPropertyTest {
                 }
             }
             now = received;
-            if (holder.at(now).phase() == Holder.Phase.LOST) {
+            if (FinalExpiry.at(holder, now).state() == LeaseState.ENDED) {
                 assertThat(reach.majority(now)).isFalse();
                 return;
             }
-            assertThat(reach.majority(now)).isEqualTo(holder.phase() == Holder.Phase.HELD);
+            assertThat(reach.majority(now)).isEqualTo(holder.state() == LeaseState.HELD);
             assertThat(reach.unanswered(now).size() <= (voters - 1) / 2).isEqualTo(reach.majority(now));
         }
     }

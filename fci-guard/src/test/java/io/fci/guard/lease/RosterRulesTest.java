@@ -31,7 +31,7 @@ class RosterRulesTest {
 
     private long now = 1_000_000_000;
     private final LeaseKeeper keeper = new LeaseKeeper("a", GUARD, LAN, new TreeSet<>(),
-            new Vitals("a", LAN, List.of()), Optional.empty(), now);
+            new Vitals("a", LAN, List.of()), Optional.empty(), OpenGroups.NONE, now);
     private final List<Effect> effects = new ArrayList<>();
     private Daemon daemon = connect();
 
@@ -60,7 +60,7 @@ class RosterRulesTest {
         run(3, "");
 
         assertThat(keeper.holder().acceptors()).containsExactly("a", "b");
-        assertThat(keeper.holder().phase()).isEqualTo(Holder.Phase.ASKING);
+        assertThat(keeper.holder().state()).isEqualTo(LeaseState.ACQUIRING);
     }
 
     @Test
@@ -70,7 +70,7 @@ class RosterRulesTest {
         run(3, "b");
 
         assertThat(effects).noneMatch(Effect.Permit.class::isInstance);
-        assertThat(keeper.holder().phase()).isEqualTo(Holder.Phase.LOST);
+        assertThat(keeper.holder().state()).isEqualTo(LeaseState.ENDED);
     }
 
     @Test
@@ -102,7 +102,7 @@ class RosterRulesTest {
         run(8, "c");
 
         assertThat(sent(Datagram.Renew.class)).containsExactly("b");
-        assertThat(keeper.holder().phase()).isEqualTo(Holder.Phase.LOST);
+        assertThat(keeper.holder().state()).isEqualTo(LeaseState.ENDED);
     }
 
     @Test
@@ -223,7 +223,7 @@ class RosterRulesTest {
     void anIncarnationWithoutAFirstLeaseGivesUpAlthoughProbesAreAnswered() {
         adopt(roster(10, 0, "ab"));
         for (int round = 1; round <= 200; round++) {
-            assertThat(keeper.holder().phase()).isEqualTo(Holder.Phase.ASKING);
+            assertThat(keeper.holder().state()).isEqualTo(LeaseState.ACQUIRING);
             effects.addAll(keeper.receive(now, "b", new Datagram.Here(now)));
             run(1, "");
         }

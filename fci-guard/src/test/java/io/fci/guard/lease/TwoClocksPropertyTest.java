@@ -142,8 +142,8 @@ class TwoClocksPropertyTest {
             var event = events.remove();
             double real = event.at();
             long mine = own.read(real);
-            if (holder.phase() == Holder.Phase.HELD) {
-                holder = holder.at(mine);
+            if (holder.state() == LeaseState.HELD) {
+                holder = FinalExpiry.at(holder, mine);
             }
             switch (event) {
                 case Renew _ -> {
@@ -191,7 +191,7 @@ class TwoClocksPropertyTest {
                     }
                 }
             }
-            if (holder.phase() == Holder.Phase.HELD) {
+            if (holder.state() == LeaseState.HELD) {
                 // The last nanosecond before the deadline on the holder's clock, and the reaction time after it.
                 gone = Math.max(gone,
                         (holder.deadline().getAsLong() - own.offset() + profile.reactionNanos()) / own.rate());

@@ -35,7 +35,7 @@ class VoterTransitionPropertyTest {
             int choice = random.nextInt(20);
             if (choice < 2) {
                 now += LAN.renewNanos();
-                holder = holder.at(now).renew(now);
+                holder = FinalExpiry.at(holder, now).renew(now);
                 renewals.add(holder.renewal());
             } else if (choice == 2) {
                 boolean settled = holder.provenVersion().equals(OptionalLong.of(version));

@@ -23,7 +23,7 @@ class WallsPropertyTest {
             @ForAll("profiles") Profile profile, @ForAll @DoubleRange(min = 0, max = 1) double part,
             @ForAll @Scale(4) @DoubleRange(min = -Steering.BOUND, max = Steering.BOUND) double rate) {
         long left = (long) (profile.leaseNanos() * part);
-        long reading = Walls.launcherHundredths(now, left, profile.reactionNanos()) * HUNDREDTH;
+        long reading = LauncherDeadlines.of(now, left, profile.reactionNanos()).kill() * HUNDREDTH;
         double passed = (reading - now) / (1 + rate);
         assertThat(passed).isLessThanOrEqualTo(left + profile.reactionNanos() / 2.0);
         // Three renewals in a row have to be lost before it ends anything too early, with the fastest clock.
@@ -32,11 +32,25 @@ class WallsPropertyTest {
         }
     }
 
+    @Property
+    void theLauncherFreezesNoEarlierThanTheGuardAssumesAndEscalatesInTime(
+            @ForAll @LongRange(min = 1, max = 1L << 60) long now, @ForAll("profiles") Profile profile,
+            @ForAll @DoubleRange(min = 0, max = 1) double part,
+            @ForAll @Scale(4) @DoubleRange(min = -Steering.BOUND, max = Steering.BOUND) double rate) {
+        long left = (long) (profile.leaseNanos() * part);
+        var times = LauncherDeadlines.of(now, left, profile.reactionNanos());
+        assertThat(Math.max(0, (times.freeze() * HUNDREDTH - now) / (1 + rate)))
+                .isGreaterThanOrEqualTo(LauncherDeadlines.minNanosUntilFreeze(left, profile.reactionNanos()));
+        assertThat(times.freeze()).isLessThanOrEqualTo(times.kill()).isLessThan(times.escalate());
+        assertThat((times.escalate() * HUNDREDTH - now) / (1 + rate))
+                .isLessThanOrEqualTo(left + profile.reactionNanos() / 2.0);
+    }
+
     /// Nor does it end a living lease of a fast profile while the clock is right.
     @Property
     void anUnsteeredClockReachesTheDeadlineBehindTheLease(@ForAll @LongRange(min = 1, max = 1L << 60) long now) {
         for (var profile : new Profile[]{Profile.FAST, Profile.LAN, Profile.SAFE, Profile.WAN}) {
-            long reading = Walls.launcherHundredths(now, profile.leaseNanos(), profile.reactionNanos()) * HUNDREDTH;
+            long reading = LauncherDeadlines.of(now, profile.leaseNanos(), profile.reactionNanos()).kill() * HUNDREDTH;
             assertThat(reading - now).as(profile.name()).isGreaterThanOrEqualTo(profile.leaseNanos());
         }
     }

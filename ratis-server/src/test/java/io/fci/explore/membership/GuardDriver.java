@@ -9,8 +9,8 @@ import static io.fci.explore.membership.MembershipScope.HOLDER;
 import io.fci.explore.membership.GuardSummary.Report;
 import io.fci.guard.lease.Daemon;
 import io.fci.guard.lease.Effect;
-import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.LeaseState;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.HandsRequest;
@@ -47,7 +47,7 @@ final class GuardDriver implements Daemon {
         this.name = name;
         this.rosters = new RosterFaults(scope, name);
         this.keeper = new LeaseKeeper(name, GUARD, PROFILE, new TreeSet<>(), new Vitals(name, PROFILE, List.of()),
-                Optional.empty(), now);
+                Optional.empty(), io.fci.guard.lease.OpenGroups.NONE, now);
         keeper.connected(now, this);
     }
 
@@ -66,7 +66,7 @@ final class GuardDriver implements Daemon {
         }
         if (name.equals(HOLDER)) {
             perform(keeper.round(now));
-            if (scope.omits(L5_REPORT_AFTER_RENEWAL) && keeper.holder().phase() == Holder.Phase.HELD) {
+            if (scope.omits(L5_REPORT_AFTER_RENEWAL) && keeper.holder().state() == LeaseState.HELD) {
                 report(keeper.holder().incarnation(), keeper.holder().transition().version());
             }
         }
@@ -80,7 +80,7 @@ final class GuardDriver implements Daemon {
     }
 
     private void tick(List<String> running) {
-        boolean asking = name.equals(HOLDER) && keeper.holder().phase() == Holder.Phase.ASKING;
+        boolean asking = name.equals(HOLDER) && keeper.holder().state() == LeaseState.ACQUIRING;
         // The renewals of these rounds are lost.
         for (int i = 1; asking && i < ROUNDS_WHILE_ASKING; i++) {
             long between = now + i * TICK_NANOS / ROUNDS_WHILE_ASKING;
@@ -117,7 +117,7 @@ final class GuardDriver implements Daemon {
             perform(keeper.view(now, this, roster));
         }
         var holder = keeper.holder();
-        if (scope.omits(L4_TRY_BEFORE_SWITCHING) && holder.phase() == Holder.Phase.HELD) {
+        if (scope.omits(L4_TRY_BEFORE_SWITCHING) && holder.state() == LeaseState.HELD) {
             // Forged for the renewal that the lease rests on already, so that they cannot extend it.
             long sent = holder.deadline().orElseThrow() - PROFILE.leaseNanos();
             holder.transition().next().forEach(voter -> acknowledge(voter, Long.MAX_VALUE, holder.incarnation(), sent));

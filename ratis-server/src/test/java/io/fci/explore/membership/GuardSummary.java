@@ -6,8 +6,8 @@ import static io.fci.explore.membership.GuardDriver.TICK_NANOS;
 import static io.fci.explore.membership.MembershipScope.HOLDER;
 
 import io.fci.guard.lease.Acceptor;
-import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.LeaseState;
 import io.fci.guard.lease.VoterTransition;
 import io.fci.guard.protocol.GuardRoster;
 import java.util.List;
@@ -31,17 +31,17 @@ record GuardSummary(long revision, long acceptorIncarnation, boolean voter, bool
     /// @param ackAges of the acknowledgements that can still count
     /// @param renewedLastTick a delayed acknowledgement has a renewal to match
     /// @param reports all of this incarnation; the daemon may propose each at any later time
-    record OwnLease(GuardRoster roster, Holder.Phase phase, long incarnation, long remainingNanos,
+    record OwnLease(GuardRoster roster, LeaseState phase, long incarnation, long remainingNanos,
             SortedSet<String> counted,
             SortedSet<String> recipients, VoterTransition transition, Map<String, Long> ackAges,
             boolean renewedLastTick, int ticksAsking,
             List<Report> reports) {
         boolean renewing() {
-            return phase == Holder.Phase.ASKING || phase == Holder.Phase.HELD;
+            return phase == LeaseState.ACQUIRING || phase == LeaseState.HELD;
         }
 
         boolean valid() {
-            return phase == Holder.Phase.HELD && remainingNanos > 0;
+            return phase == LeaseState.HELD && remainingNanos > 0;
         }
     }
 
@@ -57,11 +57,11 @@ record GuardSummary(long revision, long acceptorIncarnation, boolean voter, bool
         var ages = new TreeMap<String, Long>();
         holder.acked().forEach((acceptor, sent) -> ages.put(acceptor, now - sent));
         ages.values().removeIf(age -> age >= PROFILE.leaseNanos() || !holder.renewing());
-        var lease = new OwnLease(keeper.roster(), holder.phase(), holder.incarnation(),
+        var lease = new OwnLease(keeper.roster(), holder.state(), holder.incarnation(),
                 holder.deadline().orElse(now) - now,
                 holder.acceptors(), holder.recipients(), holder.transition(), ages,
                 holder.renewing() && holder.sent().contains(now - TICK_NANOS),
-                holder.phase() == Holder.Phase.ASKING ? ticksSinceAdoption : 0, List.copyOf(reports));
+                holder.state() == LeaseState.ACQUIRING ? ticksSinceAdoption : 0, List.copyOf(reports));
         return new GuardSummary(keeper.roster().revision(), keeper.acceptor().acceptorIncarnation(), false, false,
                 watch(keeper, now, 0), Optional.of(lease));
     }

@@ -11,7 +11,7 @@ import io.fci.core.membership.VoterChangePlanner;
 import io.fci.core.membership.VoterReadiness;
 import io.fci.core.membership.VoterStep;
 import io.fci.core.state.NodeName;
-import io.fci.guard.lease.Holder;
+import io.fci.guard.lease.LeaseState;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ final class SettlingSteps {
         revocation(world, out);
         var log = world.log();
         if (world.lease()
-                .filter(lease -> lease.phase() == Holder.Phase.LOST && lease.incarnation() == log.holderIncarnation())
+                .filter(lease -> lease.phase() == LeaseState.ENDED && lease.incarnation() == log.holderIncarnation())
                 .isPresent()) {
             log.next("stopped", Optional.empty(), () -> MembershipCommands.stopped(log.state(), HOLDER))
                     .ifPresent(next -> out

@@ -1,0 +1,190 @@
+package io.fci.guard.lease;
+
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.Profile;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Decides for each group whether a suspended lease freezes or kills it, and which groups a renewed lease thaws.
+final class GroupSuspension {
+    private static final long MILLI = 1_000_000;
+
+    private final OpenGroups groups;
+    private final long reactionNanos;
+    private final List<Effect> effects;
+    private final Set<Claim> frozen = new LinkedHashSet<>();
+    /// Frozen groups whose successor waits only for the lease, with the time at which each is killed.
+    private final Map<Claim, Long> unverified = new LinkedHashMap<>();
+    private final Set<Claim> verified = new HashSet<>();
+    /// Until their stop is verified.
+    private final Set<Claim> killed = new HashSet<>();
+    private long maxLimitNanos;
+    private long number;
+    private long next = Long.MAX_VALUE;
+
+    GroupSuspension(OpenGroups groups, Profile profile, List<Effect> effects) {
+        this.groups = groups;
+        this.reactionNanos = profile.reactionNanos();
+        this.effects = effects;
+    }
+
+    /// A recovered cluster waits for the roster's limit, so no group may exceed it.
+    void maxLimit(long millis) {
+        maxLimitNanos = groups.supportsSuspension() ? millis * MILLI : 0;
+    }
+
+    boolean isEnabled() {
+        return maxLimitNanos > 0;
+    }
+
+    /// Identifies the present or last suspension.
+    long number() {
+        return number;
+    }
+
+    /// Every suspension verifies anew, because a group may have run since the last one.
+    void begin() {
+        number++;
+        unverified.clear();
+        verified.clear();
+    }
+
+    private long limitNanos(OpenGroup group) {
+        return group.killAtExpiry().isPresent() || killed.contains(group.claim())
+                ? 0
+                : Math.min(maxLimitNanos, group.terms().suspendLimitMillis() * MILLI);
+    }
+
+    /// How long the incarnation may outlast its deadline: as long as any of its groups. A node without groups waits too,
+    /// so that a common pause leaves it up.
+    long incarnationLimitNanos() {
+        var open = isEnabled() ? groups.list() : List.<OpenGroup>of();
+        long longest = open.isEmpty() ? maxLimitNanos : 0;
+        for (var group : open) {
+            longest = Math.max(longest, limitNanos(group));
+        }
+        return longest;
+    }
+
+    /// Whether a group runs on until the deadline.
+    boolean anyRunsUntilDeadline() {
+        for (var group : groups.list()) {
+            if (limitNanos(group) == 0 && !killed.contains(group.claim())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Freezes the groups that can be suspended. Repeated, because a group may be opened at the moment of suspension.
+    void freeze(long now, long deadline) {
+        var toVerify = new ArrayList<Claim>();
+        for (var group : groups.list()) {
+            var claim = group.claim();
+            if (limitNanos(group) == 0) {
+                continue;
+            }
+            if (frozen.add(claim)) {
+                effects.add(new MachineEffect.Freeze(claim));
+            }
+            if (!group.terms().fenced() && !verified.contains(claim) && !unverified.containsKey(claim)) {
+                unverified.put(claim, escalation(now, deadline));
+                toVerify.add(claim);
+            }
+        }
+        if (!toVerify.isEmpty()) {
+            effects.add(new MachineEffect.VerifyFreeze(number, toVerify));
+        }
+    }
+
+    /// Early enough for a kill to meet the reaction time. A guard that wakes after that time counts from its freeze
+    /// request, or every long pause would kill.
+    private long escalation(long now, long deadline) {
+        long inTime = deadline + reactionNanos / 2;
+        return now >= inTime ? now + reactionNanos / 2 : Math.max(inTime, now + reactionNanos / 4);
+    }
+
+    /// A stopped clock has moved the deadline, so the kills of unverified groups move too.
+    void deadlineMoved(long now, long deadline) {
+        unverified.replaceAll((_, time) -> Math.min(time, escalation(now, deadline)));
+    }
+
+    /// Kills the groups that have outlasted their limit, and those whose freeze was not verified in time.
+    void killOverdue(long now, long deadline) {
+        next = Long.MAX_VALUE;
+        var open = new HashSet<Claim>();
+        for (var group : groups.list()) {
+            open.add(group.claim());
+            long limit = limitNanos(group);
+            long escalation = unverified.getOrDefault(group.claim(), Long.MAX_VALUE);
+            if (now >= deadline + limit) {
+                kill(group.claim(), limit > 0
+                        ? GroupStopReason.LIMIT_EXCEEDED
+                        : group.killAtExpiry().orElse(GroupStopReason.NOT_SUSPENDABLE));
+            } else if (now >= escalation) {
+                kill(group.claim(), GroupStopReason.FREEZE_FAILED);
+            } else {
+                next = Math.min(next, Math.min(deadline + limit, escalation));
+            }
+        }
+        unverified.keySet().retainAll(open);
+    }
+
+    /// When [#killOverdue] has more to do.
+    long next() {
+        return next;
+    }
+
+    void verified(long suspension, List<Claim> claims) {
+        if (suspension == number) {
+            for (var claim : claims) {
+                unverified.remove(claim);
+                verified.add(claim);
+            }
+        }
+    }
+
+    boolean isVerified() {
+        return unverified.isEmpty();
+    }
+
+    void kill(Claim group, GroupStopReason reason) {
+        frozen.remove(group);
+        unverified.remove(group);
+        if (killed.add(group)) {
+            effects.add(new MachineEffect.KillGroup(group, reason));
+        }
+    }
+
+    void stopped(Claim group) {
+        frozen.remove(group);
+        unverified.remove(group);
+        killed.remove(group);
+    }
+
+    /// Returns how many groups continue.
+    int thaw() {
+        int count = 0;
+        for (var group : groups.list()) {
+            if (frozen.contains(group.claim())) {
+                effects.add(new MachineEffect.Thaw(group.claim()));
+                count++;
+            }
+        }
+        frozen.clear();
+        return count;
+    }
+
+    /// The incarnation has ended, and its groups are killed without a thaw.
+    void clear() {
+        begin();
+        frozen.clear();
+        killed.clear();
+    }
+}

@@ -1,0 +1,12 @@
+package io.fci.explore;
+
+import io.fci.guard.lease.Holder;
+
+/// A holder with a suspension limit of 0.
+final class FinalExpiry {
+    private FinalExpiry() {}
+
+    static Holder at(Holder holder, long now) {
+        return holder.isOverdue(now) ? holder.end() : holder;
+    }
+}
