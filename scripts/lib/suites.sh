@@ -2,14 +2,14 @@
 # Sourced after packages.sh, in the repository's root. Prerequisites of the end-to-end suites, and their short form.
 
 # Every later version must stay compatible with these commits.
-releases=(6eb0f17 18084d3)
+releases=(6eb0f17 18084d3 8e47cbb4)
 
 # The short form lists what it omits, so that a new class runs in CI by default. Each suite keeps at least one
 # class, and the whole CI run must stay within 45 minutes.
 short_omits=(AddressesIT BadProgramsIT CleanupIT ClientNetworkIT ContainmentIT DaemonRestartIT DependencyMatrixIT
   ExamplesIT FileSystemCommandIT ForetoldIT FullOutageIT JoinIT KernelsIT ManyAddressesIT NameServerIT NodeAddressesIT
-  NotificationsIT OrdersExampleIT OrdersIT OrdinaryNetworksIT OtherNamesIT OutsideProgramsIT PostgresIT ProcessesIT
-  PrometheusIT QueriesPerSecondIT RedisIT RestartsIT RetriedRequestIT SafetyIT UserInputIT WitnessIT)
+  NotificationsIT OpenTransactionIT OrdersExampleIT OrdersIT OrdinaryNetworksIT OtherNamesIT OutsideProgramsIT PostgresIT
+  ProcessesIT PrometheusIT QueriesPerSecondIT RedisIT RestartsIT RetriedRequestIT SafetyIT UserInputIT WitnessIT)
 short_options=("-Dit.test=*IT$(printf ',!%s' "${short_omits[@]}")")
 
 need_suites() {

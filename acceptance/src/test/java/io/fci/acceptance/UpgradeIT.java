@@ -33,15 +33,42 @@ class UpgradeIT {
     private int programs;
 
     @ParameterizedTest
-    @ValueSource(strings = {"6eb0f17", "18084d3"})
+    @ValueSource(strings = {"6eb0f17", "18084d3", "8e47cbb4"})
     @Timeout(1_200)
     void aClusterIsUpgradedNodeByNodeAndBackAsLongAsOneNodeIsOld(String release) {
         old = RELEASES.resolve(release);
+        // Every release knows the profile of this plan.
         lab = Lab.up(Plan.PATIENT.withPrograms(old.resolve("dist")));
         orders = Instance.create(lab, "orders", 50);
         if (FULL) {
             work("n3");
         }
+        // The short form fails over and rolls back only with the oldest and the newest release.
+        if (FULL || !release.equals("18084d3")) {
+            failOverAndRollBack();
+        }
+
+        install("n1", NEW);
+        install("n2", NEW);
+        if (FULL) {
+            work("n1");
+        }
+        assertThat(raised()).as("new rules with an old node").isFalse();
+        install("n3", NEW);
+        eventually("new rules apply", SOON, this::raised, done -> done);
+        assertThat(suspendLimit()).as("an upgrade does not enable suspension").isEqualTo("0s");
+        work("n2");
+        assertThat(orders.diary().overlaps()).isEmpty();
+        assertThat(containment(orders)).as("a group from before the upgrade")
+                .isEqualTo(release.equals("8e47cbb4") ? "FCI_CONTAINMENT=enforce" : "FCI_CONTAINMENT=warn");
+        assertThat(containment(Instance.create(lab, "later", 51))).isEqualTo("FCI_CONTAINMENT=enforce");
+
+        if (FULL) {
+            downgradeTooLate();
+        }
+    }
+
+    private void failOverAndRollBack() {
         install("n3", NEW);
         work("n3");
         lab.kill(orders.online().owner());
@@ -53,23 +80,6 @@ class UpgradeIT {
         install("n3", old);
         if (FULL) {
             work("n3");
-        }
-
-        install("n1", NEW);
-        install("n2", NEW);
-        if (FULL) {
-            work("n1");
-        }
-        assertThat(raised()).as("new rules with an old node").isFalse();
-        install("n3", NEW);
-        eventually("new rules apply", SOON, this::raised, done -> done);
-        work("n2");
-        assertThat(orders.diary().overlaps()).isEmpty();
-        assertThat(containment(orders)).as("a group from before the upgrade").isEqualTo("FCI_CONTAINMENT=warn");
-        assertThat(containment(Instance.create(lab, "later", 51))).isEqualTo("FCI_CONTAINMENT=enforce");
-
-        if (FULL) {
-            downgradeTooLate();
         }
     }
 
@@ -147,7 +157,13 @@ class UpgradeIT {
     }
 
     private boolean raised() {
-        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 3");
+        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 4");
+    }
+
+    /// Only the new command line has this command.
+    private String suspendLimit() {
+        return Answer.of(lab.onNode("n1", NEW.resolve("dist/bin/fci").toString(), "settings", "-o", "json", "-e",
+                lab.plan.address("n1") + ":7400").orFail()).json().get("suspendLimit").getAsString();
     }
 
     private void install(String node, Path release) {
