@@ -29,4 +29,53 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>mutate-lease</id>
+      <properties><mutate.classes>io.fci.guard.lease.*</mutate.classes></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses><param>${mutate.classes}</param></targetClasses>
+              <targetTests><param>io.fci.guard.lease.*</param></targetTests>
+              <excludedGroups><param>long</param></excludedGroups>
+              <jvmArgs><arg>--enable-native-access=ALL-UNNAMED</arg><arg>-Djqwik.tries.default=${test.tries}</arg></jvmArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>mutate-executor</id>
+      <properties><mutate.classes>io.fci.guard.executor.*</mutate.classes></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses><param>${mutate.classes}</param></targetClasses>
+              <!-- A mutant may skip any check, so list only tests that stay within a fake machine or a temporary directory. -->
+              <targetTests>
+                <param>io.fci.guard.executor.PendingStartsTest</param>
+                <param>io.fci.guard.executor.TeardownWorkerTest</param>
+                <param>io.fci.guard.executor.address.AddressStopTest</param>
+                <param>io.fci.guard.executor.address.AnnouncementsTest</param>
+                <param>io.fci.guard.executor.ownership.CleanupScheduleTest</param>
+                <param>io.fci.guard.executor.ownership.SecretValuesTest</param>
+                <param>io.fci.guard.executor.probe.NeedsTest</param>
+                <param>io.fci.guard.executor.process.OldOutputTest</param>
+                <param>io.fci.guard.executor.service.OwnWordTest</param>
+              </targetTests>
+              <excludedGroups><param>long</param></excludedGroups>
+              <jvmArgs><arg>--enable-native-access=ALL-UNNAMED</arg><arg>-Djqwik.tries.default=${test.tries}</arg></jvmArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -150,22 +150,9 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>${pitest.version}</version>
-            <dependencies>
-              <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>${pitest.junit5.version}</version></dependency>
-            </dependencies>
-            <executions>
-              <execution><phase>process-test-classes</phase><goals><goal>mutationCoverage</goal></goals></execution>
-            </executions>
             <configuration>
               <targetClasses><param>io.fci.core.rules.*</param><param>io.fci.core.placement.*</param><param>io.fci.core.status.*</param><param>io.fci.core.explain.*</param><param>io.fci.core.reconcile.Reconcile*</param><param>io.fci.core.reconcile.Orders*</param></targetClasses>
               <targetTests><param>${mutate.tests}</param><param>io.fci.core.EveryRefusalTest</param><param>io.fci.core.reconcile.*</param><param>io.fci.core.placement.*</param><param>io.fci.core.rules.*</param></targetTests>
-              <!-- What a rule decides and what it does; not what it says about it. -->
-              <mutators><mutator>NEGATE_CONDITIONALS</mutator><mutator>CONDITIONALS_BOUNDARY</mutator><mutator>VOID_METHOD_CALLS</mutator></mutators>
-              <threads>2</threads>
-              <timeoutConstant>20000</timeoutConstant>
-              <outputFormats><param>XML</param></outputFormats>
-              <timestampedReports>false</timestampedReports>
             </configuration>
           </plugin>
         </plugins>
