@@ -6,6 +6,7 @@ import io.fci.guard.linux.Wakeup;
 import io.fci.guard.log.Log;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,6 +36,10 @@ public final class Containment implements AutoCloseable {
     private final CgroupWatch watch;
     private final ProcessRecapture recapture;
     private final DelegatedUnits delegations;
+    private final Optional<GroupSlices> slices;
+    private final Optional<SliceCleaner> cleaner;
+    /// The cgroups of groups with a unit that systemd could thaw.
+    private final Set<Path> thawable = ConcurrentHashMap.newKeySet();
     private final Log log;
     private final Wakeup wakeup = new Wakeup();
     private final List<String> concerns = new ArrayList<>();
@@ -54,7 +59,10 @@ public final class Containment implements AutoCloseable {
         this.adopted = new AdoptedCgroups(run, markers.retired);
         this.watch = new CgroupWatch(mount, this::isOfResources, log);
         this.recapture = new ProcessRecapture(mount, units, markers, adopted, worker, log);
-        this.delegations = new DelegatedUnits(run, units, markers.retired, worker, this::inspectUnit, log);
+        var managers = new ServiceManagers(run);
+        this.delegations = new DelegatedUnits(managers, units, worker, log);
+        this.slices = units.map(GroupSlices::new);
+        this.cleaner = slices.map(it -> new SliceCleaner(root, it, managers, log));
         adopted.all().forEach(inherited -> changed.add(inherited.cgroup()));
     }
 
@@ -74,6 +82,7 @@ public final class Containment implements AutoCloseable {
             containment.concerns.add("services that resources start through systemd or Docker are not detected: "
                     + e.getMessage() + "; raise the fs.inotify limits and restart the node");
         }
+        containment.cleaner.ifPresent(SliceCleaner::start);
         Thread.ofPlatform().daemon().name("cgroup-watch").start(containment::run);
         return containment;
     }
@@ -129,7 +138,7 @@ public final class Containment implements AutoCloseable {
     public void kill(Path place) {
         boolean wake = false;
         for (var origin : markers.below(place)) {
-            wake |= !origin.killed && (origin.hasProblems() || delegations.anyOf(origin.cgroup));
+            wake |= !origin.killed && (origin.hasProblems() || delegations.anyOf(origin.cgroup).isPresent());
             origin.killed = true;
         }
         killAdopted(place);
@@ -165,11 +174,17 @@ public final class Containment implements AutoCloseable {
                 return true;
             }
         }
-        return delegations.anyOf(place);
+        return thawable.contains(place) || delegations.anyOf(place).isPresent();
     }
 
-    /// The listener gets the cgroup of a resource or check for which [#hasForeignCgroup] may have changed. Any thread
-    /// may call it, also with a lock held.
+    /// Why a killed resource does not count as stopped, with the remedy, if the reason is a service or container.
+    public Optional<String> awaitedService(Path cgroup) {
+        return delegations.anyOf(cgroup).map(unit -> "has asked for " + unit + ", which is still active. FCI cannot"
+                + " prove that nobody else started it; stop it with: " + ServiceManagers.stopCommand(unit));
+    }
+
+    /// The listener gets the cgroup of a group, resource or check for which [#hasForeignCgroup] may have changed.
+    /// Any thread may call it, also with a lock held.
     public void onForeignCgroup(Consumer<Path> listener) {
         this.listener = listener;
     }
@@ -189,11 +204,11 @@ public final class Containment implements AutoCloseable {
         if (markers.below(place).isEmpty() && !wholeNode) {
             return false;
         }
-        // The teardown has a deadline and needs only the kernel's word; a unit that is restarted is killed again.
-        return hasEscapedProcesses(place) || (!wholeNode && delegations.anyOf(place));
+        // The teardown has a deadline and needs only the kernel's word.
+        return hasEscapedProcesses(place) || (!wholeNode && delegations.anyOf(place).isPresent());
     }
 
-    /// Like [#isRunning], but does not wait for a service manager to confirm a stop.
+    /// Like [#isRunning], but without the services and containers that it has asked a manager for.
     public boolean hasEscapedProcesses(Path place) throws IOException {
         for (var origin : markers.below(place)) {
             if (!origin.examined.isDone()) {
@@ -230,6 +245,7 @@ public final class Containment implements AutoCloseable {
         for (var origin : markers.below(cgroup)) {
             markers.retire(origin);
             byResource.values().remove(origin);
+            delegations.forget(origin);
         }
     }
 
@@ -237,11 +253,6 @@ public final class Containment implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        wakeup.wake();
-    }
-
-    private synchronized void inspectUnit(String unit) {
-        watch.all().stream().filter(cgroup -> cgroup.endsWith(unit)).forEach(changed::add);
         wakeup.wake();
     }
 
@@ -275,19 +286,31 @@ public final class Containment implements AutoCloseable {
         if (covering.isPresent()) {
             review(covering.get());
         }
-        var requester = delegations.originOf(Cgroups.name(cgroup));
-        if (requester.isPresent() && recapture.isSystemUnit(cgroup) && adopted.covering(cgroup).isEmpty()) {
-            adopted.adopt(cgroup, requester.get());
-        }
         recapture.inspect(cgroup);
+        if (cgroup.getNameCount() > 0) {
+            delegations.review(Cgroups.name(cgroup));
+        }
+        cleaner.ifPresent(it -> it.changed(cgroup));
+        slices.ifPresent(it -> checkMasks(it, cgroup));
+    }
+
+    /// `fci-unit` runs a unit even where it may not mount anything, but then its group cannot be suspended.
+    private void checkMasks(GroupSlices units, Path cgroup) {
+        thawable.removeIf(Files::notExists);
+        var slice = cgroup.getParent();
+        if (units.isInUnit(cgroup) && slice.getParent().equals(units.parent())
+                && !(units.isMasked(slice) && units.isMasked(units.parent())) && Files.exists(cgroup)) {
+            var group = root.resolve(GroupSlices.groupOf(slice).orElseThrow());
+            if (thawable.add(group)) {
+                listener.accept(group);
+            }
+        }
     }
 
     private void review(AdoptedCgroups.Adopted scope) throws IOException {
-        var name = Cgroups.name(scope.cgroup());
         if (!scope.exists()) {
             adopted.release(scope);
-            delegations.review(name);
-        } else if (delegations.originOf(name).isEmpty() && recapture.mustRelease(scope)) {
+        } else if (recapture.mustRelease(scope)) {
             adopted.release(scope);
             for (var cgroup : watch.all()) {
                 if (cgroup.startsWith(scope.cgroup())) {
@@ -308,7 +331,7 @@ public final class Containment implements AutoCloseable {
             try {
                 long begun = BootClock.now();
                 wakeup.reset();
-                boolean stopping = delegations.stopKilled();
+                boolean stopping = delegations.reviewAwaited();
                 boolean retry = settle() || stopping;
                 // This thread has real-time priority: a storm of events must not occupy a CPU.
                 LockSupport.parkNanos(Math.min(2 * (BootClock.now() - begun), MAX_REST_NANOS));

@@ -2,7 +2,6 @@ package io.fci.guard.containment;
 
 import io.fci.guard.log.Log;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -10,21 +9,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
-/// Services and containers that a manager runs at the request of a resource. They are not its descendants and carry no
-/// marker. No method blocks: the managers are called on worker threads.
+/// Services and containers that started right after a resource had asked a manager for them. Neither systemd nor Docker
+/// records who asked, and somebody else may have asked at the same time, so they are never stopped or killed. Instead
+/// the resource fails, and does not count as stopped while one is active. No method blocks: the managers are called on
+/// worker threads.
 final class DelegatedUnits {
     /// Each holds a command line of at most 64 KiB.
     private static final int MAX_PENDING = 128;
 
-    /// Has an empty file for each unit, for the next guard and for `fci-unit clear`. A timer, or a service that awaits
-    /// its restart, has no cgroup by which they could find it.
-    private final Path directory;
     private final ServiceManagers managers;
     private final Optional<String> slice;
     private final Executor worker;
-    private final Consumer<String> found;
     private final Log log;
     private final Map<String, Delegation> byUnit = new ConcurrentHashMap<>();
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
@@ -33,7 +29,6 @@ final class DelegatedUnits {
         final OriginCgroup origin;
         final int client;
         final AtomicBoolean busy = new AtomicBoolean();
-        volatile boolean stopping;
         volatile boolean warned;
 
         Delegation(OriginCgroup origin, int client) {
@@ -43,56 +38,39 @@ final class DelegatedUnits {
     }
 
     /// @param units the slice that the lease covers
-    /// @param found receives each unit that turns out to belong to a resource
-    /// @param retired gets the units that an earlier guard had found
-    DelegatedUnits(Path run, Optional<Path> units, OriginCgroup retired, Executor worker, Consumer<String> found,
-            Log log) throws IOException {
-        this.directory = Files.createDirectories(run.resolve("delegated"));
-        this.managers = new ServiceManagers(run);
+    DelegatedUnits(ServiceManagers managers, Optional<Path> units, Executor worker, Log log) {
+        this.managers = managers;
         this.slice = units.map(Cgroups::name);
         this.worker = worker;
-        this.found = found;
         this.log = log;
-        try (var files = Files.list(directory)) {
-            files.map(Cgroups::name).filter(ServiceManagers::manages)
-                    .forEach(unit -> byUnit.put(unit, new Delegation(retired, 0)));
-        }
     }
 
-    Optional<OriginCgroup> originOf(String unit) {
-        var delegation = byUnit.get(unit);
-        return delegation == null ? Optional.empty() : Optional.of(delegation.origin);
+    boolean includes(String unit) {
+        return byUnit.containsKey(unit);
     }
 
-    boolean anyOf(Path place) {
-        for (var delegation : byUnit.values()) {
-            if (delegation.origin.cgroup.startsWith(place)) {
-                return true;
+    /// One of the units that resources in this place have asked for.
+    Optional<String> anyOf(Path place) {
+        for (var entry : byUnit.entrySet()) {
+            if (entry.getValue().origin.cgroup.startsWith(place)) {
+                return Optional.of(entry.getKey());
             }
         }
-        return false;
+        return Optional.empty();
     }
 
-    private synchronized void add(String unit, Delegation delegation) {
-        byUnit.put(unit, delegation);
-        delegation.origin.changed();
-        try {
-            Files.write(directory.resolve(unit), new byte[0]);
-        } catch (IOException e) {
-            log.warn("Cannot record a unit, so the next guard would not stop it", "unit", unit, "error", e);
-        }
+    /// The resource is gone without an orderly stop, for example after the loss of the lease.
+    void forget(OriginCgroup origin) {
+        byUnit.forEach((unit, delegation) -> {
+            if (delegation.origin.equals(origin) && byUnit.remove(unit, delegation)
+                    && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
+                log.warn("A service that a killed resource asked for may still run", "cgroup", origin.cgroup, "hint",
+                        "stop it with: " + ServiceManagers.stopCommand(unit));
+            }
+        });
     }
 
-    private synchronized void remove(String unit, Delegation delegation) throws IOException {
-        if (delegation.equals(byUnit.get(unit))) {
-            Files.deleteIfExists(directory.resolve(unit));
-            byUnit.remove(unit);
-            delegation.origin.removeProblem(unit);
-            delegation.origin.changed();
-        }
-    }
-
-    /// Determines whether the request has started the unit. Called by one thread.
+    /// Determines whether the request names the unit. Called by one thread.
     void examine(String unit, OriginCgroup origin, int client, ManagerRequest request) {
         var key = unit + " " + client;
         if (isUsedUp(client, request)) {
@@ -133,10 +111,11 @@ final class DelegatedUnits {
             return;
         }
         var described = managers.describe(unit);
+        boolean ofGroup = slice.isPresent() && GroupSlices.groupOf(Path.of("/", described.slice())).isPresent();
         boolean covered = slice.equals(Optional.of(described.slice()));
-        boolean requested = switch (request.client()) {
+        boolean requested = !ofGroup && switch (request.client()) {
             case SYSTEMD_RUN -> described.isTransient() && request.runs(described.command());
-            // Stopping a one-shot unit could undo configuration of the host, such as its firewall.
+            // A one-shot unit configures the host, for example its firewall, and leaves no service.
             case SYSTEMCTL -> !covered && !described.isOneShot() && described.names().stream().anyMatch(request::names);
             case DOCKER, COMPOSE -> managers.container(unit).filter(request::names).isPresent();
             case MACHINECTL, AT -> false;
@@ -144,10 +123,8 @@ final class DelegatedUnits {
         if (!requested) {
             return;
         }
-        add(unit, new Delegation(origin, client));
-        found.accept(unit);
-        // Podman runs the health checks of its containers through timers.
-        if (!covered && !request.setsTimer() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
+        byUnit.put(unit, new Delegation(origin, client));
+        if (!covered && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
             var problem = request.problem(unit);
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
             origin.addProblem(unit, problem);
@@ -156,13 +133,13 @@ final class DelegatedUnits {
         review(unit);
     }
 
-    /// Stops the units of killed origins.
+    /// Reviews the units for which a stop waits.
     ///
     /// @return whether there are any
-    boolean stopKilled() {
+    boolean reviewAwaited() {
         boolean any = false;
         for (var entry : byUnit.entrySet()) {
-            if (entry.getValue().stopping || entry.getValue().origin.killed) {
+            if (entry.getValue().origin.killed) {
                 review(entry.getKey());
                 any = true;
             }
@@ -174,35 +151,23 @@ final class DelegatedUnits {
         byUnit.keySet().forEach(this::review);
     }
 
-    /// Stops the unit if its origin was killed, and forgets it once it is inactive.
+    /// Forgets the unit if it is inactive.
     void review(String unit) {
         var delegation = byUnit.get(unit);
-        if (delegation == null) {
-            return;
-        }
-        if (delegation.origin.killed) {
-            // The next check or stop command revives the origin, but not this unit.
-            delegation.stopping = true;
-        }
-        if (delegation.busy.compareAndSet(false, true)) {
+        if (delegation != null && delegation.busy.compareAndSet(false, true)) {
             worker.execute(() -> review(unit, delegation));
         }
     }
 
     private void review(String unit, Delegation delegation) {
         try {
-            boolean active = delegation.stopping || managers.isActive(unit);
-            // The origin may have been killed during that query.
-            if (delegation.stopping || delegation.origin.killed) {
-                managers.stop(unit);
-                active = managers.isActive(unit);
-            }
-            if (!active) {
-                remove(unit, delegation);
+            if (!managers.isActive(unit) && byUnit.remove(unit, delegation)) {
+                delegation.origin.removeProblem(unit);
+                delegation.origin.changed();
             }
         } catch (IOException e) {
             if (!delegation.warned) {
-                log.warn("Cannot query or stop a unit, will retry", "unit", unit, "error", e.getMessage());
+                log.warn("Cannot query a unit, will retry", "unit", unit, "error", e.getMessage());
             }
             delegation.warned = true;
         } finally {

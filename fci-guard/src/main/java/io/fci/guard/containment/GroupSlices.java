@@ -1,17 +1,38 @@
 package io.fci.guard.containment;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The names of the slices in which systemd runs the units of groups: one for each group and epoch. `fci-unit` and the
-/// launcher compute the same names.
+/// The slices in which systemd runs the units of groups: one for each group and epoch. `fci-unit` and the launcher
+/// compute the same names.
+///
+/// systemd 252 to 255 thaws all slices above a unit whenever it starts, reloads or stops that unit. So `fci-unit`
+/// mounts `/dev/null` over their `cgroup.freeze`, and the real files are reached through a second mount.
 ///
 /// @param parent the cgroup of `fci.slice`, which may not exist
-public record GroupSlices(Path parent) {
+/// @param unmasked the same cgroup in the second mount, which `fci-unit` creates before the first mask
+public record GroupSlices(Path parent, Path unmasked) {
+    private static final Path SECOND_MOUNT = Path.of("/run/fci-units/cgroup");
     private static final Pattern NAME = Pattern.compile("fci-([^-.]+\\.[0-9]+)\\.slice");
+
+    public GroupSlices(Path parent) {
+        this(parent, SECOND_MOUNT.resolve(parent.getFileName()));
+    }
+
+    /// The path through which the freezer of `fci.slice`, or of a slice in it, is read and written.
+    public Path freezerOf(Path slice) {
+        return Files.exists(unmasked) ? unmasked.resolve(parent.relativize(slice)) : slice;
+    }
+
+    /// Whether systemd cannot write the slice's freezer.
+    boolean isMasked(Path slice) {
+        var file = slice.resolve("cgroup.freeze");
+        return Files.exists(file) && !Files.isRegularFile(file);
+    }
 
     /// A dash would nest the slice in another one.
     ///

@@ -105,13 +105,10 @@ final class ManagerClients {
         }
     }
 
-    /// Installed units that checks, stop commands and fci-unit itself start are meant to outlive them.
+    /// What checks, stop commands and fci-unit itself start is meant to outlive them.
     private static boolean isExempt(Client client) throws IOException {
         var origin = client.origin();
-        if (client.request().client() != ManagerRequest.Client.SYSTEMCTL) {
-            return false;
-        }
-        if (!origin.is(EscapePolicy.Kind.UNIT)) {
+        if (!origin.is(EscapePolicy.Kind.UNIT) || client.request().client() != ManagerRequest.Client.SYSTEMCTL) {
             return origin.policy.isEmpty();
         }
         // One that has exited meanwhile may have been fci-unit's.

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The command line of a client that asks systemd or Docker to start something. These managers do not record who
-/// asked, so a new unit belongs to a resource only if a recent client of that resource names it.
+/// asked, so a match with a new unit is a reason to fail the resource, but never to kill the unit.
 ///
 /// @param words the arguments, without the program
 /// @param directory the client's working directory
@@ -45,7 +45,7 @@ record ManagerRequest(Client client, List<String> words, String directory) {
 
     boolean mayStartAny() {
         return switch (client) {
-            case SYSTEMD_RUN -> !words.contains("--scope") && !isForUserManager();
+            case SYSTEMD_RUN -> !words.contains("--scope") && !isForUserManager() && !setsTimer();
             case SYSTEMCTL -> hasStartVerb() && !isForUserManager();
             case DOCKER, COMPOSE -> hasStartVerb();
             case MACHINECTL, AT -> false;
@@ -55,7 +55,10 @@ record ManagerRequest(Client client, List<String> words, String directory) {
     /// The problem and its remedy, if the request starts something that FCI can neither find nor stop.
     Optional<String> untracked() {
         boolean untracked = switch (client) {
-            case SYSTEMD_RUN -> isForUserManager() && !words.contains("--scope") && !setsTimer();
+            // Podman runs the health checks of its containers through timers, and removes them itself.
+            case SYSTEMD_RUN -> setsTimer()
+                    ? !words.contains("healthcheck")
+                    : isForUserManager() && !words.contains("--scope");
             case SYSTEMCTL -> isForUserManager() && hasStartVerb();
             case DOCKER, COMPOSE -> false;
             case MACHINECTL -> words.contains("shell") || words.contains("start");
@@ -64,7 +67,11 @@ record ManagerRequest(Client client, List<String> words, String directory) {
         if (!untracked) {
             return Optional.empty();
         }
-        var manager = client == Client.AT ? "at" : client == Client.MACHINECTL ? "machinectl" : "systemd --user";
+        var manager = switch (client) {
+            case AT -> "at";
+            case MACHINECTL -> "machinectl";
+            case SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE -> setsTimer() ? "a systemd timer" : "systemd --user";
+        };
         return Optional.of("has started work through " + manager + ", outside the lease, and FCI cannot stop it;"
                 + " run the program directly or as a systemd_unit, then restart the resource");
     }
@@ -98,7 +105,7 @@ record ManagerRequest(Client client, List<String> words, String directory) {
         return client == Client.SYSTEMD_RUN || (client == Client.DOCKER && words.contains("run"));
     }
 
-    boolean setsTimer() {
+    private boolean setsTimer() {
         return client == Client.SYSTEMD_RUN && words.stream().anyMatch(word -> word.startsWith("--on-"));
     }
 
@@ -159,7 +166,7 @@ record ManagerRequest(Client client, List<String> words, String directory) {
     String problem(String unit) {
         var name = ServiceManagers.containerOf(unit).map(id -> "Docker container " + id.substring(0, 12))
                 .orElse(unit.length() > 60 ? unit.substring(0, 57) + "..." : unit);
-        return "runs " + name + " outside the lease; " + switch (client) {
+        return "has asked for " + name + ", which runs outside the lease; " + switch (client) {
             case SYSTEMD_RUN, MACHINECTL, AT -> "run the program directly or with systemd-run --scope";
             case SYSTEMCTL -> "make it a systemd_unit resource instead of calling systemctl";
             case DOCKER, COMPOSE -> "use podman, heartbeat:docker, or a systemd_unit with --cgroup-parent=fci.slice";

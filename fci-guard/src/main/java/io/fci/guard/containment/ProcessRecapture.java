@@ -122,16 +122,6 @@ final class ProcessRecapture {
         return Optional.empty();
     }
 
-    /// False for the equally named unit of a user's manager or of a nested machine.
-    boolean isSystemUnit(Path cgroup) {
-        for (int i = mount.getNameCount(); i < cgroup.getNameCount() - 1; i++) {
-            if (!cgroup.getName(i).toString().endsWith(".slice")) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /// Whether the scope is empty or an unrelated process has joined it. What enters a container (`podman exec`) is
     /// part of the container.
     boolean mustRelease(AdoptedCgroups.Adopted scope) throws IOException {

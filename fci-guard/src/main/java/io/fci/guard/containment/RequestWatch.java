@@ -15,7 +15,7 @@ import java.util.Set;
 /// Matches the units that systemd creates or starts with the clients that resources run. A client lives for only a few
 /// milliseconds, so the search for it begins when it is executed, on a thread that takes no lock.
 final class RequestWatch {
-    static final Path TRANSIENT = Path.of("/run/systemd/transient");
+    private static final Path TRANSIENT = Path.of("/run/systemd/transient");
     private static final Path RUNNING = Path.of("/run/systemd/units");
     private static final String RUNNING_PREFIX = "invocation:";
     /// Docker's clients are missing because they live long enough to be found when the container starts.
@@ -29,7 +29,7 @@ final class RequestWatch {
     private final DelegatedUnits delegations;
     private final ManagerClients clients;
     private final Log log;
-    /// When units of the host last stopped. A resource that merely restarts one does not become its owner.
+    /// When units and containers of the host last stopped. A resource may restart those.
     private final LinkedHashMap<String, Long> stops = new LinkedHashMap<>();
     /// Executions whose process has not been found yet.
     private int missing;
@@ -125,7 +125,7 @@ final class RequestWatch {
             }
             if (!event.is(Inotify.DELETE)) {
                 units.add(unit);
-            } else if (delegations.originOf(unit).isEmpty()) {
+            } else if (!delegations.includes(unit)) {
                 stops.putLast(unit, BootClock.now());
                 if (stops.size() > MAX_STOPS) {
                     stops.pollFirstEntry();
@@ -144,7 +144,7 @@ final class RequestWatch {
     }
 
     private void examine(ManagerClients.Client client, Set<String> units) {
-        boolean installed = client.request().client() == ManagerRequest.Client.SYSTEMCTL;
+        boolean installed = client.request().client() != ManagerRequest.Client.SYSTEMD_RUN;
         for (var unit : units) {
             if (client.request().mayStart(unit)
                     && !(installed && stops.getOrDefault(unit, 0L) > client.origin().createdNanos)) {

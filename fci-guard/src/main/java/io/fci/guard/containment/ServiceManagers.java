@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Queries and stops services of systemd and containers of Docker, both known by their unit's name. Each call runs a
+/// Queries services of systemd and containers of Docker, both known by their unit's name. Each call runs a
 /// program and blocks.
 final class ServiceManagers {
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -88,25 +88,16 @@ final class ServiceManagers {
         }
         var text = run("systemctl", "show", "--property=ActiveState,Job", "--", unit).orFail();
         return !List.of("inactive", "failed").contains(property(text, "ActiveState"))
-                || !property(text, "Job").isEmpty() || timerOf(unit).isPresent();
+                || !property(text, "Job").isEmpty();
     }
 
-    /// A kill alone is not final, because the manager may restart it. [#isActive] tells the outcome: these commands
-    /// also fail for a unit that is gone already.
-    void stop(String unit) throws IOException {
-        var container = containerOf(unit);
-        if (container.isPresent()) {
-            run("docker", "stop", "-t", "0", container.get());
-        } else {
-            run("systemctl", "stop", "--", timerOf(unit).orElse(unit), unit);
-            // A failed transient unit would keep its name occupied.
-            run("systemctl", "reset-failed", "--", unit);
-        }
+    /// What an administrator runs to stop it.
+    static String stopCommand(String unit) {
+        return containerOf(unit).map(id -> "docker stop " + id.substring(0, 12)).orElse("systemctl stop " + unit);
     }
 
-    private static Optional<String> timerOf(String unit) {
-        var timer = unit.substring(0, unit.lastIndexOf('.')) + ".timer";
-        return Files.exists(RequestWatch.TRANSIENT.resolve(timer)) ? Optional.of(timer) : Optional.empty();
+    void stopSlice(String slice) throws IOException {
+        run("systemctl", "stop", "--", slice).orFail();
     }
 
     private Result run(String... command) throws IOException {

@@ -37,7 +37,7 @@ final class CgroupFreezers implements Freezers {
     /// that appears after a freeze stays empty.
     private List<Path> trees(GroupEpoch of) {
         var cgroup = cgroup(of);
-        return units.isPresent() ? List.of(cgroup, units.get().of(cgroup)) : List.of(cgroup);
+        return units.map(slices -> List.of(cgroup, slices.freezerOf(slices.of(cgroup)))).orElse(List.of(cgroup));
     }
 
     @Override
@@ -163,6 +163,7 @@ final class CgroupFreezers implements Freezers {
 
     @Override
     public boolean isNodeFrozen() throws IOException {
-        return Cgroups.isFreezerSet(root) || (units.isPresent() && Cgroups.isFreezerSet(units.get().parent()));
+        return Cgroups.isFreezerSet(root)
+                || (units.isPresent() && Cgroups.isFreezerSet(units.get().freezerOf(units.get().parent())));
     }
 }

@@ -110,6 +110,11 @@ final class CgroupProcesses extends PlaceTree {
     }
 
     @Override
+    public Optional<String> awaitedService(GroupEpoch of, String resource) {
+        return containment.flatMap(it -> it.awaitedService(place(of, resource)));
+    }
+
+    @Override
     public void whenExamined(GroupEpoch of, String resource, Consumer<Boolean> then) {
         if (containment.isPresent()) {
             containment.get().whenExamined(place(of, resource), then);

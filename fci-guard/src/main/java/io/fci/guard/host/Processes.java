@@ -52,6 +52,11 @@ public interface Processes extends Places {
         return Optional.empty();
     }
 
+    /// Why a killed resource still counts as running, if it is not for its processes. Follows the resource's name.
+    default Optional<String> awaitedService(GroupEpoch of, String resource) {
+        return Optional.empty();
+    }
+
     /// Whether a process that enters a login session is always recognised, even if PAM resets its limits.
     default boolean followsSessions() {
         return false;

@@ -28,12 +28,16 @@ record UnitSlices(GroupSlices slices, int manager) {
         return slices.of(group);
     }
 
+    Path freezerOf(Path slice) {
+        return slices.freezerOf(slice);
+    }
+
     /// The slices stay frozen, because systemd may be about to start a unit that was requested earlier.
     void killAll() throws IOException {
         Cgroups.kill(parent());
         try {
             for (var slice : slices.all()) {
-                Cgroups.setFrozen(slice, true);
+                Cgroups.setFrozen(freezerOf(slice), true);
             }
         } finally {
             Cgroups.kill(parent());

@@ -36,7 +36,8 @@ class RequestTest {
     @Test
     void workForAManagerThatFciCannotFollowIsReported() {
         assertThat(List.of("systemctl --user start db", "systemd-run --unit db --user sleep 1", "at now",
-                "machinectl shell app@ /srv/db")).allMatch(line -> request(line).untracked().isPresent())
+                "machinectl shell app@ /srv/db", "systemd-run --on-active=1h /srv/db"))
+                .allMatch(line -> request(line).untracked().isPresent())
                 .noneMatch(line -> request(line).mayStart("db.service"));
         assertThat(List.of("systemctl --user status db", "systemd-run -q mysqld --user mysql", "at -l",
                 "systemd-run --user --scope sleep 1", "systemd-run --user --on-unit-inactive=30s podman healthcheck",

@@ -90,7 +90,7 @@ class FreezersTest {
     }
 
     private Freezers freezers(long manager) {
-        var units = new UnitSlices(new GroupSlices(top.resolve("fci.slice")), (int) manager);
+        var units = new UnitSlices(new GroupSlices(top.resolve("fci.slice"), run.resolve("fci.slice")), (int) manager);
         return new CgroupFreezers(top.resolve("n1"), Optional.of(units), containment, new IoUring(run));
     }
 
