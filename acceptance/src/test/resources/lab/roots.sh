@@ -19,6 +19,25 @@ debian_root() {
   fetched bookworm-nginx --variant=minbase --include=systemd-sysv,dbus,iproute2,nftables,busybox,nginx-light bookworm ARCHIVE
 }
 
+# Only systemd and what FCI needs, from another suite: for what depends on the version of systemd.
+systemd_root() ( # bookworm-backports|trixie
+  set -e
+  root=$roots/$1-systemd release=${1%-backports} mirror=http://deb.debian.org/debian
+  packages=systemd-sysv/$1,systemd/$1,libsystemd0/$1,libsystemd-shared/$1,dbus,iproute2,nftables,busybox-static,procps
+  mkdir -p "$roots"
+  exec 9> "$root.lock"
+  flock 9
+  if [ ! -d "$root" ]; then
+    fetched "$1-systemd" --variant=minbase --include="$packages" "$release" ARCHIVE "deb $mirror $release main" \
+      "deb $mirror $release-backports main" > /dev/null
+    rm -rf "$root.new"
+    mkdir "$root.new"
+    tar --numeric-owner -xf "$root.tar" -C "$root.new"
+    mv "$root.new" "$root"
+  fi
+  echo "$root"
+)
+
 # A directory with the packages of an ordinary server. All machines share it as the read-only layer of their roots.
 server_root() (
   set -e

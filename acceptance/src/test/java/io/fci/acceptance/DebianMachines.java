@@ -54,11 +54,16 @@ public final class DebianMachines implements AutoCloseable {
 
     /// @param remote whether to boot [#REMOTE] too
     public static DebianMachines up(int count, boolean remote) {
+        return up(count, remote, "bookworm");
+    }
+
+    /// @param suite `bookworm`; or `bookworm-backports` or `trixie`, which have a newer systemd but no server packages
+    public static DebianMachines up(int count, boolean remote, String suite) {
         Root.needed();
         var machines = new DebianMachines(Stream.concat(IntStream.rangeClosed(1, count).mapToObj(i -> "n" + i),
                 remote ? Stream.of(REMOTE) : Stream.empty()).toList());
         try {
-            lab(LONG, "up", machines.nodes.toArray(String[]::new)).orFail();
+            lab(Map.of("FCI_DEBIAN_SUITE", suite), LONG, "up", machines.nodes.toArray(String[]::new)).orFail();
             Files.copy(packageFile(), PACKAGES.resolve("fci.deb"));
             return machines;
         } catch (IOException e) {
@@ -104,10 +109,15 @@ public final class DebianMachines implements AutoCloseable {
     }
 
     private static Shell.Ran lab(Duration limit, String command, String... arguments) {
+        return lab(Map.of(), limit, command, arguments);
+    }
+
+    private static Shell.Ran lab(Map<String, String> environment, Duration limit, String command,
+            String... arguments) {
         var all = new ArrayList<>(List.of(ROOT.resolve("acceptance/src/test/resources/lab/debian").toString(), command,
                 DIRECTORY.toString()));
         all.addAll(List.of(arguments));
-        return Shell.run(Map.of(), limit, all);
+        return Shell.run(environment, limit, all);
     }
 
     /// Includes those that are off.
