@@ -1,16 +1,21 @@
 package io.fci.core.liveness;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.core.state.SuspensionTerms;
 import java.util.List;
 import java.util.Optional;
 
 /// What a guard must know of the members. All of it comes from one applied state (L3 in docs/ownership.md).
 ///
 /// @param version of the set of voters
-public record LeaseRoster(long revision, long version, List<Member> members) {
+/// @param levelFour every guard knows the datagrams of feature level 4
+/// @param suspendLimitMillis the longest limit of the cluster or any group
+public record LeaseRoster(long revision, long version, List<Member> members, boolean levelFour,
+        long suspendLimitMillis) {
     /// @param incarnation every lower one is over, and this one too if `over`
     /// @param revoked acceptors must refuse the incarnation, and then attest its loss
     /// @param minAcceptor a lower acceptor incarnation belongs to an earlier guard or machine of this name
@@ -32,12 +37,15 @@ public record LeaseRoster(long revision, long version, List<Member> members) {
     /// A member that a recovery left out is omitted like a removed one (L8), unless holders may still count it (L9).
     public static LeaseRoster of(State state) {
         var previous = state.membership().voters().previous();
+        boolean levelFour = Feature.SUSPENSION.isIn(state);
         return new LeaseRoster(state.revision(), state.voterVersion(), state.nodes().values().stream()
-                .filter(node -> !node.isFormerMember() || previous.contains(node.name())).map(Member::of).toList());
+                .filter(node -> !node.isFormerMember() || previous.contains(node.name())).map(Member::of).toList(),
+                levelFour, levelFour ? SuspensionTerms.longestLimitMillis(state) : 0);
     }
 
     /// Most entries change only the revision, which is no news to a guard.
     boolean hasSameContent(LeaseRoster other) {
-        return version == other.version && members.equals(other.members);
+        return version == other.version && members.equals(other.members) && levelFour == other.levelFour
+                && suspendLimitMillis == other.suspendLimitMillis;
     }
 }

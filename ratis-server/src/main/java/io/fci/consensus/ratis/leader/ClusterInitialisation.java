@@ -59,7 +59,7 @@ public final class ClusterInitialisation implements LeaderDuties {
                 .map(name -> new Command.ClusterInit.Member(name, config.addressesOf(name), true))
                 .toList();
         try {
-            switch (journal.propose(Proposal.of(new Command.ClusterInit(config.clusterId().toString(), members)))
+            switch (journal.propose(Proposal.founding(new Command.ClusterInit(config.clusterId().toString(), members)))
                     .get(TRY_SECONDS, TimeUnit.SECONDS)) {
                 case Outcome.Accepted accepted -> LOG.info("Cluster initialised: id={} nodes={}", config.clusterId(),
                         config.nodes().keySet());
