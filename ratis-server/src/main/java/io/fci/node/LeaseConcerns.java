@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 /// for a minute, so that a trouble that comes and goes is one sentence and not a hundred entries of the log.
 final class LeaseConcerns {
     private static final long LATELY_MILLIS = 60_000;
+    /// A single pause that the lease has survived says little about the next minute.
+    private static final long ONCE_MILLIS = 15_000;
+    private static final long RECURRENCE_MILLIS = 600_000;
     /// Three renewals of the slowest profile.
     private static final long UNHEARD_MILLIS = 3_000;
     private static final long REJOIN_MILLIS = 2 * UNHEARD_MILLIS;
@@ -20,6 +23,8 @@ final class LeaseConcerns {
     private static final long MANY_A_SECOND = 100;
 
     private final Map<String, Long> until = new HashMap<>();
+    /// When each kind of delay was last seen.
+    private final Map<String, Long> lastDelay = new HashMap<>();
     /// When each silent peer was last seen down. Its silence dates from its downtime, so it gets time to answer.
     private final Map<String, Long> lastDown = new HashMap<>();
     private Optional<LeaseHealth> last = Optional.empty();
@@ -31,6 +36,13 @@ final class LeaseConcerns {
         unheard = health.peers().stream().filter(peer -> peer.unheardMillis() >= UNHEARD_MILLIS)
                 .map(LeaseHealth.Peer::name).toList();
         last.ifPresent(before -> compare(before, health, Math.max(1, now - lastMillis), now));
+        last = Optional.of(health);
+        lastMillis = now;
+    }
+
+    /// Takes the counters as the base for the next report, and warns of nothing in this one.
+    void skip(LeaseHealth health, long now) {
+        unheard = List.of();
         last = Optional.of(health);
         lastMillis = now;
     }
@@ -65,10 +77,10 @@ final class LeaseConcerns {
 
     private void compare(LeaseHealth before, LeaseHealth health, long passed, long now) {
         if (health.nearMisses() > before.nearMisses()) {
-            lately("acknowledgements came so late that less than a quarter of the lease was left", now);
+            delayed("acknowledgements came so late that less than a quarter of the lease was left", now);
         }
         if (health.longGaps() > before.longGaps()) {
-            lately("the guard stalled for more than half a lease: this machine is overloaded or was paused", now);
+            delayed("the guard stalled for more than half a lease: this machine is overloaded or was paused", now);
         }
         if (many(health.strangers() - before.strangers(), passed)) {
             lately("a host that is not a member sends packets to the lease port (UDP port PORT)", now);
@@ -85,6 +97,12 @@ final class LeaseConcerns {
                         now);
             }
         }
+    }
+
+    private void delayed(String sentence, long now) {
+        var before = lastDelay.put(sentence, now);
+        boolean recurs = before != null && now - before < RECURRENCE_MILLIS;
+        until.put(sentence, now + (recurs ? LATELY_MILLIS : ONCE_MILLIS));
     }
 
     private void lately(String sentence, long now) {

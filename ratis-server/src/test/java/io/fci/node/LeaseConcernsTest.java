@@ -48,16 +48,19 @@ class LeaseConcernsTest {
     }
 
     @Test
-    void whatHappenedIsSaidForAMinute() {
+    void aDelayIsAWarningFor15SecondsAndForAMinuteIfItRecurs() {
         concerns.hear(of(7, 7, 1_000, N2), 0);
         assertThat(concerns.sentences("7402", _ -> true, 0)).as("before anybody compared").isEmpty();
         concerns.hear(of(8, 7, 1_000, N2), 1_000);
         concerns.hear(of(8, 8, 1_000, N2), 2_000);
-        assertThat(concerns.sentences("7402", _ -> true, 60_999)).containsExactly(
+        assertThat(concerns.sentences("7402", _ -> true, 15_999)).containsExactly(
                 "acknowledgements came so late that less than a quarter of the lease was left",
                 "the guard stalled for more than half a lease: this machine is overloaded or was paused");
-        assertThat(concerns.sentences("7402", _ -> true, 61_999)).hasSize(1);
-        assertThat(concerns.sentences("7402", _ -> true, 62_000)).isEmpty();
+        assertThat(concerns.sentences("7402", _ -> true, 16_999)).hasSize(1);
+        assertThat(concerns.sentences("7402", _ -> true, 17_000)).isEmpty();
+        concerns.hear(of(9, 8, 1_000, N2), 100_000);
+        assertThat(concerns.sentences("7402", _ -> true, 159_999)).hasSize(1);
+        assertThat(concerns.sentences("7402", _ -> true, 160_000)).isEmpty();
     }
 
     @Test

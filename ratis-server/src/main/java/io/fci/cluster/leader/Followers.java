@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,6 +43,9 @@ public final class Followers {
     /// Who was said to be mute. Whoever says afterwards that it is over is not, whatever was found out before.
     private final Set<NodeName> toldMute = ConcurrentHashMap.newKeySet();
     private final Map<NodeName, Long> toldAt = new HashMap<>();
+    private OptionalLong lookedAt = OptionalLong.empty();
+    /// Cluster time before which no silence is held against a follower.
+    private long graceUntil = Long.MIN_VALUE;
     private CompletableFuture<Outcome> told = CompletableFuture.completedFuture(null);
 
     /// @param patience how long a follower may say nothing before it counts as not heard
@@ -54,7 +58,11 @@ public final class Followers {
 
     /// Tells of one at a time; what is not decided is told again at a later look.
     public void look() {
-        if (!told.isDone() || !journal.leads()) {
+        if (!journal.leads()) {
+            lookedAt = OptionalLong.empty();
+            return;
+        }
+        if (isAfterOwnOutage() || !told.isDone()) {
             return;
         }
         var state = journal.state();
@@ -71,6 +79,17 @@ public final class Followers {
                 .filter(node -> node.isUp() && node.quiet().isEmpty() && node.guard().isPresent())
                 .filter(node -> node.voter() || !wasToldLately(node.name()))
                 .findFirst().ifPresent(node -> tell(node, state, mute.contains(node.name())));
+    }
+
+    /// A leader that had no quorum, or was paused itself, cannot tell whose fault a silence is. The followers return one by one.
+    private boolean isAfterOwnOutage() {
+        long now = journal.clusterTime();
+        boolean paused = lookedAt.isPresent() && now - lookedAt.getAsLong() >= patienceMillis;
+        lookedAt = OptionalLong.of(now);
+        if (paused || journal.leadership().heardMillisAgo() >= patienceMillis * 3 / 4) {
+            graceUntil = now + patienceMillis;
+        }
+        return now < graceUntil;
     }
 
     /// What this leader knows of nodes that can say nothing themselves: they have no life in the log, and cannot ask for one.

@@ -108,6 +108,29 @@ class FollowersTest {
         assertThat(node(N2).quiet()).isPresent();
     }
 
+    @Test
+    void afterACommonPauseFollowersHaveTimeToReturn() {
+        heard(20_000);
+        station.journal.heard(20_000);
+        station.followers.look();
+        station.journal.heard(20);
+        station.journal.advance(1_500);
+        station.followers.look();
+        assertThat(told()).isZero();
+        station.journal.advance(500);
+        station.followers.look();
+        assertThat(told()).isEqualTo(1);
+    }
+
+    @Test
+    void aLeaderThatWasPausedItselfBlamesNobody() {
+        station.followers.look();
+        station.journal.advance(20_000);
+        heard(20_000);
+        station.followers.look();
+        assertThat(told()).isZero();
+    }
+
     private void heard(long millisAgo) {
         station.journal.followers(new TreeMap<>(Map.of(N2, new Follower(millisAgo, 0), N3, new Follower(20, 0))));
     }
