@@ -14,5 +14,5 @@ public interface DiskStallListener {
 
     /// @param duration a lower bound
     /// @param alone whether [#stalledAlone] was called
-    default void recovered(Duration duration, boolean alone) {}
+    default void recovered(Duration duration, String directory, boolean alone) {}
 }

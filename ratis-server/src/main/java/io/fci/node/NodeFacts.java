@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 final class NodeFacts {
     private static final long CONCERNS_MILLIS = 5_000;
     private static final long NETWORKS_MILLIS = 5_000;
+    /// Links and peers return one by one after a common pause.
+    private static final long AFTER_SUSPENSION_MILLIS = 3_000;
 
     private final NodeName self;
     private final Supplier<List<String>> networks;
@@ -39,7 +41,10 @@ final class NodeFacts {
     private long networksNotBefore = Long.MIN_VALUE;
     /// Networks that it was cut off from when it looked last.
     private Set<String> missed = Set.of();
+    private long missedSince;
     private boolean disturbed;
+    private boolean suspended;
+    private long settledAt = Long.MIN_VALUE;
 
     /// Proposes and does not wait.
     interface Reporter {
@@ -59,12 +64,34 @@ final class NodeFacts {
 
     void welcome(List<String> concerns) {
         ofGuard = List.copyOf(concerns);
+        suspended = false;
         lease.forget();
         paths.forget();
     }
 
+    /// Nothing is reported during a suspension and shortly after. The suspension is an event of its own, and a report of
+    /// its symptoms would be committed when it is no longer true.
+    void suspend() {
+        suspended = true;
+    }
+
+    void endSuspension(long now) {
+        if (suspended) {
+            suspended = false;
+            settledAt = now + AFTER_SUSPENSION_MILLIS;
+        }
+    }
+
+    private boolean isSettled(long now) {
+        return !suspended && now >= settledAt;
+    }
+
     void hear(LeaseHealth health, long now) {
-        lease.hear(health, now);
+        if (isSettled(now)) {
+            lease.hear(health, now);
+        } else {
+            lease.skip(health, now);
+        }
     }
 
     void hear(LeasePlaneStatus status, long now) {
@@ -80,8 +107,11 @@ final class NodeFacts {
         return networks.get();
     }
 
-    /// @param obstacle why it takes no groups
+    /// @param obstacle why it takes no groups, or has to replace its incarnation
     void reportConcerns(State state, long incarnation, Optional<String> obstacle, long now) {
+        if (!isSettled(now)) {
+            return;
+        }
         var node = state.node(self).orElseThrow();
         Predicate<String> isUp = other -> state.node(new NodeName(other)).filter(Node::isUp).isPresent();
         var ofLease = lease.sentences(port(node), isUp, now);
@@ -113,11 +143,18 @@ final class NodeFacts {
     /// A machine may be connected to one more network while it runs, and be cut off from one. The latter is said as soon as it still is at a
     /// second look; that a network is there, now and then only. So a link that flaps sends nothing to and fro.
     ///
+    /// A loss is reported only if the cluster was heard after it. Otherwise the report would arrive when the link is
+    /// back, and move groups after a pause that all nodes had.
+    ///
+    /// @param heardMillisAgo since this node heard from its leader or, as the leader, from a quorum; negative: never
     /// @return whether there is no reason to look again soon
-    boolean reportNetworks(Node node, long incarnation, long now) {
+    boolean reportNetworks(Node node, long incarnation, long heardMillisAgo, long now) {
         boolean regular = now >= networksNotBefore;
         if (!regular && !disturbed || !node.life().equals(new Life.Up(incarnation))) {
             return true;
+        }
+        if (!isSettled(now)) {
+            return false;
         }
         var known = new TreeSet<>(node.networks());
         var present = new TreeSet<>(networks.get());
@@ -125,6 +162,10 @@ final class NodeFacts {
         gone.removeAll(present);
         disturbed = !missed.containsAll(gone);
         missed = gone;
+        if (disturbed) {
+            missedSince = now;
+        }
+        disturbed |= !gone.isEmpty() && (heardMillisAgo < 0 || now - heardMillisAgo < missedSince);
         if (disturbed) {
             return false;
         }

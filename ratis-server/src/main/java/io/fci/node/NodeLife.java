@@ -9,6 +9,7 @@ import io.fci.core.liveness.OwnLife.Answer;
 import io.fci.core.liveness.OwnLife.Deed;
 import io.fci.core.liveness.OwnLife.Guard;
 import io.fci.core.liveness.OwnLife.Reach;
+import io.fci.core.liveness.ReplacementPlanner;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
@@ -56,6 +57,8 @@ public final class NodeLife implements AutoCloseable {
     private final OwnLife life;
     private final Surroundings surroundings;
     private final NodeFacts facts;
+    private final ReplacementPlanner replacement;
+    private volatile Consumer<String> giveUp = _ -> {};
     private volatile boolean open = true;
     /// Only by the loop: under this daemon.
     private boolean lived;
@@ -96,6 +99,14 @@ public final class NodeLife implements AutoCloseable {
 
         record Network() implements News {}
 
+        record Suspended() implements News {}
+
+        record Resumed() implements News {}
+
+        record RefusedBy(NodeName voter, long incarnation) implements News {}
+
+        record ShuttingDown() implements News {}
+
         record DiskStalled(boolean stalled) implements News {}
 
         record Superseded() implements News {}
@@ -121,6 +132,7 @@ public final class NodeLife implements AutoCloseable {
         this.surroundings = surroundings;
         this.end = fatal;
         this.life = new OwnLife(self);
+        this.replacement = new ReplacementPlanner(self);
         this.facts = new NodeFacts(self, networks, others, conditions, this::propose);
         this.loop = Thread.ofPlatform()
                 .name("node-life")
@@ -173,6 +185,29 @@ public final class NodeLife implements AutoCloseable {
         news.add(new News.Network());
     }
 
+    /// The incarnation is still alive, so nothing is proposed about it.
+    public void suspended() {
+        news.add(new News.Suspended());
+    }
+
+    public void resumed() {
+        news.add(new News.Resumed());
+    }
+
+    /// One voter refuses the incarnation permanently, while a quorum acknowledges it.
+    public void refusedBy(NodeName voter, long incarnation) {
+        news.add(new News.RefusedBy(voter, incarnation));
+    }
+
+    /// @param request tells the guard, with the reason, to end an incarnation that owns nothing; must not block
+    public void onReplacement(Consumer<String> request) {
+        giveUp = request;
+    }
+
+    public void shuttingDown() {
+        news.add(new News.ShuttingDown());
+    }
+
     /// A stall of the log's disk has begun or ended.
     public void diskStalled(boolean stalled) {
         news.add(new News.DiskStalled(stalled));
@@ -220,7 +255,14 @@ public final class NodeLife implements AutoCloseable {
                 life.welcome(guard, holds);
                 facts.welcome(guard.concerns());
             }
-            case News.Lost(var incarnation) -> life.lost(incarnation);
+            case News.Lost(var incarnation) -> {
+                life.lost(incarnation);
+                facts.endSuspension(now());
+            }
+            case News.Suspended() -> facts.suspend();
+            case News.Resumed() -> facts.endSuspension(now());
+            case News.RefusedBy(var voter, var incarnation) -> replacement.refused(voter, incarnation, now());
+            case News.ShuttingDown() -> replacement.shuttingDown();
             case News.TornDown(var done) -> life.tornDown(done);
             case News.Reached(var newer) -> life.reach(newer);
             case News.Superseded() -> life.superseded();
@@ -248,9 +290,12 @@ public final class NodeLife implements AutoCloseable {
             }
             case Deed.Live(var incarnation, var counts) -> {
                 counts.ifPresent(report -> propose(report, "counted-voters"));
-                var node = node(state);
-                facts.reportConcerns(state, incarnation, Optional.empty(), now());
-                yield facts.reportNetworks(node, incarnation, now()) ? OwnLife.IDLE_MILLIS : OwnLife.AGAIN_MILLIS;
+                life.attended(state, now()).ifPresent(report -> propose(report, "attended"));
+                replacement.next(state, incarnation, now()).ifPresent(this::replace);
+                facts.reportConcerns(state, incarnation, replacement.warning(incarnation, now()), now());
+                yield facts.reportNetworks(node(state), incarnation, journal.leadership().heardMillisAgo(), now())
+                        ? OwnLife.IDLE_MILLIS
+                        : OwnLife.AGAIN_MILLIS;
             }
             case Deed.Adopt adoption -> life.answered(adoption, adopt(adoption), now());
             case Deed.Ask request -> {
@@ -284,6 +329,16 @@ public final class NodeLife implements AutoCloseable {
                 yield OwnLife.IDLE_MILLIS;
             }
         };
+    }
+
+    private void replace(ReplacementPlanner.Action action) {
+        switch (action) {
+            case ReplacementPlanner.Action.Propose(var command) -> propose(command, "replacement");
+            case ReplacementPlanner.Action.GiveUp(var why) -> {
+                LOG.warn("Replacing this node's incarnation: reason={}", why);
+                giveUp.accept(why);
+            }
+        }
     }
 
     /// When nobody could say that its last life is over although all of it is new here, nobody was there to say it: all machines were

@@ -73,7 +73,7 @@ final class FatalExit {
             case NodeRemoved _ -> link.giveUp(LeaseLossReason.REMOVED, why.getMessage());
             case Fatal.Ended ended when ended.kind() == Fatal.Kind.REMOVED ->
                 link.giveUp(LeaseLossReason.REMOVED, why.getMessage());
-            case Fatal.Ended ended -> link.unavailable(reason(ended.kind()), why.getMessage());
+            case Fatal.Ended ended -> link.closeUnavailable(reason(ended.kind()), why.getMessage());
             default -> link.close();
         }
     }

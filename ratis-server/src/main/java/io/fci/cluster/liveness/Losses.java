@@ -8,6 +8,7 @@ import io.fci.core.liveness.Doubts;
 import io.fci.core.liveness.Doubts.Deed;
 import io.fci.core.liveness.Doubts.Said;
 import io.fci.core.liveness.Doubts.Subject;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.Clock;
@@ -93,16 +94,37 @@ public final class Losses implements AutoCloseable {
     }
 
     /// Before [#dead] is told of it.
-    public void tornDown(long incarnation, String why) {
+    public void tornDown(long incarnation, LossReason reason, String why) {
         synchronized (doubts) {
-            doubts.tornDown(incarnation, why);
+            doubts.tornDown(incarnation, reason, why);
+        }
+    }
+
+    public void tornDown(long incarnation, String why) {
+        tornDown(incarnation, LossReason.UNKNOWN, why);
+    }
+
+    /// This node's own lease is suspended or has ended.
+    public void ownLeaseExpired(LossReason reason) {
+        synchronized (doubts) {
+            doubts.ownLeaseExpired(reason);
+        }
+    }
+
+    public void ownLeaseHeld() {
+        synchronized (doubts) {
+            doubts.ownLeaseHeld(clock.monotonicNanos());
         }
     }
 
     public void dead(String node, long incarnation) {
+        dead(node, incarnation, LossReason.UNKNOWN);
+    }
+
+    public void dead(String node, long incarnation, LossReason reason) {
         var state = journal.state();
         synchronized (doubts) {
-            doubts.dead(state, subject(node, incarnation));
+            doubts.dead(state, subject(node, incarnation), reason);
         }
         look(state);
     }

@@ -4,6 +4,7 @@ import io.fci.consensus.DiskStallListener;
 import io.fci.consensus.ratis.storage.DiskWatch;
 import io.fci.consensus.ratis.support.Fatal;
 import io.fci.time.Clock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class DiskStallHandler implements DiskWatch.Listener {
         void report(String why);
     }
 
+    private final Path directory;
     private final Membership membership;
     private final Clock clock;
     private final Fatal fatal;
@@ -50,7 +52,8 @@ final class DiskStallHandler implements DiskWatch.Listener {
     // Used by the thread of checkLeadership() only.
     private int checksAsLeader;
 
-    DiskStallHandler(Membership membership, Clock clock, Fatal fatal) {
+    DiskStallHandler(Path directory, Membership membership, Clock clock, Fatal fatal) {
+        this.directory = directory;
         this.membership = membership;
         this.clock = clock;
         this.fatal = fatal;
@@ -127,7 +130,7 @@ final class DiskStallHandler implements DiskWatch.Listener {
     }
 
     private void finish(Duration duration) {
-        listener.recovered(duration, alone);
+        listener.recovered(duration, directory.toString(), alone);
         announced = false;
         alone = false;
         logAside(() -> LOG.info("The Raft log disk responds again: stalled_ms={}", duration.toMillis()));

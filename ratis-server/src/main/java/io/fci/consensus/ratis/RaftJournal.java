@@ -160,7 +160,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
                 () -> leader().isPresent() || !members.voters().contains(config.node()),
                 () -> log() == PeerClient.Log.SOME,
                 peers::logs);
-        this.stalls = new DiskStallHandler(new StalledMember(), clock, this.fatal);
+        this.stalls = new DiskStallHandler(config.data(), new StalledMember(), clock, this.fatal);
         this.era = new JournalEra(context, role, threads);
         this.maintenance = new ReplicaMaintenance(context, role, help);
         this.scheduler = new JournalScheduler(this.fatal);

@@ -5,12 +5,14 @@ import io.fci.core.command.Evidence;
 import io.fci.core.explain.Waits;
 import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,6 +28,8 @@ import java.util.TreeSet;
 public final class Doubts {
     /// What guards say comes in any order. So a daemon that has just begun to listen waits for them to repeat themselves.
     private static final long LISTENING_NANOS = 2_000_000_000L;
+    /// After a common outage the other nodes report their ended leases within this time of this node's return.
+    private static final long SHARED_CAUSE_NANOS = 5_000_000_000L;
 
     private final NodeName self;
     private final long begun;
@@ -34,6 +38,8 @@ public final class Doubts {
     /// What this node stood for election about last: once is enough, the timeout does the rest.
     private Optional<Candidacy> candidacy = Optional.empty();
     private Optional<Ended> ended = Optional.empty();
+    private boolean ownLeaseExpired;
+    private OptionalLong sharedCauseUntil = OptionalLong.empty();
 
     /// One life of a node.
     public record Subject(NodeName node, long incarnation) implements Comparable<Subject> {
@@ -78,7 +84,7 @@ public final class Doubts {
 
     private record Candidacy(Subject subject, long term) {}
 
-    private record Ended(Subject about, String why) {}
+    private record Ended(Subject about, LossReason reason, String why) {}
 
     /// @param begun when this daemon did
     public Doubts(NodeName self, long begun) {
@@ -131,18 +137,65 @@ public final class Doubts {
         Optional.ofNullable(subjects.get(about)).ifPresent(heard -> heard.silent.remove(acceptor));
     }
 
-    /// This node's guard tells why everything of an incarnation ended here; of other nodes only that it did is known.
+    /// This node's guard tells in words why an incarnation ended here. Of other nodes only the typed reason is known.
+    public void tornDown(long incarnation, LossReason reason, String why) {
+        ended = Optional.of(new Ended(new Subject(self, incarnation), reason, why));
+    }
+
     public void tornDown(long incarnation, String why) {
-        ended = Optional.of(new Ended(new Subject(self, incarnation), why));
+        tornDown(incarnation, LossReason.UNKNOWN, why);
+    }
+
+    /// This node's own lease is suspended or has ended.
+    public void ownLeaseExpired(LossReason reason) {
+        ownLeaseExpired |= isSharedCause(reason);
+    }
+
+    /// This node holds a lease again, or still.
+    public void ownLeaseHeld(long now) {
+        if (ownLeaseExpired) {
+            ownLeaseExpired = false;
+            sharedCauseUntil = OptionalLong.of(now + SHARED_CAUSE_NANOS);
+        }
     }
 
     /// The node's own guard said that nothing of the incarnation is left.
-    public void dead(State state, Subject about) {
-        var why = state.node(about.node()).filter(node -> Shutdown.isMarked(state, node))
+    ///
+    /// @param reported unknown from a guard below feature level 4
+    public void dead(State state, Subject about, LossReason reported) {
+        var own = ended.filter(known -> known.about().equals(about));
+        var reason = (reported == LossReason.UNKNOWN ? own.map(Ended::reason).orElse(reported) : reported).at(state);
+        var why = state.node(about.node())
+                .filter(node -> Shutdown.isMarked(state, node)
+                        && (reason == LossReason.UNKNOWN || reason == LossReason.SHUTDOWN))
                 .map(node -> node.name() + " is shutting down")
-                .or(() -> ended.filter(own -> own.about().equals(about)).map(Ended::why))
-                .orElse("it was shut down, or lost its lease, its daemon or its guard");
-        note(state, about).ifPresent(heard -> heard.dead = Optional.of(why));
+                .or(() -> own.map(Ended::why))
+                .orElse(reason == LossReason.UNKNOWN ? "it was shut down, or lost its lease, its daemon or its guard" : "");
+        note(state, about).ifPresent(heard -> heard.dead = Optional.of(new Heard.Stopped(reason, why)));
+    }
+
+    public void dead(State state, Subject about) {
+        dead(state, about, LossReason.UNKNOWN);
+    }
+
+    /// Whether other nodes may have lost their leases to the same event.
+    private static boolean isSharedCause(LossReason reason) {
+        return reason == LossReason.NO_QUORUM || reason == LossReason.MACHINE_PAUSED
+                || reason == LossReason.CLOCK_STOPPED;
+    }
+
+    /// Whether a second lease has expired too: this node's, although it now leads a quorum, or one that is reported
+    /// together with this one.
+    private boolean isCommon(State state, Subject subject, LossReason reason, long now) {
+        boolean own = ownLeaseExpired || sharedCauseUntil.isPresent() && now - sharedCauseUntil.getAsLong() < 0;
+        return isSharedCause(reason) && ((own && !subject.node().equals(self))
+                || subjects.entrySet().stream().anyMatch(other -> !other.getKey().equals(subject)
+                        && hasExpired(state, other.getKey(), other.getValue())));
+    }
+
+    private static boolean hasExpired(State state, Subject subject, Heard heard) {
+        return heard.dead.filter(dead -> isSharedCause(dead.reason())).isPresent() && isCurrent(state, subject)
+                && state.node(subject.node()).filter(Node::isUp).isPresent();
     }
 
     /// Whether there may be something [#due]: nearly always nothing is suspected.
@@ -168,6 +221,10 @@ public final class Doubts {
                         .ifPresent(evidence -> losses.put(subject, new Deed.Propose(subject, evidence)));
             }
         });
+        if (believes && subjects.entrySet().stream().anyMatch(each -> hasExpired(state, each.getKey(), each.getValue()))) {
+            // The groups of a silent node must not go to one whose lease has ended, so the log hears of that first.
+            losses.keySet().removeIf(subject -> subjects.get(subject).dead.isEmpty());
+        }
         if (losses.isEmpty()) {
             return List.of();
         }
@@ -234,10 +291,11 @@ public final class Doubts {
     }
 
     /// @param believes a guard's own word is enough
-    private static Optional<Evidence> evidence(Silences silences, Subject subject, Heard heard, boolean believes) {
+    private Optional<Evidence> evidence(Silences silences, Subject subject, Heard heard, boolean believes) {
         var state = silences.state();
         if (heard.dead.isPresent() && believes) {
-            return heard.dead.map(why -> new Evidence.Dead(why, silences.endedMillis(subject)));
+            return heard.dead.map(dead -> new Evidence.Dead(dead.why(), silences.endedMillis(subject), dead.reason(),
+                    isCommon(state, subject, dead.reason(), silences.now())));
         }
         var acceptors = new TreeMap<NodeName, Long>();
         long silent = Long.MAX_VALUE;

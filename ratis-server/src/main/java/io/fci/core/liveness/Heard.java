@@ -1,6 +1,7 @@
 package io.fci.core.liveness;
 
 import io.fci.core.liveness.Doubts.Said;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -9,7 +10,10 @@ import java.util.TreeMap;
 final class Heard {
     final TreeMap<NodeName, Said> silent = new TreeMap<>();
     final TreeMap<NodeName, Said> attested = new TreeMap<>();
-    Optional<String> dead = Optional.empty();
+    Optional<Stopped> dead = Optional.empty();
+
+    /// The node's own guard has said that nothing of the incarnation is left.
+    record Stopped(LossReason reason, String why) {}
 
     /// The last that each acceptor said of not hearing the node, as a hint or as evidence.
     TreeMap<NodeName, Said> last() {

@@ -61,6 +61,7 @@ public final class OwnLife {
     /// The guard's latest report of the voters that its lease rests on.
     private Optional<Command.Counts> counted = Optional.empty();
     private long countsNotBefore = Long.MIN_VALUE;
+    private long attendedNotBefore = Long.MIN_VALUE;
 
     /// What a guard says of itself when it welcomes a daemon.
     ///
@@ -280,6 +281,18 @@ public final class OwnLife {
         return due;
     }
 
+    /// Clears the mark that the leader has set while this node had no working daemon. Call with each [Deed.Live]; the
+    /// report is repeated until the log has it.
+    public Optional<Command.ReportAttended> attended(State state, long now) {
+        boolean marked = state.node(self)
+                .filter(node -> node.life().last() == adopted && node.unattended().isPresent()).isPresent();
+        if (!marked || !ready || diskStalled || now < attendedNotBefore) {
+            return Optional.empty();
+        }
+        attendedNotBefore = now + GONE_MILLIS;
+        return Optional.of(new Command.ReportAttended(self, adopted));
+    }
+
     private Deed begin(State state, Node node, Guard by, long now) {
         if (unsure != 0) {
             return adopt(state, node, by, unsure);
@@ -296,7 +309,7 @@ public final class OwnLife {
         }
         return now < askNotBefore || diskStalled
                 ? REST
-                : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last())));
+                : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last()).at(state)));
     }
 
     private static Deed adopt(State state, Node node, Guard by, long incarnation) {
@@ -318,7 +331,9 @@ public final class OwnLife {
     }
 
     private static Teardown of(Teardown teardown, long last) {
-        return teardown.incarnation() == 0 ? new Teardown(last, teardown.why(), teardown.steps()) : teardown;
+        return teardown.incarnation() == 0
+                ? new Teardown(last, teardown.why(), teardown.steps(), teardown.reason())
+                : teardown;
     }
 
     public long answered(Deed.Adopt adoption, Answer answer, long now) {

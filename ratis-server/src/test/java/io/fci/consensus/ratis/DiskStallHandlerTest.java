@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.consensus.DiskStallListener;
 import io.fci.consensus.ratis.support.Fatal;
 import io.fci.time.ManualClock;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ class DiskStallHandlerTest {
     private final FakeMembership member = new FakeMembership();
     private final List<Throwable> exits = new ArrayList<>();
     private final List<String> told = new ArrayList<>();
-    private final DiskStallHandler handler = new DiskStallHandler(member, clock, new Fatal(exits::add));
+    private final DiskStallHandler handler = new DiskStallHandler(Path.of("/var/lib/fci"), member, clock,
+            new Fatal(exits::add));
 
     private static final class FakeMembership implements DiskStallHandler.Membership {
         private final List<String> reports = new ArrayList<>();
@@ -61,7 +63,7 @@ class DiskStallHandlerTest {
             }
 
             @Override
-            public void recovered(Duration duration, boolean alone) {
+            public void recovered(Duration duration, String directory, boolean alone) {
                 told.add("recovered " + duration.toSeconds() + (alone ? " alone" : ""));
             }
         });

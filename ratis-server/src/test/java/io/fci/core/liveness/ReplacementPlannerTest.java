@@ -1,0 +1,81 @@
+package io.fci.core.liveness;
+
+import static io.fci.core.liveness.ThreeNodeLog.N1;
+import static io.fci.core.liveness.ThreeNodeLog.N2;
+import static io.fci.core.liveness.ThreeNodeLog.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.liveness.ReplacementPlanner.Action;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.Ownership.Intent;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// n3 refuses the incarnation of n1.
+class ReplacementPlannerTest {
+    private final ThreeNodeLog log = new ThreeNodeLog();
+    private final ReplacementPlanner planner = new ReplacementPlanner(N1);
+    private long now;
+
+    @Test
+    void theIncarnationEndsOnlyAfterItsGroupsHaveMoved() {
+        log.create("orders", N1, N2);
+        decide(refusedAgain());
+        var owner = log.owner("orders");
+        assertThat(owner.intent()).isInstanceOf(Intent.Stop.class);
+        assertThat(refusedAgain()).isEmpty();
+
+        log.decide(new Command.Released(N1, owner.incarnation(), new GroupName("orders"), owner.epoch()));
+        assertThat(log.owner("orders").node()).isEqualTo(N2);
+        assertThat(refusedAgain()).contains(new Action.GiveUp("voter n3 refuses to renew its lease"));
+    }
+
+    @Test
+    void aGroupThatNoOtherNodeCanTakeLeavesOnlyAWarning() {
+        log.create("orders", N1, N2);
+        log.create("pinned", N1);
+        assertThat(refusedAgain()).isEmpty();
+        assertThat(planner.warning(log.incarnation(N1), now)).get().asString().startsWith("voter n3 refuses");
+    }
+
+    @Test
+    void theDrainEndsWithTheRefusal() {
+        log.create("orders", N1, N2);
+        decide(refusedAgain());
+        now += ReplacementPlanner.FRESH_MILLIS;
+        decide(planner.next(log.state(), log.incarnation(N1), now));
+        assertThat(log.node(N1).pauseState().paused()).isEmpty();
+        assertThat(planner.warning(log.incarnation(N1), now)).isEmpty();
+    }
+
+    @Test
+    void anOperatorsPauseIsNotReplaced() {
+        log.create("orders", N1, N2);
+        log.decide(new Command.DrainNode(N1, "new disk", Optional.empty(), true, false, 1));
+        assertThat(refusedAgain()).isEmpty();
+    }
+
+    @Test
+    void itWaitsForANodeThatIsLeavingAlready() {
+        log.decide(Command.DrainNode.forShutdown(log.state(), N2, true));
+        assertThat(refusedAgain()).isEmpty();
+    }
+
+    @Test
+    void aRefusalOfAnEarlierIncarnationMeansNothing() {
+        planner.refused(N3, log.incarnation(N1) - 1, now);
+        assertThat(planner.next(log.state(), log.incarnation(N1), now)).isEmpty();
+        assertThat(planner.warning(log.incarnation(N1), now)).isEmpty();
+    }
+
+    private Optional<Action> refusedAgain() {
+        now += ReplacementPlanner.REPEAT_MILLIS;
+        planner.refused(N3, log.incarnation(N1), now);
+        return planner.next(log.state(), log.incarnation(N1), now);
+    }
+
+    private void decide(Optional<Action> action) {
+        log.decide(((Action.Propose) action.orElseThrow()).command());
+    }
+}
