@@ -2,9 +2,13 @@
 # Sourced by peer-node. keepalived moves only the address, so the service runs on every node. A 1 in the file "resign" gives the address up.
 echo 0 > "$home/run/resign"
 rank=${number[$node]}
+global='' instance=''
+if [ "$settings" = tuned ]; then
+  global='vrrp_version 3' instance=$'nopreempt\n  advert_int 0.1'
+fi
 cat > "$home/keepalived.conf" <<CONF
 global_defs {
-  vrrp_version 3
+  $global
 }
 track_file resign {
   file $home/run/resign
@@ -12,11 +16,10 @@ track_file resign {
 }
 vrrp_instance bench {
   state BACKUP
-  nopreempt
   interface eth0
   virtual_router_id 1
   priority $((175 - 25 * rank))
-  advert_int 0.1
+  $instance
   track_file {
     resign
   }

@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2154
-# Sourced by peer-node. Corosync with a token of 0.5 s and Pacemaker without fencing, with a group of the address and the service.
+# Sourced by peer-node. Corosync and Pacemaker without fencing, with a group of the address and the service.
+token=
+[ "$settings" != tuned ] || token=$'token: 500\n  token_coefficient: 0'
 
 # Pacemaker reboots a machine on which it panics, and this kernel is the host's.
 [ ! -e /proc/sysrq-trigger ] || mount --bind /dev/null /proc/sysrq-trigger
@@ -18,8 +20,7 @@ install -d -o hacluster -g haclient /var/lib/pacemaker/{,cib,pengine,cores} /var
 totem {
   version: 2
   cluster_name: bench
-  token: 500
-  token_coefficient: 0
+  $token
 }
 quorum {
   provider: corosync_votequorum

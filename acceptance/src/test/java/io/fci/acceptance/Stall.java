@@ -60,7 +60,7 @@ public record Stall(List<String> parts) {
 
     /// Returns when everything stands still.
     public Running start() {
-        var command = new ArrayList<>(List.of("nsenter", "--net=" + Lab.namespaceFile("sw"), "nice", "-n", "-20",
+        var command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/fci-sw", "nice", "-n", "-20",
                 Tool.python(), PROGRAM.toString()));
         command.addAll(parts);
         var tool = Tool.start(command);

@@ -19,13 +19,18 @@ final class AddressOverlap implements AutoCloseable {
 
     /// Ends the measurement, at a time when exactly one node has the address.
     double millis() {
+        return millisAfter(0);
+    }
+
+    /// The same, without the time before this moment of the boot clock.
+    double millisAfter(long since) {
         var holders = new HashSet<String>();
         long total = 0;
         long last = 0;
         for (var element : JsonParser.parseString(sampler.end().getLast()).getAsJsonObject()
                 .getAsJsonArray("changes")) {
             var change = element.getAsJsonObject();
-            long nanos = change.get("ns").getAsLong();
+            long nanos = Math.max(since, change.get("ns").getAsLong());
             total += holders.size() > 1 ? nanos - last : 0;
             last = nanos;
             if (change.get("holds").getAsBoolean()) {

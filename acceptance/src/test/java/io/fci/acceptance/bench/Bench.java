@@ -18,6 +18,7 @@ final class Bench {
                 case "peers" -> new PeersBench(options);
                 case "scale" -> new ScaleBench(options);
                 case "soak" -> new SoakBench(options);
+                case "stalls" -> new StallsBench(options);
                 default -> throw new IllegalArgumentException("no benchmark '" + arguments[0] + "'");
             };
             options.refuseUnknown();

@@ -30,7 +30,7 @@ final class ChannelsBench implements Runnable {
     ChannelsBench(Options options) {
         moves = options.number("--moves", 20);
         crashes = options.number("--crashes", 10);
-        profile = options.oneOf("--profile", "lan", "fast", "relaxed");
+        profile = options.oneOf("--profile", "lan", "vm", "fast", "relaxed");
     }
 
     @Override

@@ -34,6 +34,14 @@ record FciContestant(FciCluster cluster) implements Contestant {
         System.err.println("FCI: " + cluster.owner(Service.GROUP) + " owns, " + cluster.leader() + " leads");
     }
 
+    /// Moves the group to the leader, or away from it.
+    void place(boolean onTheLeader) {
+        var leader = cluster.leader();
+        if (cluster.owner(Service.GROUP).equals(leader) != onTheLeader) {
+            cluster.move(Service.GROUP, onTheLeader ? leader : nodeAfter(leader));
+        }
+    }
+
     @Override
     public void moveFrom(String owner) {
         cluster.client.groups().move(Service.GROUP, move -> move.setNode(nodeAfter(owner)));

@@ -27,7 +27,7 @@ final class KeepalivedBench implements Runnable {
         cases = options.someOf("--case", "owner", "standby", "both", "link", "partition");
         runs = options.number("--runs", 1);
         tuned = options.oneOf("--config", "tuned", "common").equals("tuned");
-        profile = options.oneOf("--profile", "lan", "fast", "relaxed");
+        profile = options.oneOf("--profile", "lan", "vm", "fast", "relaxed");
     }
 
     @Override

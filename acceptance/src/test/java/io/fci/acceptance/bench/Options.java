@@ -53,7 +53,7 @@ final class Options {
         }
     }
 
-    private Optional<String> value(String name) {
+    Optional<String> value(String name) {
         known.add(name);
         return Optional.ofNullable(given.get(name));
     }

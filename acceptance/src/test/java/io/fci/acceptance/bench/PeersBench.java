@@ -3,6 +3,8 @@ package io.fci.acceptance.bench;
 import io.fci.acceptance.bench.Results.Cell;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -17,17 +19,25 @@ final class PeersBench implements Runnable {
     private static final String ADDRESS_ONLY = ", address only";
     private static final String LATER_MOVE = "later move";
     private static final String HOST_LOST = "host lost";
+    private static final String LEADER_LOST = "host lost, owner leads";
+    private static final String RELEASE = "earlier release, lan";
 
     private final Results results = new Results();
     private final Results profile = new Results();
     private final List<String> systems;
     private final List<String> cases;
+    private final Optional<String> release;
     private final int runs;
     private final int moves;
     private final Idle idle;
 
     PeersBench(Options options) {
-        systems = options.someOf("--only", "fci", "fci-lan", "fci-fast", "keepalived", "pacemaker");
+        systems = options.someOf("--only", "fci", "fci-vm", "fci-lan", "fci-fast", "release", "keepalived",
+                "pacemaker");
+        release = options.value("--release");
+        if (release.isEmpty() && systems.contains("release") && options.value("--only").isPresent()) {
+            throw new IllegalArgumentException("--only release needs --release DIST");
+        }
         cases = options.someOf("--case", "start", "idle", "move", "move-address", "killed", "host-lost");
         runs = options.number("--runs", 10);
         moves = options.number("--moves", 5);
@@ -44,7 +54,8 @@ final class PeersBench implements Runnable {
             round(repeated);
         }
         System.out.println(results.table(Stream.of(KEEPALIVED, PACEMAKER)
-                .flatMap(peer -> Stream.of("FCI lan", "FCI fast").map(fci -> new Results.Ratio(fci, peer))).toList()));
+                .flatMap(peer -> Stream.of("FCI vm", "FCI lan", "FCI fast").map(fci -> new Results.Ratio(fci, peer)))
+                .toList()));
         System.out.println(targets().table());
         if (!profile.subjects().isEmpty()) {
             System.out.println(profile.table(List.of()));
@@ -66,6 +77,11 @@ final class PeersBench implements Runnable {
         var lost = Outage.measure(HOST_LOST);
         targets.ratioAtMost("FCI fast: host lost, ms, against keepalived", new Cell(lost, "FCI fast"),
                 new Cell(lost, KEEPALIVED), 0.9);
+        var lan = new Cell(lost, "FCI lan");
+        targets.ratioAtMost("FCI lan: host lost, ms, against the earlier release", lan, new Cell(lost, RELEASE), 1.0);
+        targets.ratioAtMost("FCI vm: host lost, ms, against lan", new Cell(lost, "FCI vm"), lan, 1.6);
+        targets.ratioAtMost("FCI vm: host lost while the owner leads, ms, against lan while it does not",
+                new Cell(Outage.measure(LEADER_LOST), "FCI vm"), lan, 1.6);
         var move = Outage.measure(LATER_MOVE);
         for (var fci : List.of("FCI lan", "FCI fast")) {
             targets.ratioAtMost(fci + ": later move of an address alone, ms, against keepalived",
@@ -80,7 +96,7 @@ final class PeersBench implements Runnable {
 
     private void round(List<String> wanted) {
         boolean withProcess = !wanted.equals(List.of("move-address"));
-        for (var times : List.of("lan", "fast")) {
+        for (var times : List.of("vm", "lan", "fast")) {
             if (systems.contains("fci") || systems.contains("fci-" + times)) {
                 if (withProcess) {
                     Testbed.withFci(3, times, testbed -> fci("FCI " + times, testbed, wanted));
@@ -89,6 +105,10 @@ final class PeersBench implements Runnable {
                     Testbed.withFci(3, times, testbed -> moveAddress("FCI " + times + ADDRESS_ONLY, testbed));
                 }
             }
+        }
+        if (systems.contains("release") && release.isPresent() && withProcess) {
+            Testbed.withFci(3, List.of("--profile", "lan", "--dist", release.get()),
+                    testbed -> fci(RELEASE, testbed, wanted));
         }
         if (systems.contains("keepalived")) {
             // Every move of keepalived is that of an address alone.
@@ -136,15 +156,35 @@ final class PeersBench implements Runnable {
             }
         }
         if (wanted.contains("host-lost")) {
-            var outage = fault(contestant, testbed::crash);
-            outage.addTo(results, HOST_LOST, subject);
+            var lost = loseHost(subject, contestant, false);
+            if (contestant instanceof FciContestant) {
+                testbed.boot(lost);
+                lost = loseHost(subject, contestant, true);
+            }
             if (wanted.contains("killed")) {
-                testbed.boot(outage.from());
+                testbed.boot(lost);
             }
         }
         if (wanted.contains("killed")) {
             fault(contestant, PeersBench::killSoftware).addTo(results, "cluster processes killed", subject);
         }
+    }
+
+    /// Crashes the owner, and returns it. The loss of an FCI owner that leads also costs an election, so it is a measure
+    /// of its own. Leadership may move after the setup, so the sample goes by who led just before the crash.
+    private String loseHost(String subject, Contestant contestant, boolean ownerLeads) {
+        var led = new AtomicBoolean();
+        contestant.settle();
+        Machine.pass(AFTER_A_START);
+        if (contestant instanceof FciContestant fci) {
+            fci.place(ownerLeads);
+        }
+        var outage = outage(contestant, owner -> {
+            led.set(contestant instanceof FciContestant fci && fci.cluster().leader().equals(owner));
+            contestant.testbed().crash(owner);
+        });
+        outage.addTo(results, led.get() ? LEADER_LOST : HOST_LOST, subject);
+        return outage.from();
     }
 
     private static Outage fault(Contestant contestant, Consumer<String> fault) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import io.fci.acceptance.Tool;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// The safety suite's prober on the client's machine, and what it has recorded so far. It has real-time priority, because a real client
@@ -16,7 +17,7 @@ final class Probe implements AutoCloseable {
     private final Tool tool = Tool.start(List.of("nsenter", "--net=/run/netns/fci-client", "chrt", "--fifo", "90",
             Tool.python(), Service.PROGRAMS + "prober.py", Service.ADDRESS, "" + Service.PORT, RECORDING.toString()));
 
-    private record Answer(long nanos, Service.Server server) {}
+    private record Answer(long asked, long nanos, Service.Server server) {}
 
     void awaitFirstAnswer() {
         tool.line();
@@ -43,6 +44,13 @@ final class Probe implements AutoCloseable {
                 .orElseThrow() / 1e6;
     }
 
+    /// Waits until a connection that was opened after this moment of the boot clock is answered.
+    double millisToFirstAnswerAfter(long nanos) {
+        var first = eventually("the service answers again", FciCluster.PATIENCE,
+                () -> answers().stream().filter(answer -> answer.asked >= nanos).findFirst(), Optional::isPresent);
+        return (first.orElseThrow().nanos - nanos) / 1e6;
+    }
+
     /// Ends it, and returns the longest time in milliseconds for which it did not get to ask.
     double end() {
         return JsonParser.parseString(tool.end().getLast()).getAsJsonObject().get("late_ms").getAsDouble();
@@ -52,7 +60,9 @@ final class Probe implements AutoCloseable {
         var text = Machine.read(RECORDING);
         return text.substring(0, text.lastIndexOf('\n') + 1).lines().filter(line -> !line.endsWith(" failed"))
                 .map(line -> line.split(" ", 3))
-                .map(words -> new Answer(Long.parseLong(words[1]), new Service.Server(words[2]))).toList();
+                .map(words -> new Answer(Long.parseLong(words[0]), Long.parseLong(words[1]),
+                        new Service.Server(words[2])))
+                .toList();
     }
 
     @Override

@@ -22,6 +22,10 @@ final class Samples {
         return (sorted[(count() - 1) / 2] + sorted[count() / 2]) / 2;
     }
 
+    double max() {
+        return sorted[count() - 1];
+    }
+
     /// By nearest rank.
     double p99() {
         return percentile(99);

@@ -2,7 +2,9 @@ package io.fci.acceptance.bench;
 
 import static io.fci.acceptance.Eventually.eventually;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -38,6 +40,12 @@ final class Service {
         Machine.write(SHARED.resolve("service-address"), ADDRESS);
     }
 
+    /// Under the same name, a server that keeps its connections.
+    static void installWithSessions() {
+        install();
+        Machine.run("install", PROGRAMS + "bench-sessions.pl", command()[1]);
+    }
+
     static String[] command() {
         return new String[]{"/usr/bin/perl", SHARED + "/bench-service.pl"};
     }
@@ -60,8 +68,8 @@ final class Service {
         try (var socket = new Socket()) {
             socket.setSoTimeout(CALL_MILLIS);
             socket.connect(new InetSocketAddress(ADDRESS, PORT), CALL_MILLIS);
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().findFirst()
-                    .map(Server::new);
+            var answers = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            return Optional.ofNullable(answers.readLine()).map(Server::new);
         } catch (SocketException | SocketTimeoutException unanswered) {
             return Optional.empty();
         } catch (IOException e) {

@@ -25,12 +25,22 @@ record Testbed(Plan plan, Duration startup) {
     private static final String SCRIPT = "scripts/bench/testbed";
 
     static void withFci(int nodes, String profile, Consumer<Testbed> work) {
-        with(nodes, work, THREE_NODES, "up", "--nodes", "" + nodes, "--net", CIDR, "--zone", ZONE, "--profile",
-                profile);
+        withFci(nodes, List.of("--profile", profile), work);
+    }
+
+    /// @param options of `three-nodes up`
+    static void withFci(int nodes, List<String> options, Consumer<Testbed> work) {
+        var up = Stream.of(THREE_NODES, "up", "--nodes", "" + nodes, "--net", CIDR, "--zone", ZONE);
+        with(nodes, work, Stream.concat(up, options.stream()).toArray(String[]::new));
     }
 
     static void withPeer(String peer, Consumer<Testbed> work) {
-        with(3, work, SCRIPT, "up", peer, CIDR);
+        with(3, work, SCRIPT, "up", peer, CIDR, "tuned");
+    }
+
+    /// With the peer's own timeouts, and a file system for each node's data.
+    static void withPeerAtDefaults(String peer, Consumer<Testbed> work) {
+        with(3, work, SCRIPT, "up", peer, CIDR, "default");
     }
 
     /// A failure ends the benchmark, and `scripts/bench/isolated` then removes the lab.
@@ -64,6 +74,10 @@ record Testbed(Plan plan, Duration startup) {
         return DIRECTORY.resolve("nodes").resolve(node);
     }
 
+    static Path data(String node) {
+        return DIRECTORY.resolve("data").resolve(node);
+    }
+
     void crash(String node) {
         Machine.run(THREE_NODES, "kill", node);
     }
@@ -74,7 +88,7 @@ record Testbed(Plan plan, Duration startup) {
 
     /// Changes the switch port, so the node sees only its carrier change.
     void link(String node, boolean up) {
-        Machine.run("ip", "-n", "fci-sw", "link", "set", "p" + (nodes().indexOf(node) + 1), up ? "up" : "down");
+        Machine.run("ip", "-n", "fci-sw", "link", "set", plan.port(node), up ? "up" : "down");
     }
 
     void boot(String node) {
