@@ -28,6 +28,7 @@ declare namespace Api {
       drain?: { initiator?: string; movedGroups?: string[]; failure?: string };
       maintenance?: Hold;
       pendingRole?: string;
+      unattended?: { message: string };
     };
   }
 
@@ -63,6 +64,7 @@ declare namespace Api {
     health?: { ok?: boolean; message?: string };
   }
   interface RequirementResult { node?: string; state: string; message?: string; output?: string; since?: string }
+  interface Suspension { limit: string; obstacle?: string; message?: string; watchdogResources?: string[] }
   interface Group {
     name: string;
     /** Only in a summary from /overview, which lacks the resources and most of the last change: its revision. */
@@ -73,6 +75,7 @@ declare namespace Api {
     spec: { desiredState?: string; description?: string; resources?: Resource[] };
     status: {
       state: string;
+      suspension?: Suspension;
       owner?: string;
       ownerEpoch?: string;
       resources?: ResourceStatus[];

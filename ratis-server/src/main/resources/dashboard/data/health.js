@@ -61,6 +61,7 @@ export function nodeProblems({ name: subject, status }) {
   const warn = (/** @type {string} */ text) => problems.push({ tone: "warn", subject, text });
   if (status.state === "STATE_JOINING") warn("has not joined yet");
   else if (status.state !== "STATE_UP") warn(`is ${enumText(status.state)}: ${status.downReason ?? status.fencingProgress ?? ""}`);
+  if (status.unattended) warn(`has no working daemon: ${status.unattended.message}`);
   if (status.drain?.failure) warn(`was not fully drained: ${status.drain.failure}`);
   if (status.pendingRole) warn(status.pendingRole === "PENDING_ROLE_VOTER" ? "is being promoted" : "is being demoted");
   for (const { id, failure } of status.fencingDevices ?? []) {

@@ -26,6 +26,13 @@ function standing({ chosen, eligible, rank }) {
   return eligible ? ["busy", rank ? `Choice ${rank}` : "Eligible"] : ["idle", "Excluded"];
 }
 
+/** @param {Api.Suspension} suspension */
+function expiryText({ limit, obstacle, message, watchdogResources }) {
+  if (obstacle) return `Killed: ${message}`;
+  const units = watchdogResources ? `; WatchdogSec= keeps counting for ${watchdogResources.map(shortName).join(", ")}` : "";
+  return `Suspended for up to ${durationText(toMillis(limit))}${units}`;
+}
+
 /** @param {Props} props */
 function WhyHere({ group, cluster }) {
   const { data, error } = useQuery("GroupService/ExplainGroup", { name: group.name, read: LOCAL_READ }, stateVersion(cluster));
@@ -112,6 +119,7 @@ export function GroupView(props) {
       Address: groupAddresses(group).join(", "),
       "DNS name": status.instance?.networkName,
       Epoch: status.ownerEpoch,
+      "At lease expiry": status.suspension && expiryText(status.suspension),
       "Last change": status.lastChange && html`<${Age} time=${status.lastChange.createTime} />`,
     }} /></section>
     <div class="columns"><${WhyHere} ...${props} /><${LastChange} ...${props} group=${group} /></div>

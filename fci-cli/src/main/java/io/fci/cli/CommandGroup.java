@@ -35,6 +35,7 @@ import io.fci.cli.command.ResourceCommand;
 import io.fci.cli.command.ResumeCommand;
 import io.fci.cli.command.RolesCommand;
 import io.fci.cli.command.SchemaCommand;
+import io.fci.cli.command.SettingsCommand;
 import io.fci.cli.command.SimulateCommand;
 import io.fci.cli.command.StatusCommand;
 import io.fci.cli.command.TokenCommand;
@@ -73,7 +74,7 @@ enum CommandGroup {
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,
-                    NotifyCommand.class, ImportCommand.class);
+                    SettingsCommand.class, NotifyCommand.class, ImportCommand.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
             case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, ValidateCommand.class,
                     BackupCommand.class,

@@ -42,6 +42,11 @@ public final class AsyncClient {
         return new AsyncHolds(calls, client.holds());
     }
 
+    /// {@return the calls of [ClusterSettings] with futures}
+    public AsyncClusterSettings settings() {
+        return new AsyncClusterSettings(calls, client.settings());
+    }
+
     /// {@return the calls of [Users] with futures}
     public AsyncUsers users() {
         return new AsyncUsers(calls, client.users());

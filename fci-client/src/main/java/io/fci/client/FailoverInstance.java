@@ -12,6 +12,7 @@ import io.fci.v1.Process;
 import io.fci.v1.Requirement;
 import io.fci.v1.Resource;
 import io.fci.v1.SafetyPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -141,6 +142,13 @@ public final class FailoverInstance {
     /// What has to be known of a lost owner before another node takes over; without it, the end of its lease.
     public FailoverInstance takeover(SafetyPolicy.Takeover policy) {
         group.getSpecBuilder().getSafetyBuilder().setTakeover(policy);
+        return this;
+    }
+
+    /// Sets how long the group may stay frozen after its owner's lease has expired, in place of the cluster's setting.
+    /// Zero kills it at expiry.
+    public FailoverInstance suspendLimit(Duration limit) {
+        group.getSpecBuilder().getSuspendLimitBuilder().setSeconds(limit.getSeconds()).setNanos(limit.getNano());
         return this;
     }
 

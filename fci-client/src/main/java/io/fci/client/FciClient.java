@@ -78,6 +78,11 @@ public final class FciClient implements AutoCloseable {
         return new Holds(calls);
     }
 
+    /// {@return the calls for the cluster's settings}
+    public ClusterSettings settings() {
+        return new ClusterSettings(calls);
+    }
+
     /// {@return the calls for users and roles}
     public Users users() {
         return new Users(calls);

@@ -354,7 +354,7 @@ public final class Groups {
     }
 
     Action<Committed> updateAction(Group group, Consumer<UpdateGroupRequest.Builder> settings) {
-        var request = UpdateGroupRequest.newBuilder().setGroup(group);
+        var request = UpdateGroupRequest.newBuilder().setGroup(group).setReplaceSuspendLimit(true);
         settings.accept(request);
         if (request.getUpdateMask().getPathsCount() == 0 && wasRead(request.getGroup())) {
             // Without a mask, a node takes an empty label map as "unchanged".

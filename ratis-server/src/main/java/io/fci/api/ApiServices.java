@@ -29,6 +29,7 @@ import io.fci.api.service.OwnLease;
 import io.fci.api.service.ReflectionCalls;
 import io.fci.api.service.ResourceCalls;
 import io.fci.api.service.ResourceTypes;
+import io.fci.api.service.SettingsCalls;
 import io.fci.api.service.TokenCalls;
 import io.fci.api.service.UserCalls;
 import io.fci.api.service.ValidationCalls;
@@ -132,6 +133,7 @@ public final class ApiServices implements AutoCloseable {
                 new HistoryCalls(answers, consensus),
                 new ValidationCalls(answers, consensus, config.node(), versions, peers.probe()),
                 new ConfigCalls(answers, consensus), new HoldCalls(answers, consensus, mutations),
+                new SettingsCalls(answers, consensus, mutations),
                 new UserCalls(answers, consensus, mutations, new NodeCertificates(peers.directory())),
                 new TokenCalls(answers, consensus, mutations), dashboard,
                 new NotificationCalls(answers, consensus, mutations,

@@ -104,6 +104,9 @@ final class OverviewWriter {
                         writeFailure(device.getFailure());
                     }
                 });
+        if (status.hasUnattended()) {
+            json.name("unattended").open('{').field("message", status.getUnattended().getMessage()).close('}');
+        }
         writeHolds(status);
         json.close('}').close('}');
     }

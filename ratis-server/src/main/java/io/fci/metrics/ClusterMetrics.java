@@ -55,8 +55,9 @@ final class ClusterMetrics {
 
     private static void writeNodes(MetricWriter out, State state) {
         var nodes = state.nodes().values();
-        out.gauges("fci_node_up", "1 if the member holds a lease and its guard reports.", nodes, ClusterMetrics::labels,
-                node -> flag(node.isUp() && node.quiet().isEmpty()));
+        out.gauges("fci_node_up", "1 if the member holds a lease, and its guard and daemon work.", nodes,
+                ClusterMetrics::labels,
+                node -> flag(node.isUp() && node.quiet().isEmpty() && node.unattended().isEmpty()));
         out.gauges("fci_node_voter", "1 if the member is a voter.", nodes, ClusterMetrics::labels,
                 node -> flag(node.voter()));
         out.gauges("fci_node_paused", "1 if the member is paused or drained.", nodes, ClusterMetrics::labels,

@@ -2,6 +2,7 @@ package io.fci.server;
 
 import io.fci.api.service.OwnLease;
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -17,6 +18,11 @@ record LeaseOfGuard(Hands hands, GuardNews news) implements OwnLease {
     @Override
     public Optional<LeaseHealth> health() {
         return news.health();
+    }
+
+    @Override
+    public Optional<ToDaemon.Suspended> suspension() {
+        return news.statistics().suspensions().current();
     }
 
     @Override

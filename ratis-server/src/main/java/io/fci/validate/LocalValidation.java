@@ -15,8 +15,10 @@ import io.fci.core.validate.MachineChecks;
 import io.fci.core.validate.NodeReport;
 import io.fci.core.validate.PathChecks;
 import io.fci.core.validate.SettingsChecks;
+import io.fci.core.validate.StallCheck;
 import io.fci.core.validate.TimingBudget;
 import io.fci.dns.server.ZoneQuery;
+import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Steering;
 import io.fci.time.Clock;
 import io.fci.transport.PeerNetwork;
@@ -130,6 +132,7 @@ public final class LocalValidation {
                 new Task(Set.of(CheckId.FENCING_DEVICE), self, fencing::measure),
                 new Task(Set.of(CheckId.WATCHDOG), self, () -> watchdog(timing)),
                 new Task(Set.of(CheckId.REAL_TIME), self, () -> List.of(realTime())),
+                new Task(Set.of(CheckId.STALLS), self, () -> List.of(stalls(timing))),
                 new Task(Set.of(CheckId.CERTIFICATES), self, () -> List.of(certificates())),
                 new Task(Set.of(CheckId.DNS), self, () -> List.of(dns()))));
         // Only the paths to voters carry lease renewals.
@@ -185,9 +188,24 @@ public final class LocalValidation {
     }
 
     private TimingBudget timing() {
-        var profile = guard.profile().orElse(config.profile());
+        return timing(guard.profile().orElse(config.profile()));
+    }
+
+    private TimingBudget timing(Profile profile) {
         return new TimingBudget(profile.name(), profile.renewMillis(), profile.leaseMillis(), profile.reactionMillis(),
                 Timing.of(config.profile()).electionMin().toMillis());
+    }
+
+    private CheckResult stalls(TimingBudget timing) {
+        if (config.witness()) {
+            return CheckId.STALLS.skipped(config.node(), "a witness has no groups to lose");
+        }
+        boolean suspends = config.selfFencing().watchdog().isEmpty()
+                && StallCheck.suspendsAllGroups(journal.state(), config.node());
+        var check = new StallCheck(config.node(), timing, suspends,
+                Profile.values().stream().map(this::timing).toList());
+        return guard.recentHealth().map(health -> check.judge(health.longestGapMillis()))
+                .orElseGet(() -> CheckId.STALLS.skipped(config.node(), "the guard does not report"));
     }
 
     private CheckResult realTime() {

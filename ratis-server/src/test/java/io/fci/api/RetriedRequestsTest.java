@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RetriedRequestsTest {
     private static final String PROCESS = "name: 'groups/orders/resources/process'";
     private static final String DEVICE = "node {name: 'n1' spec {fencing_devices {id: '%s' agent: 'fence_ipmilan'}}}";
-    private static final List<String> SINCE_LEVEL_3 = List.of("PromoteNodes", "DemoteNodes", "CancelVoterChange",
-            "RevokeNodeLease");
+    private static final Map<String, Integer> FIRST_LEVELS = Map.of("PromoteNodes", 3, "DemoteNodes", 3,
+            "CancelVoterChange", 3, "RevokeNodeLease", 3, "UpdateSettings", 4);
 
     /// Builds the state in which a request succeeds, and returns the request.
     private static String prepare(TextCalls api, String rpc) {
@@ -57,6 +57,7 @@ class RetriedRequestsTest {
             }
             case "SetMaintenance" -> "name: 'groups/orders' on: true";
             case "SetLock" -> PROCESS + " on: true";
+            case "UpdateSettings" -> "settings {suspend_limit {seconds: 5}}";
             case "UpdateNode" -> DEVICE.formatted("first");
             // These two join an operation that another request began.
             case "DrainNode" -> {
@@ -105,8 +106,8 @@ class RetriedRequestsTest {
                 .filter(method -> !method.getService().getName().equals("NotificationService"))
                 // TokenCallsTest retries these, whose responses have no version.
                 .filter(method -> !method.getService().getName().equals("TokenService"))
-                .map(MethodDescriptor::getName).flatMap(rpc -> Stream.of(2, 3)
-                        .filter(level -> level == 3 || !SINCE_LEVEL_3.contains(rpc))
+                .map(MethodDescriptor::getName).flatMap(rpc -> Stream.of(2, 3, 4)
+                        .filter(level -> level >= FIRST_LEVELS.getOrDefault(rpc, 2))
                         .map(level -> Arguments.of(rpc, level)));
     }
 

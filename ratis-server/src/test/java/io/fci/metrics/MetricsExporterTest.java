@@ -19,8 +19,12 @@ import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.time.Clock;
 import io.fci.time.LatencyHistogram;
 import io.fci.validate.GuardStatistics;
@@ -195,6 +199,30 @@ class MetricsExporterTest {
         nanos += 10_000_000_000L;
 
         assertThat(scrape()).contains("fci_lease_held 0.0").noneMatch(line -> line.contains("margin"));
+    }
+
+    @Test
+    void suspensionsAreCountedOnceWhetherTheyResumeOrEnd() {
+        reportLease();
+        assertThat(scrape()).contains("fci_lease_suspensions_total{reason=\"no_quorum\"} 0.0");
+
+        guard.received(new ToDaemon.Suspended(1, LeaseLossReason.NO_QUORUM, "", 0));
+        guard.received(new ToDaemon.Suspended(1, LeaseLossReason.NO_QUORUM, "", 100));
+        assertThat(scrape()).contains("fci_lease_suspended 1.0", "fci_lease_held 0.0",
+                "fci_lease_suspensions_total{reason=\"no_quorum\"} 1.0");
+
+        guard.received(new ToDaemon.GroupStopped(new Claim(1, "sql", 5), GroupStopReason.LIMIT_EXCEEDED));
+        guard.received(new ToDaemon.Resumed(1, LeaseLossReason.NO_QUORUM, "", 1_500, 1));
+        assertThat(scrape()).contains("fci_lease_suspended 0.0", "fci_lease_held 1.0",
+                "fci_lease_suspended_seconds_total 1.5",
+                "fci_guard_stopped_groups_total{reason=\"limit_exceeded\"} 1.0");
+
+        guard.received(new ToDaemon.Suspended(1, LeaseLossReason.MACHINE_PAUSED, "", 500));
+        nanos += 2_000_000_000L;
+        guard.received(new ToDaemon.LeaseLost(1, LeaseLossReason.DECLARED_LOST, ""));
+        assertThat(scrape()).contains("fci_lease_suspended 0.0", "fci_lease_suspended_seconds_total 4.0",
+                "fci_lease_suspensions_total{reason=\"machine_paused\"} 1.0",
+                "fci_lease_losses_total{reason=\"declared_lost\"} 1.0");
     }
 
     @Test

@@ -4,8 +4,10 @@ import io.fci.cli.output.Takeovers;
 import io.fci.client.FailoverInstance;
 import io.fci.v1.FailbackPolicy;
 import io.fci.v1.SafetyPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /// Where a new instance runs, and when it goes elsewhere.
@@ -34,7 +36,13 @@ public final class PlacementOptions {
             + " or manual. Default: lease.")
     private SafetyPolicy.Takeover takeover = SafetyPolicy.Takeover.TAKEOVER_LEASE;
 
+    @Option(names = "--suspend-limit", paramLabel = "DURATION", converter = DurationConverter.class, description = {
+            "How long the group may stay frozen after its owner's lease has expired; 0s kills it at expiry."
+                    + " Default: the cluster's setting."})
+    private Optional<Duration> suspendLimit = Optional.empty();
+
     public void addTo(FailoverInstance instance) {
+        suspendLimit.ifPresent(instance::suspendLimit);
         instance.possibleNodes(possible).preferredNodes(preferred).takeover(takeover).failback(failback)
                 .apart(apart, soft).priority(priority);
     }

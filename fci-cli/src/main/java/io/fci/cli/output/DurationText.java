@@ -10,8 +10,11 @@ public final class DurationText {
 
     private DurationText() {}
 
-    /// "500ms", "30s", "2m", "1h".
+    /// "500ms", "30s", "2m", "1h", or "0".
     public static Duration parse(String text) {
+        if (text.equals("0")) {
+            return Duration.ZERO;
+        }
         var typed = TYPED.matcher(text);
         if (!typed.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not a duration; write 500ms, 30s, 2m or 1h");
@@ -23,6 +26,13 @@ public final class DurationText {
             case "m" -> Duration.ofMinutes(number);
             default -> Duration.ofHours(number);
         };
+    }
+
+    /// In the form that [#parse] reads.
+    public static String typed(com.google.protobuf.Duration duration) {
+        return duration.getNanos() == 0
+                ? duration.getSeconds() + "s"
+                : duration.getSeconds() * 1_000 + duration.getNanos() / 1_000_000 + "ms";
     }
 
     /// Hundredths of a second: what a person can still compare.

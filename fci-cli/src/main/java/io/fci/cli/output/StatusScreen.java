@@ -6,6 +6,7 @@ import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.ResponseHeader;
+import io.fci.v1.Suspension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,8 +53,23 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                         + ": a partitioned owner runs its stop action after the lease has expired"));
                 lines.add("  if its node is lost, another one takes over "
                         + Takeovers.words(group.getSpec().getSafety().getTakeover()));
+                if (group.getStatus().hasSuspension()) {
+                    lines.addAll(suspension(group.getStatus().getSuspension()));
+                }
             }
         }
+        return lines;
+    }
+
+    private static List<String> suspension(Suspension suspension) {
+        if (suspension.getObstacle() != Suspension.Obstacle.OBSTACLE_UNSPECIFIED) {
+            return List.of("  if the lease expires, the group is killed: " + suspension.getMessage());
+        }
+        var lines = new ArrayList<String>();
+        lines.add("  if the lease expires, the group is suspended for up to "
+                + DurationText.typed(suspension.getLimit()) + ", and continues unless another node has taken over");
+        suspension.getWatchdogResourcesList().forEach(name -> lines.add("  " + ShortNames.of(name)
+                + " has WatchdogSec=, which keeps counting: systemd kills the unit after a longer suspension"));
         return lines;
     }
 
@@ -96,6 +112,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         var status = node.getStatus();
         return !MembershipSummary.isVoter(node) && MembershipSummary.isUp(node) && status.getOwnedGroupsCount() == 0
                 && !node.getSpec().getDrained() && !status.hasMaintenance() && status.getConcernsCount() == 0
+                && !status.hasUnattended()
                 && MembershipSummary.pending(status).isEmpty();
     }
 
@@ -172,6 +189,16 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             }
             if (node.getStatus().getState() == NodeStatus.State.STATE_FENCING) {
                 lines.add(name + " is being fenced: " + node.getStatus().getFencingProgress());
+            }
+            if (node.getStatus().hasUnattended()) {
+                lines.add(name + " has no working daemon: " + node.getStatus().getUnattended().getMessage()
+                        + "; its groups run unmonitored until another node can take them");
+            }
+            if (node.getStatus().getLease().hasSuspended()) {
+                var suspended = node.getStatus().getLease().getSuspended();
+                lines.add("the lease of " + name + " has been suspended for "
+                        + DurationText.exact(suspended.getElapsed()) + ", so none of its groups runs: "
+                        + suspended.getMessage());
             }
             if (MembershipSummary.isUp(node)
                     && node.getStatus().getConcernsList().stream().anyMatch(ADDRESS_CONFLICT.asPredicate())) {

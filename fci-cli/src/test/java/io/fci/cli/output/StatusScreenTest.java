@@ -2,6 +2,7 @@ package io.fci.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Durations;
 import io.fci.cli.FakeCluster;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
@@ -10,6 +11,7 @@ import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.RequirementStatus;
 import io.fci.v1.ResponseHeader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,35 @@ class StatusScreenTest {
     @Test
     void anOlderNodeGivesOnlyAnUpperBound() {
         assertThat(lines(FakeCluster.group(), false)).contains("Tolerates at most 1 more node failure.");
+    }
+
+    @Test
+    void aGroupSaysWhatAnExpiryDoesToIt() {
+        var group = FakeCluster.group().toBuilder();
+        assertThat(lines(group.build(), true)).as("from an older node").noneMatch(line -> line.contains("expires"));
+
+        group.getStatusBuilder().getSuspensionBuilder().setLimit(Durations.fromSeconds(30))
+                .addWatchdogResources("groups/orders/resources/db");
+        assertThat(lines(group.build(), true)).anyMatch(line -> line.contains("is suspended for up to 30s"))
+                .anyMatch(line -> line.contains("db has WatchdogSec="));
+
+        group.getStatusBuilder().getSuspensionBuilder().setObstacleValue(99).setMessage("a later reason");
+        assertThat(lines(group.build(), true)).contains("  if the lease expires, the group is killed: a later reason");
+    }
+
+    @Test
+    void anUnattendedOrSuspendedNodeNeedsAttention() {
+        var nodes = new ArrayList<>(NODES.nodes());
+        var node = nodes.removeFirst().toBuilder();
+        node.getStatusBuilder().getUnattendedBuilder().setMessage("its disk is full");
+        node.getStatusBuilder().getLeaseBuilder().getSuspendedBuilder().setMessage("no quorum")
+                .setElapsed(Durations.fromSeconds(2));
+        nodes.addFirst(node.build());
+        var screen = new StatusScreen(ResponseHeader.getDefaultInstance(),
+                new MembershipSummary(nodes, Membership.getDefaultInstance()), List.of(), true);
+        assertThat(screen.lines(false)).anyMatch(line -> line.startsWith("DEGRADED"))
+                .anyMatch(line -> line.startsWith("  ! n1 has no working daemon: its disk is full"))
+                .contains("  ! the lease of n1 has been suspended for 2.00s, so none of its groups runs: no quorum");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.fci.api.codec;
 import static io.fci.api.codec.Durations.DAY;
 import static io.fci.api.codec.Durations.SECOND;
 
+import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Failback;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupSpec;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /// What a request says about a group.
@@ -68,7 +70,14 @@ public final class GroupReader {
                         spec.getPlacement().getSoftAntiAffinity()),
                 spec.hasPriority() ? spec.getPriority() : GroupSpec.DEFAULT_PRIORITY,
                 problems.or(List.of(), () -> RequirementReader.read(problems, field + ".placement.requires",
-                        spec.getPlacement().getRequiresList())));
+                        spec.getPlacement().getRequiresList())),
+                problems.or(OptionalLong.empty(), () -> suspendLimit(field, spec)));
+    }
+
+    private static OptionalLong suspendLimit(String field, io.fci.v1.GroupSpec spec) {
+        return spec.hasSuspendLimit()
+                ? OptionalLong.of(SettingsFields.millis(field, ClusterSetting.SUSPEND_LIMIT, spec.getSuspendLimit()))
+                : OptionalLong.empty();
     }
 
     public SortedMap<String, String> labels(String field, io.fci.v1.Group group) {

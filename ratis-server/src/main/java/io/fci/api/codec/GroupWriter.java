@@ -119,7 +119,8 @@ public final class GroupWriter {
 
     private static GroupStatus status(State state, Group group) {
         return status(state, group, group.spec().resources())
-                .addAllObstacles(obstacles(state, group.name(), group.spec())).build();
+                .addAllObstacles(obstacles(state, group.name(), group.spec()))
+                .setSuspension(SuspensionWriter.write(state, group)).build();
     }
 
     private static GroupStatus.Builder status(State state, Group group, List<ResourceSpec> resources) {

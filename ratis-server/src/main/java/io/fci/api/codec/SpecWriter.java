@@ -48,6 +48,7 @@ public final class SpecWriter {
         placement.addAllAntiAffinityKeys(spec.apart().keys()).setSoftAntiAffinity(spec.apart().soft());
         message.setFailback(FailbackWriter.write(spec.failback())).setPriority(spec.priority());
         message.getSafetyBuilder().setTakeover(write(spec.takeover()));
+        spec.suspendLimitMillis().ifPresent(millis -> message.setSuspendLimit(Durations.of(millis)));
         resources.forEach(resource -> message.addResources(write(spec, resource)));
         return message.build();
     }

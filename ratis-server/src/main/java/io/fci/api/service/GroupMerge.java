@@ -5,7 +5,9 @@ import com.google.protobuf.util.FieldMaskUtil;
 import io.fci.api.call.Statuses;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.command.UpdateMask.Part;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Names;
+import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.UpdateGroupRequest;
 import io.grpc.StatusRuntimeException;
@@ -20,12 +22,14 @@ import java.util.TreeSet;
 /// Applies the fields that an update names to a stored group.
 final class GroupMerge {
     private static final String LABEL = "labels.";
+    private static final String SUSPEND_LIMIT = "spec.suspend_limit";
     /// These two keep the mask small in a log entry.
     private static final int MAX_LABEL_PATH = LABEL.length() + 63;
     private static final int MAX_LABEL_PATHS = 64;
     private static final Map<String, Set<Part>> PARTS = Map.ofEntries(
             Map.entry("labels", Set.of(Part.LABELS)),
-            Map.entry("spec", EnumSet.complementOf(EnumSet.of(Part.LABELS))),
+            Map.entry("spec", EnumSet.complementOf(EnumSet.of(Part.LABELS, Part.SUSPEND_LIMIT))),
+            Map.entry(SUSPEND_LIMIT, Set.of(Part.SUSPEND_LIMIT)),
             Map.entry("spec.placement", Set.of(Part.POSSIBLE_NODES, Part.PREFERRED_NODES, Part.APART, Part.REQUIRES)),
             Map.entry("spec.placement.requires", Set.of(Part.REQUIRES)),
             Map.entry("spec.placement.possible_nodes", Set.of(Part.POSSIBLE_NODES)),
@@ -41,7 +45,7 @@ final class GroupMerge {
     private GroupMerge() {}
 
     /// The request's mask for the state machine; empty if it names less than a whole part.
-    static Optional<UpdateMask> mask(UpdateGroupRequest request) {
+    static Optional<UpdateMask> mask(UpdateGroupRequest request, State state) {
         var parts = new TreeSet<Part>();
         var labels = new TreeSet<String>();
         for (var path : paths(request)) {
@@ -52,6 +56,10 @@ final class GroupMerge {
             } else {
                 return Optional.empty();
             }
+        }
+        if (!Feature.SUSPENSION.isIn(state) && !request.getGroup().getSpec().hasSuspendLimit()) {
+            // No group has a limit to remove yet, and older nodes could not read the part.
+            parts.remove(Part.SUSPEND_LIMIT);
         }
         return Optional.of(new UpdateMask(parts, labels));
     }
@@ -67,14 +75,23 @@ final class GroupMerge {
                 paths.add("labels");
             }
         }
+        if (paths.contains("spec")
+                && (request.getReplaceSuspendLimit() || request.getGroup().getSpec().hasSuspendLimit())) {
+            paths.add(SUSPEND_LIMIT);
+        }
         return paths;
     }
 
     static io.fci.v1.Group merged(UpdateGroupRequest request, io.fci.v1.Group stored) {
         var given = request.getGroup();
         var merged = stored.toBuilder();
-        for (var path : paths(request)) {
+        var paths = paths(request);
+        for (var path : paths) {
             merge(path, given, merged);
+        }
+        // An older client replaces the whole specification without knowing of this field.
+        if (paths.contains("spec") && !paths.contains(SUSPEND_LIMIT) && stored.getSpec().hasSuspendLimit()) {
+            merged.getSpecBuilder().setSuspendLimit(stored.getSpec().getSuspendLimit());
         }
         return merged.build();
     }

@@ -2,6 +2,7 @@ package io.fci.api.service;
 
 import com.google.protobuf.util.Durations;
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.v1.LeaseStatus;
 
 /// The guard's counters as the API shows them.
@@ -18,6 +19,11 @@ final class LeaseStatuses {
                 .setStrangers(health.strangers());
         health.peers().forEach(peer -> status.addPeers(of(peer)));
         return status.build();
+    }
+
+    static LeaseStatus.Suspended of(ToDaemon.Suspended suspended) {
+        return LeaseStatus.Suspended.newBuilder().setReason(suspended.reason().name()).setMessage(suspended.why())
+                .setElapsed(Durations.fromMillis(suspended.elapsedMillis())).build();
     }
 
     private static LeaseStatus.Peer of(LeaseHealth.Peer peer) {

@@ -86,6 +86,8 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
         written.getStatusBuilder().setVersion(version);
         if (node.name().equals(self)) {
             lease.health().ifPresent(health -> written.getStatusBuilder().setLease(LeaseStatuses.of(health)));
+            lease.suspension().ifPresent(suspended -> written.getStatusBuilder().getLeaseBuilder()
+                    .setSuspended(LeaseStatuses.of(suspended)));
         }
         return written.build();
     }

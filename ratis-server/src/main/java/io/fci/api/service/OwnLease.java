@@ -1,6 +1,7 @@
 package io.fci.api.service;
 
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.ToDaemon;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,6 +22,11 @@ public interface OwnLease {
 
     /// About a second ago; empty: the guard has not said.
     Optional<LeaseHealth> health();
+
+    /// Present while the lease is suspended.
+    default Optional<ToDaemon.Suspended> suspension() {
+        return Optional.empty();
+    }
 
     /// How long what runs for this ownership may still act, counted from when this was called; empty: it may not, or nobody
     /// can tell.

@@ -82,11 +82,13 @@ final class Differences {
         return group.flatMap(Group::owner).map(o -> o.node());
     }
 
-    /// A group shows its last operation and which nodes could take it, so it changes with them.
+    /// A group shows its last operation and which nodes could take it, so it changes with them. Whether it is
+    /// suspended at expiry depends on the settings and the feature level.
     private static void groups(State before, State after, List<Operation> operations, List<LazyChange> changes) {
-        boolean nodesChanged = !before.nodes().equals(after.nodes());
+        boolean affectsAll = !before.nodes().equals(after.nodes()) || !before.settings().equals(after.settings())
+                || before.featureLevel() != after.featureLevel();
         var touched = after.groups().changedSince(before.groups());
-        var names = new TreeSet<>(nodesChanged ? after.groups().keySet() : touched);
+        var names = new TreeSet<>(affectsAll ? after.groups().keySet() : touched);
         StartOrder.affected(before, after, touched).forEach(group -> names.add(group.name()));
         for (var operation : operations) {
             if (operation.about() instanceof Operation.About.OfGroup(var name)) {

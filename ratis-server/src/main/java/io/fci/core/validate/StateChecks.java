@@ -2,11 +2,13 @@ package io.fci.core.validate;
 
 import io.fci.core.placement.Majority;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.core.status.Times;
 import io.fci.core.validate.CheckResult.Verdict;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
@@ -24,7 +26,8 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
 
     /// @param versions of the nodes; empty or missing if unknown
     List<CheckResult> judge(Map<NodeName, String> versions) {
-        var results = new ArrayList<>(List.of(contact(), tolerance(), versions(versions), featureLevel()));
+        var results = new ArrayList<>(List.of(contact(), tolerance(), versions(versions), featureLevel(),
+                suspendLimit()));
         members(state).forEach(node -> results.add(health(node)));
         return results;
     }
@@ -90,6 +93,24 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
                         + Feature.NEWEST,
                 "Upgrade and start all nodes; the level then rises by itself.")
                 .measured(state.featureLevel(), Feature.NEWEST, "");
+    }
+
+    private CheckResult suspendLimit() {
+        if (!quorum) {
+            return CheckId.SUSPEND_LIMIT.skipped(CLUSTER, outOfDate());
+        }
+        if (!Feature.SUSPENSION.isIn(state)) {
+            return CheckId.SUSPEND_LIMIT.skipped(CLUSTER,
+                    "suspension needs feature level " + Feature.SUSPENSION.level());
+        }
+        var setting = ClusterSetting.SUSPEND_LIMIT;
+        long limit = state.settings().millis(setting);
+        return limit > 0
+                ? CheckId.SUSPEND_LIMIT.pass(CLUSTER, "groups may stay suspended for " + Times.period(limit))
+                : CheckId.SUSPEND_LIMIT.warning(CLUSTER,
+                        "suspend_limit is 0, so a pause of the network or of all nodes kills the groups",
+                        "Run 'fci settings set " + setting.key() + "=" + setting.newClusterMillis() / 1_000
+                                + "s'. First give services that hold locks on other machines a suspend_limit of 0.");
     }
 
     private CheckResult health(Node node) {

@@ -60,6 +60,9 @@ public final class ValidationReport {
             case NodeReport.Measured measured -> {
                 results.add(CheckId.REACHABLE.pass(node, "ran its checks"));
                 results.addAll(measured.results());
+                if (measured.results().stream().noneMatch(result -> result.check() == CheckId.STALLS)) {
+                    results.add(CheckId.STALLS.skipped(node, node + " runs a release without this check"));
+                }
             }
             case NodeReport.Unsupported(var reason) -> {
                 results.add(CheckId.REACHABLE.warning(node, reason, "Upgrade " + node + " to include it."));

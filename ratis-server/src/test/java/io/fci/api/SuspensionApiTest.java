@@ -1,0 +1,133 @@
+package io.fci.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.StopReason;
+import io.fci.v1.GetSettingsResponse;
+import io.fci.v1.Suspension;
+import io.fci.v1.Suspension.Obstacle;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The suspension limits of the cluster and of a group, and what the status says of them.
+@Tag("thorough")
+class SuspensionApiTest {
+    private static final String PROCESS = "resources {id: 'p' process {command: '/bin/cat'}}";
+    private static final String THIRTY = "settings {suspend_limit {seconds: 30}}";
+
+    private static TextCalls cluster(int level) throws StartFailed {
+        return new TextCalls(TextCalls.cluster(level, TestNode.birth()));
+    }
+
+    private static long clusterLimit(TextCalls api) {
+        var settings = ((GetSettingsResponse) api.call("GetSettings", "")).getSettings();
+        assertThat(settings.hasSuspendLimit()).isTrue();
+        return settings.getSuspendLimit().getSeconds();
+    }
+
+    private static String group(String spec) {
+        return "group {name: 'g' spec {" + spec + "}}";
+    }
+
+    private static Suspension suspension(TextCalls api) {
+        return api.get("g").getStatus().getSuspension();
+    }
+
+    @Test
+    void aSettingChangesOnlyToAValidValue() throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("UpdateSettings", THIRTY + " validate_only: true");
+            assertThat(clusterLimit(api)).isZero();
+            api.call("UpdateSettings", THIRTY);
+            for (var bad : new String[]{"", "suspend_limit {seconds: 601}", "suspend_limit {nanos: -1}"}) {
+                assertThat(api.refusal("UpdateSettings", "settings {" + bad + "}")).isEqualTo("INVALID_FIELD");
+            }
+            assertThat(clusterLimit(api)).isEqualTo(30);
+            api.call("UpdateSettings", "settings {suspend_limit {}}");
+            assertThat(clusterLimit(api)).isZero();
+        }
+    }
+
+    @Test
+    void belowLevelFourNoLimitCanBeSetAndOtherUpdatesWork() throws StartFailed {
+        try (var api = cluster(3)) {
+            var limited = group(PROCESS + " suspend_limit {seconds: 5}");
+            assertThat(api.refusal("UpdateSettings", THIRTY)).isEqualTo("UPGRADE_UNFINISHED");
+            assertThat(api.refusal("CreateGroup", limited)).isEqualTo("UPGRADE_UNFINISHED");
+            api.call("CreateGroup", group(PROCESS));
+            assertThat(api.refusal("UpdateGroup", limited)).isEqualTo("UPGRADE_UNFINISHED");
+
+            api.call("UpdateGroup", group(PROCESS + " description: 'new'") + " replace_suspend_limit: true");
+            assertThat(api.get("g").getSpec().getDescription()).isEqualTo("new");
+            assertThat(clusterLimit(api)).isZero();
+            assertThat(suspension(api).getObstacle()).isEqualTo(Obstacle.OBSTACLE_FEATURE_LEVEL);
+        }
+    }
+
+    /// With an etag the node merges, and without one the state machine does.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAClientThatKnowsTheFieldRemovesAGroupsLimit(boolean withEtag) throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("CreateGroup", group(PROCESS + " suspend_limit {}"));
+            assertThat(limitAfter(api, withEtag, "description: 'old client'", "")).contains(0L);
+            assertThat(limitAfter(api, withEtag, "", "update_mask {paths: 'spec'}")).contains(0L);
+            assertThat(limitAfter(api, withEtag, "", "update_mask {paths: 'spec.safety'} replace_suspend_limit: true"))
+                    .contains(0L);
+            assertThat(limitAfter(api, withEtag, "suspend_limit {seconds: 5}", "")).contains(5L);
+            assertThat(limitAfter(api, withEtag, "", "replace_suspend_limit: true")).isEmpty();
+            var path = "update_mask {paths: 'spec.suspend_limit'}";
+            assertThat(limitAfter(api, withEtag, "suspend_limit {seconds: 7}", path)).contains(7L);
+            assertThat(limitAfter(api, withEtag, "", path)).isEmpty();
+        }
+    }
+
+    private static Optional<Long> limitAfter(TextCalls api, boolean withEtag, String spec, String options) {
+        api.call("UpdateGroup", "group {name: 'g' meta {etag: '%s'} spec {%s %s}} %s"
+                .formatted(withEtag ? api.get("g").getMeta().getEtag() : "", PROCESS, spec, options));
+        var stored = api.get("g").getSpec();
+        return stored.hasSuspendLimit() ? Optional.of(stored.getSuspendLimit().getSeconds()) : Optional.empty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # cluster | spec                                                       | limit | obstacle
+            30 |                                                                   | 30 | UNSPECIFIED
+            0  | suspend_limit {seconds: 5}                                        | 5  | UNSPECIFIED
+            0  |                                                                   | 0  | CLUSTER_LIMIT_ZERO
+            30 | suspend_limit {}                                                  | 0  | GROUP_LIMIT_ZERO
+            30 | resources {id: "once" process {command: "/bin/true" oneshot: true}} | 0  | ONE_SHOT_PROGRAM
+            """)
+    void theStatusHasTheLimitOrTheObstacle(int clusterSeconds, String spec, long limit, String obstacle)
+            throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("UpdateSettings", "settings {suspend_limit {seconds: " + clusterSeconds + "}}");
+            api.call("CreateGroup", group(PROCESS + " " + (spec == null ? "" : spec)));
+            assertThat(suspension(api).getLimit().getSeconds()).isEqualTo(limit);
+            assertThat(suspension(api).getObstacle().name()).isEqualTo("OBSTACLE_" + obstacle);
+            assertThat(suspension(api).getMessage().isEmpty()).isEqualTo(limit > 0);
+        }
+    }
+
+    @Test
+    void theOwnersObstacleOverridesTheLimit() throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("UpdateSettings", THIRTY);
+            api.call("CreateGroup", group(PROCESS));
+            var name = new GroupName("g");
+            var owner = api.node.journal.state().group(name).orElseThrow().owner().orElseThrow();
+            api.node.decide(new Command.ReportSuspensionObstacle(owner.node(), owner.incarnation(), name, owner.epoch(),
+                    Optional.of(StopReason.WATCHDOG)));
+
+            assertThat(suspension(api).getObstacle()).isEqualTo(Obstacle.OBSTACLE_WATCHDOG);
+            assertThat(suspension(api).getLimit().getSeconds()).isZero();
+            assertThat(suspension(api).getMessage()).isEqualTo(owner.node() + " has a watchdog");
+        }
+    }
+}
