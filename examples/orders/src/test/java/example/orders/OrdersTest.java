@@ -30,6 +30,7 @@ class OrdersTest {
         database = "jdbc:sqlite:" + sharedDisk.resolve("orders.db");
         cluster.register("orders", context -> {
             var lease = Lease.fromEnvironment(context.environment());
+            lease.onEnded(() -> context.exit(1));
             return OrderServer.start(context.address(OrderServer.PORT), lease, database)::stop;
         });
         fci.groups().create(FailoverInstance.named("orders").address("192.0.2.50/24").process("/opt/orders/server")
@@ -51,6 +52,16 @@ class OrdersTest {
 
         assertTrue(client.place("milk") > first);
         assertEquals(2, client.count());
+    }
+
+    @Test
+    void theSameInstanceContinuesAfterAPause(TestCluster cluster) throws InterruptedException {
+        long first = client.place("tea");
+        var owner = cluster.owner("orders");
+        cluster.suspend(owner);
+        cluster.resume(owner);
+
+        assertEquals(first, client.place("milk"));
     }
 
     @Test

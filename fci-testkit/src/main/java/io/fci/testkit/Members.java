@@ -3,11 +3,13 @@ package io.fci.testkit;
 import io.fci.config.NodeConfig;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.SuspensionTerms;
 import io.fci.guard.protocol.Profile;
 import io.fci.transport.guard.GroupClaim;
 import java.net.InetAddress;
@@ -50,10 +52,10 @@ final class Members {
     }
 
     synchronized void start() {
-        log.commit(new Command.ClusterInit(clusterId(), addresses.keySet().stream().map(name -> {
+        log.commit(Proposal.founding(new Command.ClusterInit(clusterId(), addresses.keySet().stream().map(name -> {
             var address = endpoint(name);
             return new Command.ClusterInit.Member(name, new Node.Addresses(address, address, address), true);
-        }).toList()));
+        }).toList())));
         log.commit(new Command.RaiseLevel(Feature.NEWEST));
         addresses.keySet().forEach(name -> nodes.put(name, new TestNode(config(name), shared)));
         settle();
@@ -83,7 +85,11 @@ final class Members {
 
     /// Without a quorum, the state still names owners that have lost their lease.
     boolean holdsLease(Ownership.Owned owner) {
-        return nodes.get(owner.node()).incarnation() == owner.incarnation();
+        return nodes.get(owner.node()).incarnation() == owner.incarnation() && !isSuspended(owner.node());
+    }
+
+    boolean isSuspended(NodeName name) {
+        return nodes.get(name).isSuspended();
     }
 
     /// The state shows an exit only after the instance is closed.
@@ -110,6 +116,27 @@ final class Members {
             node.awaitInstancesStopped();
         }
         settle();
+    }
+
+    synchronized void suspend(NodeName name) {
+        var node = nodes.get(name);
+        if (node.incarnation() == 0 || node.isSuspended()) {
+            throw new IllegalStateException(
+                    "node " + name + (node.isSuspended() ? " is already suspended" : " holds no lease"));
+        }
+        var state = log.state();
+        state.groups().ownedBy(name).forEach(group -> SuspensionTerms.of(state, group).obstacle().ifPresent(why -> {
+            throw new IllegalStateException("FCI would kill group '" + group.name() + "' instead of suspending it ("
+                    + why.kind() + "); test that with crash()");
+        }));
+        node.suspend();
+    }
+
+    synchronized void resume(NodeName name) {
+        if (!isSuspended(name)) {
+            throw new IllegalStateException("node " + name + " is not suspended");
+        }
+        nodes.get(name).resume();
     }
 
     synchronized void restart(NodeName name) {

@@ -51,7 +51,11 @@ final class SharedLog {
     ///
     /// @throws IllegalStateException if the rules refuse it
     void commit(Command command) {
-        if (apply(Proposal.of(command)) instanceof Outcome.Refused(var refusal)) {
+        commit(Proposal.of(command));
+    }
+
+    void commit(Proposal proposal) {
+        if (apply(proposal) instanceof Outcome.Refused(var refusal)) {
             throw new IllegalStateException(refusal.message());
         }
     }

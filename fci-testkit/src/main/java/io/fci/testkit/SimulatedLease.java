@@ -32,10 +32,10 @@ final class SimulatedLease {
             memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES);
         }
         LONGS.setRelease(memory, 0, epoch);
-        setDeadline(firstDeadline());
+        renew();
     }
 
-    private static long firstDeadline() {
+    private static long nextDeadline() {
         try {
             return BootClock.nanos() + VALIDITY.toNanos();
         } catch (LeaseException noClock) {
@@ -48,7 +48,11 @@ final class SimulatedLease {
         return path;
     }
 
-    /// Leaves a deadline in the past, as on a machine whose guard is frozen.
+    void renew() {
+        setDeadline(nextDeadline());
+    }
+
+    /// Leaves a deadline in the past, as during a suspension.
     void expire() {
         setDeadline(1);
     }

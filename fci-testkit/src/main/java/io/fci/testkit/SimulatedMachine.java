@@ -39,6 +39,7 @@ final class SimulatedMachine implements Hands {
     private final Map<GroupClaim, Epoch> epochs = new HashMap<>();
     /// 0 without a lease.
     private long incarnation;
+    private boolean suspended;
 
     interface ExitListener {
         void exited(GroupClaim claim, String resource, Remaining.Main process);
@@ -60,15 +61,37 @@ final class SimulatedMachine implements Hands {
         incarnation = next;
     }
 
+    synchronized boolean isSuspended() {
+        return suspended;
+    }
+
+    /// Expires the lease files, and holds the monitor's requests. The instances keep running.
+    synchronized void suspend() {
+        suspended = true;
+        epochs.values().forEach(epoch -> epoch.lease().expire());
+    }
+
+    synchronized void resume() {
+        epochs.values().forEach(epoch -> epoch.lease().renew());
+        releaseRequests();
+    }
+
+    private synchronized void releaseRequests() {
+        suspended = false;
+        notifyAll();
+    }
+
     /// Leaves the instances running.
     synchronized void expireLease() {
         incarnation = 0;
+        releaseRequests();
         epochs.values().forEach(epoch -> epoch.lease().expire());
     }
 
     /// Ends the lease and begins to stop all instances. Does not block.
     synchronized void killAll() {
         incarnation = 0;
+        releaseRequests();
         epochs.values().forEach(epoch -> epoch.lease().end());
         processes().forEach(process -> process.stop(0, SIGKILL));
     }
@@ -106,7 +129,15 @@ final class SimulatedMachine implements Hands {
         }
     }
 
-    private void requireLease(long claimed) throws HandsRefused {
+    private synchronized void requireLease(long claimed) throws HandsRefused {
+        try {
+            while (suspended) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw refused(Reason.TIMEOUT, "interrupted while node " + node + " was suspended");
+        }
         if (claimed != incarnation) {
             throw refused(Reason.NOT_CURRENT, "node " + node + " does not hold the lease of incarnation " + claimed);
         }
@@ -134,7 +165,10 @@ final class SimulatedMachine implements Hands {
     }
 
     @Override
-    public Duration left(GroupClaim claim) throws HandsRefused {
+    public synchronized Duration left(GroupClaim claim) throws HandsRefused {
+        if (suspended) {
+            throw refused(Reason.NO_LEASE, "the lease of node " + node + " is suspended");
+        }
         epoch(claim);
         return SimulatedLease.VALIDITY;
     }

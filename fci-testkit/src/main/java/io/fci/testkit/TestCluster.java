@@ -257,6 +257,24 @@ public final class TestCluster implements AutoCloseable {
         members.crash(nodeName(node), true);
     }
 
+    /// Suspends a node's lease, as a pause of its machine does when no other node takes over. The leases of its
+    /// instances expire, so `Lease.onLost` runs and `Lease.onEnded` does not. Nothing starts or stops on the node until
+    /// [#resume]; [#crash] makes the loss final.
+    ///
+    /// The kit cannot freeze threads. So the instances keep running, and `Lease.onEnded` does run after 10 s.
+    ///
+    /// @throws IllegalStateException if FCI would kill one of the node's groups at expiry
+    public void suspend(String node) {
+        requireOpen();
+        members.suspend(nodeName(node));
+    }
+
+    /// Undoes [#suspend]. The same instances have valid leases again, under the same epochs.
+    public void resume(String node) {
+        requireOpen();
+        members.resume(nodeName(node));
+    }
+
     /// Starts a node again after [#crash] or [#freeze]. If there is a quorum, the node is up when this returns.
     public void restart(String node) {
         requireOpen();
@@ -404,7 +422,9 @@ public final class TestCluster implements AutoCloseable {
         var explanation = Explain.of(state, group, state.clusterTime());
         var why = log.leader().isEmpty()
                 ? "the cluster has no quorum; call restoreQuorum(), or restart a node that is down"
-                : (explanation.headline() + " " + explanation.next()).strip();
+                : group.owner().filter(owner -> members.isSuspended(owner.node()))
+                        .map(owner -> "its owner " + owner.node() + " is suspended; call resume()")
+                        .orElse((explanation.headline() + " " + explanation.next()).strip());
         return new AssertionError("group '" + group.name() + "' was not " + goal + " within " + timeout.toMillis()
                 + " ms: " + why, instances.lastStartFailure(group.name().value()).orElse(null));
     }

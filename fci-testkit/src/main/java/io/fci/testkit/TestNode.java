@@ -4,10 +4,12 @@ import io.fci.cluster.leader.Timekeeper;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.node.Monitor;
 import io.fci.node.requirement.RequirementLoop;
 import io.fci.resource.logs.Printed;
+import io.fci.time.PausableClock;
 import io.fci.time.SystemClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
@@ -28,7 +30,9 @@ final class TestNode {
     private final Monitor monitor;
     private final Timekeeper timekeeper;
     private final RequirementLoop requirements;
+    private final PausableClock timers = new PausableClock(new SystemClock());
     private volatile boolean running = true;
+    private long pausedEarlierNanos;
 
     TestNode(NodeConfig config, ClusterContext shared) {
         var clock = new SystemClock();
@@ -38,7 +42,7 @@ final class TestNode {
         journal = log.connect(config.node());
         machine = new SimulatedMachine(config.node(), shared, this::exited);
         api = new NodeApi(config, shared, journal, machine, printed);
-        monitor = new Monitor(config.node(), new HarmlessSpecs(journal), machine, _ -> List.of(), printed, clock,
+        monitor = new Monitor(config.node(), new HarmlessSpecs(journal), machine, _ -> List.of(), printed, timers,
                 shared.errors());
         timekeeper = new Timekeeper(journal, clock);
         requirements = new RequirementLoop(config.node(), journal, shared.requirements().checkerOf(config.node()),
@@ -85,9 +89,28 @@ final class TestNode {
         return log.state().node(name()).orElseThrow().life().last();
     }
 
+    boolean isSuspended() {
+        return machine.isSuspended();
+    }
+
+    void suspend() {
+        pausedEarlierNanos = timers.pausedNanos();
+        timers.suspend();
+        machine.suspend();
+    }
+
+    void resume() {
+        machine.resume();
+        timers.resume();
+        var state = log.state();
+        log.commit(new Command.ReportSuspension(name(), incarnation(), state.revision(), LossReason.MACHINE_PAUSED,
+                (timers.pausedNanos() - pausedEarlierNanos) / 1_000_000, state.groups().countOwnedBy(name())));
+    }
+
     /// Ends the lease and begins to stop the instances.
     void killInstances() {
         machine.killAll();
+        timers.resume();
         monitor.leaseLost();
     }
 
@@ -106,6 +129,7 @@ final class TestNode {
             running = false;
             journal.close();
             machine.expireLease();
+            timers.resume();
             api.abort();
             monitor.close();
             requirements.close();

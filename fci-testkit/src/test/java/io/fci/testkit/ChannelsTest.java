@@ -9,6 +9,7 @@ import io.fci.client.FciClient;
 import io.fci.client.resolver.FciChannels;
 import io.fci.v1.ReadOptions;
 import io.grpc.Channel;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
@@ -20,6 +21,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,23 @@ class ChannelsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void aChannelStaysConnectedThroughASuspension(TestCluster cluster) {
+        start(cluster, withVirtualIp());
+        var channel = cluster.channel("fci:///orders:9000");
+        var owner = cluster.awaitOnline("orders");
+        assertReaches(channel, owner);
+        var changes = new CopyOnWriteArrayList<ConnectivityState>();
+        channel.notifyWhenStateChanged(ConnectivityState.READY, () -> changes.add(channel.getState(false)));
+
+        cluster.suspend(owner.node());
+        cluster.resume(owner.node());
+
+        assertThat(cluster.awaitOnline("orders")).isEqualTo(owner);
+        assertReaches(channel, owner);
+        assertThat(changes).isEmpty();
     }
 
     @Test

@@ -102,7 +102,7 @@ class SuspensionApiTest {
             0  | suspend_limit {seconds: 5}                                        | 5  | UNSPECIFIED
             0  |                                                                   | 0  | CLUSTER_LIMIT_ZERO
             30 | suspend_limit {}                                                  | 0  | GROUP_LIMIT_ZERO
-            30 | resources {id: "once" process {command: "/bin/true" oneshot: true}} | 0  | ONE_SHOT_PROGRAM
+            30 | resources {id: "o" process {command: "/a" remain_after_exit: true}} | 0  | ONE_SHOT_PROGRAM
             """)
     void theStatusHasTheLimitOrTheObstacle(int clusterSeconds, String spec, long limit, String obstacle)
             throws StartFailed {
