@@ -35,9 +35,7 @@ final class HarmlessSpecs implements Journal {
                     .orElseGet(() -> groups.without(name));
         }
         originals = state.groups();
-        return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
-                groups, state.operations(), state.requests(), state.events(), state.access(), state.membership(),
-                state.notifications());
+        return state.withGroups(groups);
     }
 
     private static Group harmless(Group group) {

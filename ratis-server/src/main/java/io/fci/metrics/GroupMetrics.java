@@ -42,7 +42,7 @@ final class GroupMetrics {
     private static byte[] gaugesOf(State state) {
         var out = new MetricWriter();
         var rows = state.groups().values().stream()
-                .map(group -> new Row(group, labels(group), GroupStates.of(state, group)))
+                .map(group -> new Row(group, labels(group), GroupStates.shown(state, group)))
                 .toList();
         out.gauges("fci_groups", "Groups in each state.", List.of(GroupState.values()),
                 each -> Labels.of("state", labelValue(each)),

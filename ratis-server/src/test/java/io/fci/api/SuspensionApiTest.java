@@ -4,11 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.LossReason;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.ResourceName;
 import io.fci.core.state.StopReason;
+import io.fci.v1.ExplainGroupResponse;
+import io.fci.v1.GetNodeResponse;
 import io.fci.v1.GetSettingsResponse;
+import io.fci.v1.GroupStatus;
+import io.fci.v1.ResourceStatus;
 import io.fci.v1.Suspension;
 import io.fci.v1.Suspension.Obstacle;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The suspension limits of the cluster and of a group, and what the status says of them.
 @Tag("thorough")
 class SuspensionApiTest {
+    private static final GroupName GROUP = new GroupName("g");
     private static final String PROCESS = "resources {id: 'p' process {command: '/bin/cat'}}";
     private static final String THIRTY = "settings {suspend_limit {seconds: 30}}";
 
@@ -120,14 +130,60 @@ class SuspensionApiTest {
         try (var api = cluster(4)) {
             api.call("UpdateSettings", THIRTY);
             api.call("CreateGroup", group(PROCESS));
-            var name = new GroupName("g");
-            var owner = api.node.journal.state().group(name).orElseThrow().owner().orElseThrow();
-            api.node.decide(new Command.ReportSuspensionObstacle(owner.node(), owner.incarnation(), name, owner.epoch(),
-                    Optional.of(StopReason.WATCHDOG)));
+            var owner = owner(api);
+            api.node.decide(new Command.ReportSuspensionObstacle(owner.node(), owner.incarnation(), GROUP,
+                    owner.epoch(), Optional.of(StopReason.WATCHDOG)));
 
             assertThat(suspension(api).getObstacle()).isEqualTo(Obstacle.OBSTACLE_WATCHDOG);
             assertThat(suspension(api).getLimit().getSeconds()).isZero();
             assertThat(suspension(api).getMessage()).isEqualTo(owner.node() + " has a watchdog");
         }
+    }
+
+    @Test
+    void theStatusNamesUnitsWithAWatchdog() throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("UpdateSettings", THIRTY);
+            api.call("CreateGroup", group("resources {id: 'db' systemd_unit {unit: 'db.service'}}"));
+            var owner = owner(api);
+            api.node.decide(new Command.ReportWatchdogUnits(owner.node(), owner.incarnation(), GROUP, owner.epoch(),
+                    new TreeSet<>(Set.of(new ResourceName("db")))));
+
+            assertThat(suspension(api).getWatchdogResourcesList()).containsExactly("groups/g/resources/db");
+        }
+    }
+
+    /// The leader also reports the dead daemon as silent, which alone would show the group as blocked.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "n1"       | it keeps running on n1 until the daemon there works again, or another node can take it
+            "n1", "n2" | the guard of n1 stops it, and then it starts on n2
+            """)
+    void aGroupOfAnUnattendedNodeStaysOnlineWithAWarning(String nodes, String next) throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("CreateGroup",
+                    group(PROCESS + " placement {preferred_nodes: 'n1' possible_nodes: [" + nodes + "]}"));
+            var owner = owner(api);
+            api.node.decide(new Command.ReportResource(owner.node(), owner.incarnation(), GROUP, owner.epoch(),
+                    new ResourceName("p"), 1, new Command.Report.Online(), 40));
+            var guard = api.node.journal.state().node(owner.node()).orElseThrow().guard().orElseThrow();
+            api.node.decide(new Command.ReportGuard(owner.node(), guard.guardUuid(), Optional.of("no answer")));
+            api.node.decide(
+                    new Command.ReportUnattended(owner.node(), owner.incarnation(), LossReason.LOG_DISK_FULL, ""));
+
+            var status = api.get("g").getStatus();
+            assertThat(status.getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
+            assertThat(status.getResources(0).getState()).isEqualTo(ResourceStatus.State.STATE_ONLINE);
+            assertThat(status.getFailure().getReason()).isEqualTo("OWNER_UNATTENDED");
+            var node = ((GetNodeResponse) api.call("GetNode", "name: 'n1'")).getNode();
+            assertThat(node.getStatus().getUnattended().getReason()).isEqualTo("LOG_DISK_FULL");
+            var explanation = ((ExplainGroupResponse) api.call("ExplainGroup", "name: 'g'")).getExplanation();
+            assertThat(explanation.getHeadline()).contains("n1 has no working daemon: the disk of its log is full");
+            assertThat(explanation.getNextAction()).isEqualTo(next);
+        }
+    }
+
+    private static Ownership.Owned owner(TextCalls api) {
+        return api.node.journal.state().group(GROUP).orElseThrow().owner().orElseThrow();
     }
 }

@@ -23,6 +23,7 @@ import io.fci.core.status.GroupStates.ShownResource;
 import io.fci.core.status.NameAddresses;
 import io.fci.core.status.Overlooked;
 import io.fci.core.status.Stopping;
+import io.fci.core.status.UnattendedText;
 import io.fci.core.wording.Wording;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Instance;
@@ -125,7 +126,7 @@ public final class GroupWriter {
 
     private static GroupStatus.Builder status(State state, Group group, List<ResourceSpec> resources) {
         var unknown = GroupStates.unknown(state, group);
-        var summary = GroupStates.of(state, group);
+        var summary = GroupStates.shown(state, group);
         var message = GroupStatus.newBuilder()
                 .setState(stateOf(summary))
                 .setRecentFailovers(group.failovers().size());
@@ -141,7 +142,7 @@ public final class GroupWriter {
                 message.setOperation(ApiNames.operation(operation.id()));
             }
         });
-        why(state, group, summary).ifPresent(message::setFailure);
+        why(state, group, summary).or(() -> unattended(state, group)).ifPresent(message::setFailure);
         group.waiting().ifPresent(waiting -> message.setWait(WaitWriter.write(waiting)));
         group.former().keySet().forEach(name -> message.addPendingRestart(ApiNames.of(group.name(), name)));
         group.holds().maintenance().map(HoldWriter::write).ifPresent(message::setMaintenance);
@@ -269,6 +270,10 @@ public final class GroupWriter {
                     .map(why -> OperationWriter.failure("OWNER_CUT_OFF", "clients cannot reach it: " + why));
             case OFFLINE, PARTIAL, STARTING, STOPPING -> Optional.empty();
         };
+    }
+
+    private static Optional<io.fci.v1.Failure> unattended(State state, Group group) {
+        return UnattendedText.ofOwner(state, group).map(why -> OperationWriter.failure("OWNER_UNATTENDED", why));
     }
 
     /// As resolvers are told; before anybody can be told, all that it has.

@@ -9,6 +9,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
+import io.fci.core.status.UnattendedText;
 import io.fci.core.wording.Wording;
 import io.fci.v1.DrainStatus;
 import io.fci.v1.NodeSpec;
@@ -49,6 +50,8 @@ public final class NodeWriter {
             status.setSince(Timestamps.of(node.lease().since().wall()));
         }
         node.pauseState().paused().ifPresent(paused -> status.setDrain(write(paused)));
+        node.unattended().ifPresent(why -> status.getUnattendedBuilder().setReason(why.reason().name())
+                .setMessage(UnattendedText.cause(why)));
         node.maintenance().map(HoldWriter::write).ifPresent(status::setMaintenance);
         node.lease().teardown().ifPresent(teardown -> status.setLastTeardown(write(teardown)));
         state.groups().ownedBy(node.name()).map(group -> group.name()).sorted().map(ApiNames::of)

@@ -19,7 +19,10 @@ final class SuspensionWriter {
             return write(group, terms.obstacle().get());
         }
         return group.owner().flatMap(owner -> group.epochState().obstacle().map(why -> write(owner.node(), why)))
-                .orElseGet(() -> Suspension.newBuilder().setLimit(Durations.of(terms.limitMillis())).build());
+                .orElseGet(() -> Suspension.newBuilder().setLimit(Durations.of(terms.limitMillis()))
+                        .addAllWatchdogResources(group.epochState().watchdogUnits().stream()
+                                .map(unit -> ApiNames.of(group.name(), unit)).toList())
+                        .build());
     }
 
     private static Suspension write(Group group, SuspensionTerms.Obstacle obstacle) {
@@ -49,7 +52,7 @@ final class SuspensionWriter {
                     "a process on " + owner + " is in a container or scope that another program can thaw");
             case WATCHDOG -> killed(Obstacle.OBSTACLE_WATCHDOG, owner + " has a watchdog");
             case NO_FREEZER -> killed(Obstacle.OBSTACLE_NO_FREEZER, owner + " cannot freeze cgroups");
-            case NOT_SUSPENDABLE, LIMIT_EXCEEDED, FREEZE_FAILED, KILLED_BY_LAUNCHER, HANDED_OVER ->
+            case NOT_SUSPENDABLE, LIMIT_EXCEEDED, FREEZE_FAILED, KILLED_BY_LAUNCHER, HANDED_OVER, UNKNOWN ->
                 killed(Obstacle.OBSTACLE_OTHER, "the guard of " + owner + " reports " + obstacle);
         };
         return message.build();

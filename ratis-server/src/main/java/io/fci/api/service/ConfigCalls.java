@@ -60,7 +60,7 @@ public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
         }
         var after = simulated.after();
         for (var group : after.groups().values()) {
-            if (group.desired() == Group.Desired.ONLINE && !isOnline(GroupStates.of(after, group))) {
+            if (group.desired() == Group.Desired.ONLINE && !isOnline(GroupStates.shown(after, group))) {
                 var written = bytes < maxDetailBytes
                         ? ExplainWriter.write(after, group, after.clusterTime())
                         : Explanation.newBuilder().setName(ApiNames.of(group.name()))

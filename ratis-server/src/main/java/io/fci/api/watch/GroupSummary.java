@@ -24,7 +24,7 @@ public final class GroupSummary {
     /// The whole status if the group has a problem or is in maintenance. Otherwise only its state, owner and DNS
     /// name; the kind, time and outage of its last change; and if it is online, its standbys or else the obstacles.
     public static GroupStatus of(State state, Group group) {
-        var summary = GroupStates.of(state, group);
+        var summary = GroupStates.shown(state, group);
         if ((summary != GroupState.ONLINE && summary != GroupState.OFFLINE) || hasRemarks(state, group)) {
             return GroupWriter.write(state, group).getStatus();
         }
@@ -49,7 +49,7 @@ public final class GroupSummary {
 
     private static boolean hasRemarks(State state, Group group) {
         if (group.holds().maintenance().isPresent() || !ProbeResults.all(state, group).isEmpty()
-                || RequirementResults.anyFailure(state, group)) {
+                || RequirementResults.anyFailure(state, group) || GroupStates.isUnattended(state, group)) {
             return true;
         }
         var owner = group.owner().flatMap(owned -> state.node(owned.node()));

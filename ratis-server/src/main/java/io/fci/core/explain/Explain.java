@@ -11,6 +11,7 @@ import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.RetryTarget;
 import io.fci.core.placement.StartOrder;
+import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Feature;
@@ -30,6 +31,7 @@ import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Stopping;
 import io.fci.core.status.Times;
+import io.fci.core.status.UnattendedText;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +115,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var name = group.name();
         var why = lastOperation(state, group).map(o -> ": " + Wording.of(o.message())
                 + (o.trigger().initiator().isEmpty() ? "" : ", requested by " + o.trigger().initiator())).orElse("");
-        return switch (GroupStates.of(state, group)) {
+        return switch (GroupStates.shown(state, group)) {
             case ONLINE -> name + " is online on " + owner(group) + why;
             case PARTIAL -> name + " is partially online on " + owner(group) + ": " + String.join(", ", group.kept()
                     .stream().map(ResourceName::value).toList()) + (group.kept().size() == 1 ? " is" : " are")
@@ -137,6 +139,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     /// What persons hold it by, to follow anything.
     private static String held(State state, Group group) {
         var clauses = new ArrayList<String>();
+        UnattendedText.ofOwner(state, group).ifPresent(clauses::add);
         group.owner().flatMap(o -> state.node(o.node())).ifPresent(node -> node.maintenance().ifPresent(
                 hold -> clauses.add(node.name() + " is in maintenance" + Wording.of(hold.words()))));
         if (group.owner().isPresent()) {
@@ -197,8 +200,28 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                     ? "nothing" + order.stream().findFirst()
                             .map(n -> "; brought online it would start on " + n).orElse("")
                     : "nothing until an operator brings it online: its priority is 0";
+            case Owned owned when GroupStates.isUnattended(state, group) -> handOver(state, group, owned, order);
             case Owned owned -> owned(state, group, owned, order, now);
         };
+    }
+
+    private static String handOver(State state, Group group, Owned owned, List<NodeName> order) {
+        if (UnattendedGroups.toHandOver(state, owned.node()).stream().anyMatch(g -> g.name().equals(group.name()))) {
+            return "the guard of " + owned.node() + " stops it, and then " + then(
+                    owned.intent() instanceof Intent.Stop(var next)
+                            ? next
+                            : new Next.Assign(Optional.empty(), Optional.of(owned.node())),
+                    order);
+        }
+        String unless;
+        if (owned.intent() instanceof Intent.Run && !group.spec().startsByItself()) {
+            unless = "an operator moves it: its priority is 0";
+        } else if (owned.intent() instanceof Intent.Run && !group.holds().locked().isEmpty()) {
+            unless = "it is unlocked";
+        } else {
+            unless = "another node can take it";
+        }
+        return "it keeps running on " + owned.node() + " until the daemon there works again, or " + unless;
     }
 
     private static String starts(State state, Group group) {
@@ -281,7 +304,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             return "it waits until an operator brings it online: its priority is 0";
         }
         return order.stream().findFirst()
-                .map(n -> n + " takes over" + switch (group.spec().takeover()) {
+                .map(n -> n + " takes over" + switch (group.takeover()) {
                     case LEASE -> "";
                     case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
                     case MANUAL -> " once an operator has confirmed that " + owner + " is down";

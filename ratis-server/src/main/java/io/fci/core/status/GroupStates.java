@@ -3,6 +3,7 @@ package io.fci.core.status;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
+import io.fci.core.state.Node;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
@@ -61,11 +62,25 @@ public final class GroupStates {
         var summary = of(group);
         boolean claimed = summary == GroupState.ONLINE || summary == GroupState.STARTING
                 || summary == GroupState.PARTIAL;
-        return claimed && unknown(state, group).isPresent() ? GroupState.BLOCKED : summary;
+        return claimed && silence(state, group).isPresent() ? GroupState.BLOCKED : summary;
+    }
+
+    /// What users and clients see. The guard of an unattended owner keeps the group running, perhaps for hours, and
+    /// clients that took it for blocked would stop using it. Rules must not count on such a group.
+    public static GroupState shown(State state, Group group) {
+        return isUnattended(state, group) ? of(group) : of(state, group);
+    }
+
+    public static boolean isUnattended(State state, Group group) {
+        return group.owner().flatMap(owner -> state.node(owner.node())).flatMap(Node::unattended).isPresent();
     }
 
     /// Why it is not known what the owner runs; empty: it is.
     public static Optional<String> unknown(State state, Group group) {
+        return isUnattended(state, group) ? Optional.empty() : silence(state, group);
+    }
+
+    private static Optional<String> silence(State state, Group group) {
         return group.owner()
                 .flatMap(owner -> state.node(owner.node()))
                 .flatMap(node -> node.quiet().map(quiet -> "the state of the groups on " + node.name() + " is unknown: "

@@ -9,6 +9,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.status.Times;
+import io.fci.core.status.UnattendedText;
 import io.fci.core.validate.CheckResult.Verdict;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
@@ -122,7 +123,8 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
             case Life.Never _ -> CheckId.HEALTH.failure(node.name(), "has never joined", remedy);
             case Life.Down(var _, var why) ->
                 CheckId.HEALTH.failure(node.name(), "is down: " + Wording.of(why), remedy);
-            case Life.Up _ -> node.quiet().map(why -> CheckId.HEALTH.failure(node.name(), why, remedy))
+            case Life.Up _ -> node.unattended().map(why -> "has no working daemon: " + UnattendedText.cause(why))
+                    .or(node::quiet).map(why -> CheckId.HEALTH.failure(node.name(), why, remedy))
                     .orElseGet(() -> node.concerns().isEmpty()
                             ? CheckId.HEALTH.pass(node.name(), "is up and reports no warnings")
                             : CheckId.HEALTH.warning(node.name(), String.join("; ", node.concerns()), remedy));
