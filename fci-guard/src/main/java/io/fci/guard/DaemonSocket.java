@@ -1,7 +1,6 @@
 package io.fci.guard;
 
-import io.fci.guard.executor.GuardHands;
-import io.fci.guard.host.RefusedException;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Frames;
 import io.fci.guard.protocol.GuardCodec;
@@ -33,7 +32,7 @@ final class DaemonSocket {
     private final boolean witness;
     private final ServerSocketChannel server;
     private final LeaseLoop lease;
-    private final GuardHands hands;
+    private final GuardExecutor executor;
     private final OrderlyEnd end;
     private final ToDaemon.Welcome welcome;
     private final Log log;
@@ -43,13 +42,13 @@ final class DaemonSocket {
 
     /// @param newest where the line that commands is put, for whoever has events for the daemon
     /// @param daemonSeen set when a daemon says hello, and cleared when it gives up
-    DaemonSocket(Settings settings, LeaseLoop lease, GuardHands hands, OrderlyEnd end,
+    DaemonSocket(Settings settings, LeaseLoop lease, GuardExecutor executor, OrderlyEnd end,
             ToDaemon.Welcome welcome, AtomicReference<DaemonLine> newest, AtomicBoolean daemonSeen,
             Log log) throws IOException {
         this.path = settings.run().resolve("guard.sock");
         this.witness = settings.witness();
         this.lease = lease;
-        this.hands = hands;
+        this.executor = executor;
         this.end = end;
         this.welcome = welcome;
         this.newest = newest;
@@ -130,7 +129,7 @@ final class DaemonSocket {
             case ToGuard.Ask m -> tell(new LeaseOrder.Ask(line, m.node(), m.incarnation()));
             case ToGuard.Keep m -> {
                 if (newest.get() == line) {
-                    hands.keep(m);
+                    executor.keep(m);
                 }
             }
             case ToGuard.Emptied _ -> end.emptied(line);
@@ -146,49 +145,26 @@ final class DaemonSocket {
             case ToGuard.Request m when witness && needsHost(m.request()) -> line.send(new ToDaemon.Reply(m.id(),
                     new HandsAnswer.Refused(HandsReason.INVALID, "this node is a witness and runs no resources",
                             Map.of())));
-            case ToGuard.Request m -> {
-                switch (m.request()) {
-                    case HandsRequest.Adopt adopt -> {
-                        lease.prepare(adopt.roster());
-                        tell(new LeaseOrder.Adopt(line, adopt,
-                                answer -> line.send(new ToDaemon.Reply(m.id(), answer))));
-                    }
-                    case HandsRequest.Left left -> line.send(new ToDaemon.Reply(m.id(), hands.left(left.claim())));
-                    case HandsRequest.Probe probe -> hands.probe(probe,
-                            answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
-                    case HandsRequest.Look look -> hands.look(look,
-                            answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
-                    case HandsRequest.Inspect inspect -> hands.inspect(inspect.probe(),
-                            answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
-                    case HandsRequest.Need need -> hands.look(need,
-                            answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
-                    case HandsRequest.TakeOver takeOver -> hands.takeOver(takeOver, () -> requireNewest(line),
-                            answer -> line.send(new ToDaemon.Reply(m.id(), answer)),
-                            () -> lease.tell(new LeaseOrder.TookOver(line)));
-                    case HandsRequest.Claimed claimed -> {
-                        try {
-                            requireNewest(line);
-                            hands.perform(claimed, () -> requireNewest(line),
-                                    answer -> line.send(new ToDaemon.Reply(m.id(), answer)));
-                        } catch (RefusedException e) {
-                            line.send(new ToDaemon.Reply(m.id(), e.answer()));
-                        }
-                    }
-                }
+            case ToGuard.Request(var id, HandsRequest.Adopt adopt) -> {
+                lease.prepare(adopt.roster());
+                tell(new LeaseOrder.Adopt(line, adopt, answer -> line.send(new ToDaemon.Reply(id, answer))));
             }
+            // A daemon whose connection has ended is not current either.
+            case ToGuard.Request(var id, var request) ->
+                executor.perform(request, () -> newest.get() == line, answer -> reply(line, id, answer));
         }
+    }
+
+    private void reply(DaemonLine line, long id, HandsAnswer answer) {
+        if (answer instanceof HandsAnswer.TakenOver page && !page.more()) {
+            lease.tell(new LeaseOrder.TookOver(line));
+        }
+        line.send(new ToDaemon.Reply(id, answer));
     }
 
     /// A witness only holds a lease, which its next daemon takes over.
     private static boolean needsHost(HandsRequest request) {
         return !(request instanceof HandsRequest.Adopt || request instanceof HandsRequest.TakeOver);
-    }
-
-    /// Whoever has not connected again since its line ended commands nothing either.
-    private void requireNewest(DaemonLine line) throws RefusedException {
-        if (newest.get() != line) {
-            throw new RefusedException(HandsReason.SUPERSEDED, "a newer daemon is connected to the guard");
-        }
     }
 
     private void tell(LeaseOrder order) throws IOException {

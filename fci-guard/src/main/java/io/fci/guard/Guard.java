@@ -1,15 +1,18 @@
 package io.fci.guard;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.TeardownWorker;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Gate;
 import io.fci.guard.host.KernelMachine;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.WitnessMachine;
+import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.PipeEnd;
 import io.fci.guard.linux.Scheduling;
@@ -39,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 /// Entry point of `fci-guard --settings FILE [--cgroup DIR] [--units DIR] [--deadlines DESCRIPTOR] [--priority N]`: what must be true before a lease may be kept, then the
 /// threads, connected.
@@ -92,11 +96,11 @@ public final class Guard {
         var launcher = new LauncherLine(deadlines, profile, uptimeBehind(concerns));
 
         var reaper = new Reaper(log);
-        var permission = new Permission();
-        var leaseFiles = new LeaseFiles(settings.run(), permission, log);
+        var grant = new LeaseGrant();
+        var leaseFiles = new LeaseFiles(settings.run(), grant, log);
         // What an earlier guard left behind ends before anybody may say that its incarnation is over.
-        var found = clean(machine, leaseFiles.left(), () -> new GuardHands(machine, profile, permission, reaper,
-                settings.data(), settings.run(), leaseFiles, _ -> {}, Optional.empty(), log).undoAll());
+        var found = clean(machine, leaseFiles.left(), () -> new GuardExecutor(machine, profile, grant, reaper,
+                settings.data(), settings.run(), leaseFiles, _ -> {}, Safeguards.NONE, log).runStopActions());
         // The daemon needs longer to start than what follows here, and tries again until this guard listens: a node that returns is
         // needed.
         var daemonSeen = new AtomicBoolean();
@@ -115,23 +119,25 @@ public final class Guard {
         var newest = new AtomicReference<DaemonLine>();
         var plane = new LeasePlane(settings, profile, keyring);
         var watchdog = watchdog(settings, profile, concerns, log);
-        var lease = new LeaseLoop(settings, profile, guard, plane, permission, machine, launcher, watchdog,
+        var lease = new LeaseLoop(settings, profile, guard, plane, grant, machine, launcher, watchdog,
                 found, log);
         var fence = new SelfFence(settings.selfFence(), watchdog);
-        var hands = new GuardHands(machine, profile, permission, reaper, settings.data(), settings.run(), leaseFiles,
+        var executor = new GuardExecutor(machine, profile, grant, reaper, settings.data(), settings.run(), leaseFiles,
                 event -> Optional.ofNullable(newest.get()).ifPresent(line -> line.send(event)),
-                fence.kind().restartsTheMachine() ? Optional.of(fence::fence) : Optional.empty(), log);
-        var left = hands.undoAll();
-        if (!left.isEmpty()) {
+                new Safeguards(fence::fence, fence.kind().restartsTheMachine(), deadlines.isPresent(),
+                        settings.watchdog().isPresent()),
+                log);
+        if (executor.runStopActions() instanceof StopResult.NotStopped(var left)) {
             throw new IOException("cannot clean up the previous guard's resources: " + left);
         }
-        TeardownRehearsal.takeover(hands, permission);
-        var teardown = new TeardownWorker(machine, hands, report -> lease.tell(new LeaseOrder.TornDown(report)),
+        TeardownRehearsal.takeover(executor, grant);
+        executor.reportTo(event -> deliver(lease, event));
+        var teardown = new TeardownWorker(machine, executor, report -> lease.tell(new LeaseOrder.TornDown(report)),
                 fence::fence);
         var welcome = new ToDaemon.Welcome(guard, 0, profile, Self.realTime(), settings.demoLoopback(),
                 machine.tunnels().possible(), concerns, List.copyOf(settings.lease().peers().keySet()));
-        var end = new OrderlyEnd(newest, permission, hands, settings.stopSeconds(), log);
-        var socket = new DaemonSocket(settings, lease, hands, end, welcome, newest,
+        var end = new OrderlyEnd(newest, grant, executor, settings.stopSeconds(), log);
+        var socket = new DaemonSocket(settings, lease, executor, end, welcome, newest,
                 daemonSeen, log);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("stop")
@@ -140,18 +146,25 @@ public final class Guard {
         // What the start left behind is collected while there is no lease to be late for: the first collection with one would
         // have to copy it, for 5 ms.
         System.gc();
-        lease.start(teardown::begin, _ -> {}, io.fci.guard.lease.OpenGroups.NONE, keeper::replace, () -> {
+        lease.start(teardown::begin, executor::apply, executor.groups(), keeper::replace, () -> {
             log.error("Launcher exited, stopping all groups and exiting");
             Thread.ofPlatform().name("exit").start(() -> System.exit(UNWATCHED));
         });
         socket.start();
-        Reminder.start(lease::health, hands::announceAgain);
+        Reminder.start(lease::health, executor::announceAgain);
         log.info("Guard started", "node", settings.node(), "cluster", settings.clusterName(),
                 "profile", profile.word());
         concerns.forEach(concern -> log.warn("Guard runs with a limitation", "detail", concern));
         age();
         report(plane, lease, launcher, log);
         lock.release();
+    }
+
+    /// No event may be lost. Each try waits a second for room, and the launcher replaces a guard whose lease thread hangs.
+    private static void deliver(LeaseLoop lease, MachineEvent event) {
+        while (!lease.tell(new LeaseOrder.FromMachine(event))) {
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 
     /// The launcher's pipe is set up first of all: no child may be started that keeps it open.
@@ -299,8 +312,7 @@ public final class Guard {
     }
 
     private interface StopCommands {
-        /// @return what is not stopped, or the empty string
-        String run() throws IOException;
+        StopResult run() throws IOException;
     }
 
     /// How it was ended, if there was anything.
@@ -311,11 +323,10 @@ public final class Guard {
             throws IOException {
         boolean something = held || !machine.processes().open().isEmpty() || !machine.addresses().marked().isEmpty();
         var steps = new ArrayList<TeardownStep>();
-        var problem = TeardownWorker.tearDown(machine, BootClock.now() + CLEAN_NANOS, steps);
-        if (!problem.isEmpty()) {
-            var left = stops.run();
+        var result = TeardownWorker.tearDown(machine, BootClock.now() + CLEAN_NANOS, steps);
+        if (result instanceof StopResult.NotStopped(var problem)) {
             throw new IOException("cannot stop the previous guard's resources: " + problem
-                    + (left.isEmpty() ? "" : "; " + left));
+                    + (stops.run() instanceof StopResult.NotStopped(var left) ? "; " + left : ""));
         }
         machine.gate().forgetAddresses();
         return something

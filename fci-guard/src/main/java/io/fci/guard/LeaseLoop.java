@@ -1,7 +1,7 @@
 package io.fci.guard;
 
 import io.fci.guard.executor.TeardownWorker;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.host.Machine;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
@@ -39,7 +39,7 @@ final class LeaseLoop {
 
     private final Profile profile;
     private final LeasePlane plane;
-    private final Permission permission;
+    private final LeaseGrant permission;
     private final Machine machine;
     private final LauncherLine launcher;
     private final Watchdog watchdog;
@@ -65,7 +65,7 @@ final class LeaseLoop {
 
     /// @param found what an earlier guard left behind and this one ended, if anything
     /// @param profile the one in use, which is not the configured one where real-time scheduling is missing
-    LeaseLoop(Settings settings, Profile profile, UUID guard, LeasePlane plane, Permission permission,
+    LeaseLoop(Settings settings, Profile profile, UUID guard, LeasePlane plane, LeaseGrant permission,
             Machine machine, LauncherLine launcher, Watchdog watchdog, Optional<ToDaemon.TornDown> found,
             Log log) {
         this.profile = profile;

@@ -1,8 +1,7 @@
 package io.fci.guard;
 
-import io.fci.guard.executor.GuardHands;
-import io.fci.guard.executor.ownership.Permission;
-import io.fci.guard.linux.BootClock;
+import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.ToDaemon;
 import java.util.Optional;
@@ -12,6 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /// What a guard does first that is told to end while its node runs something: its daemon has some time to stop that in order and to
 /// have it run elsewhere, and the lease is kept meanwhile. Whatever ends the lease ends the wait, too: then nothing runs.
+///
+/// A shutdown that begins during a suspension does not wait: the groups are killed without being thawed. A suspension
+/// that begins later pauses the wait and its limits.
 final class OrderlyEnd {
     private static final long LOOK_NANOS = 10_000_000;
     /// A daemon gives a sign of life every second.
@@ -20,19 +22,19 @@ final class OrderlyEnd {
     private static final long UNATTENDED_NANOS = 75_000_000_000L;
 
     private final AtomicReference<DaemonLine> commanding;
-    private final Permission permission;
-    private final GuardHands hands;
+    private final LeaseGrant lease;
+    private final GuardExecutor executor;
     private final int seconds;
     private final Log log;
     private volatile Optional<DaemonLine> emptied = Optional.empty();
 
     /// @param commanding the line of the newest daemon, if there is one
     /// @param seconds that it may take
-    OrderlyEnd(AtomicReference<DaemonLine> commanding, Permission permission, GuardHands hands, int seconds,
+    OrderlyEnd(AtomicReference<DaemonLine> commanding, LeaseGrant lease, GuardExecutor executor, int seconds,
             Log log) {
         this.commanding = commanding;
-        this.permission = permission;
-        this.hands = hands;
+        this.lease = lease;
+        this.executor = executor;
         this.seconds = seconds;
         this.log = log;
     }
@@ -44,18 +46,23 @@ final class OrderlyEnd {
 
     /// Returns when nothing runs, or nothing more can be done for it in order. A daemon that ends meanwhile is followed by another one.
     void await() {
-        long begun = BootClock.now();
+        if (!lease.state().isActive(lease.now())) {
+            return;
+        }
+        long incarnation = lease.state().incarnation();
+        long begun = lease.timerNanos();
         long end = begun + TimeUnit.SECONDS.toNanos(seconds);
         long heard = begun;
+        long lastMessage = Long.MIN_VALUE;
         var told = Optional.<DaemonLine>empty();
         boolean asked = false;
-        for (long now = begun; permission.given(); now = BootClock.now()) {
+        for (long now = begun; lease.state().incarnation() == incarnation; now = lease.timerNanos()) {
             var line = Optional.ofNullable(commanding.get());
             if (line.isPresent() && line.get().isWelcomed() && !line.equals(told)) {
                 line.get().send(new ToDaemon.ShutDown(Math.max(0, end - now) / 1_000_000));
                 told = line;
             }
-            boolean nobody = line.isEmpty() && !hands.hasMains();
+            boolean nobody = line.isEmpty() && !executor.hasMainProcess();
             if (nobody || told.isPresent() && emptied.equals(told)) {
                 return;
             }
@@ -64,13 +71,19 @@ final class OrderlyEnd {
                         "elapsed_s", TimeUnit.NANOSECONDS.toSeconds(now - begun));
                 return;
             }
-            heard = line.map(DaemonLine::heardNanos).orElse(heard);
+            long message = line.map(DaemonLine::heardNanos).orElse(lastMessage);
+            if (message != lastMessage) {
+                // Only the first message can be older than one round; a later age would include a pause.
+                heard = lastMessage == Long.MIN_VALUE ? now - (lease.now() - message) : now;
+                lastMessage = message;
+            }
             if (now - heard > HANGS_NANOS) {
                 if (!asked) {
-                    log.warn("Daemon is not responding, sending SIGTERM to all main processes");
-                    hands.askMains();
-                    asked = true;
-                } else if (!hands.hasMains()) {
+                    asked = executor.terminateMainProcesses();
+                    if (asked) {
+                        log.warn("Daemon is not responding, sending SIGTERM to all main processes");
+                    }
+                } else if (!executor.hasMainProcess()) {
                     return;
                 }
             }

@@ -1,16 +1,22 @@
 package io.fci.guard;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.TeardownWorker;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
+import io.fci.guard.host.Freezers;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.lease.MachineEffect;
+import io.fci.guard.lease.MachineEvent;
+import io.fci.guard.lease.OpenGroup;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.Launch;
 import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Profile;
@@ -20,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -62,13 +69,26 @@ final class TeardownRehearsal {
         machine.processes().open(GROUP);
         stop("asked");
         start("killed", _ -> {});
+        if (machine.freezers().isPresent()) {
+            freeze(machine.freezers().get());
+        }
         address();
         long start = BootClock.now();
-        var problem = TeardownWorker.tearDown(machine, start + PATIENCE_NANOS, new ArrayList<>());
-        if (!problem.isEmpty()) {
+        var result = TeardownWorker.tearDown(machine, start + PATIENCE_NANOS, new ArrayList<>());
+        if (result instanceof StopResult.NotStopped(var problem)) {
             throw new IOException("the teardown self-test failed: " + problem);
         }
         return BootClock.now() - start;
+    }
+
+    /// The group stays frozen, as it is when a suspension ends in a teardown.
+    private static void freeze(Freezers freezers) throws IOException {
+        freezers.thaw(GROUP);
+        freezers.freeze(GROUP);
+        await("a test process did not freeze", () -> freezers.isFrozen(GROUP));
+        freezers.usesIoUring(GROUP);
+        freezers.killSpawnedWhileFrozen(GROUP);
+        freezers.killUngrouped();
     }
 
     private Child start(String resource, Consumer<Child.Ending> ended) throws IOException {
@@ -104,30 +124,49 @@ final class TeardownRehearsal {
         }
     }
 
-    /// What a takeover asks of the hands, in the name of a group that no cluster can have: the first time costs a cold virtual
-    /// machine 30 ms, for which the clients of the first group would wait. Before there is a lease thread, which alone gives
-    /// permission after that.
-    static void takeover(GuardHands hands, Permission permission) throws IOException {
+    /// What a takeover asks of the executor, in the name of a group that no cluster can have: the first time costs a cold virtual
+    /// machine 30 ms, for which the clients of the first group would wait. Before there is a lease thread, which alone grants
+    /// the lease after that.
+    static void takeover(GuardExecutor executor, LeaseGrant lease) throws IOException {
         try {
             for (int epoch = 1; epoch <= TAKEOVERS; epoch++) {
-                permission.until(1, BootClock.now() + PATIENCE_NANOS);
+                lease.until(1, BootClock.now() + PATIENCE_NANOS);
                 var claim = new Claim(1, "REHEARSAL", epoch);
-                ask(hands, new HandsRequest.Open(claim));
-                ask(hands, new HandsRequest.AddAddress(claim, "ip", ADDRESS, 8, Optional.empty(), true, 2, 10));
-                ask(hands, new HandsRequest.Tickle(claim, "ip", ADDRESS,
+                ask(executor, new HandsRequest.Open(claim));
+                ask(executor, new HandsRequest.AddAddress(claim, "ip", ADDRESS, 8, Optional.empty(), true, 2, 10));
+                ask(executor, new HandsRequest.Tickle(claim, "ip", ADDRESS,
                         List.of(new HandsRequest.Tickle.Peer(0, ADDRESS, 0))));
-                ask(hands, new HandsRequest.CheckAddress(claim, "ip", ADDRESS));
-                ask(hands, new HandsRequest.RemoveAddress(claim, "ip", ADDRESS, true));
-                ask(hands, new HandsRequest.Close(claim));
+                ask(executor, new HandsRequest.CheckAddress(claim, "ip", ADDRESS));
+                ask(executor, new HandsRequest.RemoveAddress(claim, "ip", ADDRESS, true));
+                ask(executor, new HandsRequest.Close(claim));
             }
+            suspension(executor, new Claim(1, "REHEARSAL", TAKEOVERS + 1));
         } finally {
-            permission.withdraw();
+            lease.withdraw();
         }
     }
 
-    private static void ask(GuardHands hands, HandsRequest.Claimed request) throws IOException {
+    /// The effects that have a deadline. The others would touch the gate.
+    private static void suspension(GuardExecutor executor, Claim claim) throws IOException {
+        var events = new ConcurrentLinkedQueue<MachineEvent>();
+        executor.reportTo(events::add);
+        ask(executor, new HandsRequest.Open(claim));
+        executor.apply(new MachineEffect.HoldRequests(BootClock.now()));
+        executor.groups().list().forEach(OpenGroup::killAtExpiry);
+        if (executor.groups().supportsSuspension()) {
+            executor.apply(new MachineEffect.Freeze(claim));
+            executor.apply(new MachineEffect.VerifyFreeze(0, List.of(claim)));
+            await("the freeze self-test did not finish",
+                    () -> events.contains(new MachineEvent.FreezeVerified(0, List.of(claim))));
+            executor.apply(new MachineEffect.Thaw(claim));
+        }
+        executor.apply(new MachineEffect.KillGroup(claim, GroupStopReason.NOT_SUSPENDABLE));
+        await("the kill self-test did not finish", () -> events.stream().anyMatch(MachineEvent.Stopped.class::isInstance));
+    }
+
+    private static void ask(GuardExecutor executor, HandsRequest.Claimed request) throws IOException {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         await("the takeover self-test did not finish", answer::isDone);
         if (answer.join() instanceof HandsAnswer.Refused refused) {
             throw new IOException("the takeover self-test failed: " + refused.sentence());

@@ -1,10 +1,11 @@
 package io.fci.guard.executor;
 
 import io.fci.guard.executor.ownership.CleanupRecords;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
-import io.fci.guard.host.Check;
-import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopResult;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Claim;
@@ -14,9 +15,7 @@ import io.fci.guard.protocol.Kept;
 import io.fci.guard.protocol.ToGuard;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -30,68 +29,48 @@ public final class DaemonChange {
     /// Half of a message.
     private static final int MOST_CHARACTERS = 64 * 1_024;
     private static final int MOST = 1_000;
-    private static final Comparator<Claim> BY_NAME = Comparator.comparing(Claim::group).thenComparing(Claim::epoch);
 
-    private final Ledger ledger;
-    private final Deeds deeds;
+    private final EpochTable epochs;
+    private final StopSteps stops;
     private final CleanupRecords records;
     private final Log log;
 
-    public DaemonChange(Ledger ledger, Deeds deeds, CleanupRecords records, Log log) {
-        this.ledger = ledger;
-        this.deeds = deeds;
+    public DaemonChange(EpochTable epochs, StopSteps stops, CleanupRecords records, Log log) {
+        this.epochs = epochs;
+        this.stops = stops;
         this.records = records;
         this.log = log;
     }
 
     public void keep(ToGuard.Keep word) {
-        ledger.find(of(word.claim())).filter(open -> open.incarnation() == word.claim().incarnation())
+        epochs.find(OpenEpoch.id(word.claim())).filter(open -> open.incarnation() == word.claim().incarnation())
                 .ifPresent(open -> word.memo().ifPresentOrElse(memo -> open.memos().put(word.resource(), memo),
                         () -> open.memos().remove(word.resource())));
     }
 
-    /// Called before the request waits for its turn: a daemon that ends now has begun to stop the resource.
-    public void begins(HandsRequest.Claimed request) {
-        var stopped = switch (request) {
-            case HandsRequest.Signal signal -> Optional.of(signal.resource());
-            case HandsRequest.Kill kill -> Optional.of(kill.resource());
-            case HandsRequest.Undo undo -> Optional.of(undo.resource());
-            case HandsRequest.RemoveAddress remove -> Optional.of(remove.resource());
-            case HandsRequest.Open _,HandsRequest.Close _,HandsRequest.Spawn _,HandsRequest.Examine _,HandsRequest.Listen _,HandsRequest.Hide _,HandsRequest.AddAddress _,HandsRequest.SetRoutes _,HandsRequest.CheckAddress _,HandsRequest.Fence _,HandsRequest.ConfirmAddress _,HandsRequest.Announce _,HandsRequest.Tickle _,HandsRequest.OpenTunnel _ ->
-                Optional.<String>empty();
-        };
-        stopped.ifPresent(
-                resource -> ledger.find(of(request.claim())).ifPresent(open -> open.memos().remove(resource)));
+    /// Called before the request waits for its turn: a daemon that exits now has begun to stop the resource.
+    public void stopRequested(Claim claim, String resource) {
+        epochs.find(OpenEpoch.id(claim)).ifPresent(open -> open.memos().remove(resource));
     }
 
-    private static GroupEpoch of(Claim claim) {
-        return new GroupEpoch(claim.group(), claim.epoch());
-    }
-
-    private Map<Claim, Ledger.Open> open(long incarnation) {
-        var all = new TreeMap<Claim, Ledger.Open>(BY_NAME);
-        ledger.all().forEach((of, open) -> {
-            if (open.incarnation() == incarnation) {
-                all.put(new Claim(incarnation, of.group(), of.epoch()), open);
-            }
-        });
-        return all;
+    private List<OpenEpoch> open(long incarnation) {
+        return epochs.all().stream().filter(open -> open.incarnation() == incarnation).toList();
     }
 
     /// One pass over all groups. The caller is the current daemon, so queued requests of earlier ones cannot start.
+    /// A group that the guard is stopping by itself is left to that stop.
     ///
     /// @param last the time is up: whatever is still there is handed to the daemon
     /// @return whether the daemon can be answered; otherwise the caller repeats it
-    public boolean settle(long incarnation, boolean last, Check check) throws IOException, RefusedException {
+    public boolean settle(long incarnation, boolean last, Authorizer authorizer) throws IOException, RefusedException {
         boolean settled = true;
-        for (var each : open(incarnation).entrySet()) {
-            check.now();
-            settled &= settle(of(each.getKey()), each.getValue(), last);
+        for (var open : open(incarnation)) {
+            settled &= authorizer.call(() -> open.isStopping() || settle(open, last));
         }
         return settled;
     }
 
-    private boolean settle(GroupEpoch of, Ledger.Open open, boolean last) throws IOException {
+    private boolean settle(OpenEpoch open, boolean last) throws IOException {
         // A request in progress holds the read lock.
         var lock = open.lock().writeLock();
         boolean idle = lock.tryLock();
@@ -99,14 +78,14 @@ public final class DaemonChange {
             return false;
         }
         try {
-            var owed = records.of(of).stream().map(CleanupRecords.Entry::resource).toList();
+            var owed = records.of(open.id()).stream().map(CleanupRecords.Entry::resource).toList();
             if (idle) {
                 // Not killed: a database may be in the middle of a clean shutdown.
                 owed.forEach(resource -> open.memos().putIfAbsent(resource, Kept.UNFINISHED));
             }
             var left = new ArrayList<String>();
-            for (var resource : deeds.unfinished(of, open)) {
-                if (!discard(of, open, resource, last) || !idle) {
+            for (var resource : stops.unfinished(open)) {
+                if (!discard(open, resource, last) || !idle) {
                     left.add(resource);
                 }
             }
@@ -122,16 +101,13 @@ public final class DaemonChange {
         }
     }
 
-    private boolean discard(GroupEpoch of, Ledger.Open open, String resource, boolean last) {
-        try {
-            return deeds.discard(of, open, resource);
-        } catch (IOException | RefusedException e) {
-            if (last) {
-                log.warn("Cannot stop a resource, leaving it to the new daemon", "group", of.group(),
-                        "epoch", of.epoch(), "resource", resource, "error", e.getMessage());
-            }
-            return false;
+    private boolean discard(OpenEpoch open, String resource, boolean last) {
+        var result = stops.discard(open, resource);
+        if (last && result instanceof StopResult.NotStopped(var reason)) {
+            log.warn("Cannot stop a resource, leaving it to the new daemon", "group", open.id().group(),
+                    "epoch", open.id().epoch(), "resource", resource, "error", reason);
         }
+        return result.isStopped();
     }
 
     /// What runs here, after [#settle].
@@ -141,8 +117,8 @@ public final class DaemonChange {
         var kept = new ArrayList<Kept>();
         int skipped = 0;
         int characters = 0;
-        for (var each : all.entrySet()) {
-            for (var memo : new TreeMap<>(each.getValue().memos()).entrySet()) {
+        for (var each : all) {
+            for (var memo : new TreeMap<>(each.memos()).entrySet()) {
                 if (skipped < from) {
                     skipped++;
                     continue;
@@ -151,14 +127,14 @@ public final class DaemonChange {
                     return new HandsAnswer.TakenOver(claims(all, from), kept, true);
                 }
                 characters += memo.getValue().length();
-                kept.add(new Kept(each.getKey(), memo.getKey(), memo.getValue(),
-                        Optional.ofNullable(each.getValue().last().get(memo.getKey()))));
+                kept.add(new Kept(each.claim(), memo.getKey(), memo.getValue(),
+                        Optional.ofNullable(each.last().get(memo.getKey()))));
             }
         }
         return new HandsAnswer.TakenOver(claims(all, from), kept, false);
     }
 
-    private static List<Claim> claims(Map<Claim, Ledger.Open> all, int from) {
-        return from == 0 ? List.copyOf(all.keySet()) : List.of();
+    private static List<Claim> claims(List<OpenEpoch> all, int from) {
+        return from == 0 ? all.stream().map(OpenEpoch::claim).toList() : List.of();
     }
 }

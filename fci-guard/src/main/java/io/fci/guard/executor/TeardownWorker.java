@@ -1,13 +1,13 @@
 package io.fci.guard.executor;
 
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.StopResult;
+import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.Machine;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.TeardownStep;
 import io.fci.guard.protocol.ToDaemon;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Ends everything of an incarnation on its own thread, and verifies that by reading the kernel back. The lease thread has
-/// withdrawn the permission and killed every process before it starts one.
+/// withdrawn the lease and killed every process before it starts one.
 public final class TeardownWorker {
     /// @param lostNanos when the lease of `incarnation` ended; @param boundNanos how long this may take
     public record Loss(long incarnation, LeaseLossReason reason, String why, long lostNanos, long boundNanos) {}
@@ -31,19 +31,19 @@ public final class TeardownWorker {
     private static final int STEPS = 32;
 
     private final Machine machine;
-    private final GuardHands hands;
+    private final GuardExecutor executor;
     private final Consumer<Report> done;
     private final Consumer<String> failed;
     /// No incarnation is adopted before the last one's teardown ended, so one place would do.
     private final BlockingQueue<Loss> losses = new ArrayBlockingQueue<>(4);
 
     /// `done` is told of a verified end; `failed` of one that was not verified within its bound, and does not return.
-    public TeardownWorker(Machine machine, GuardHands hands, Consumer<Report> done, Consumer<String> failed) {
+    public TeardownWorker(Machine machine, GuardExecutor executor, Consumer<Report> done, Consumer<String> failed) {
         this.machine = machine;
-        this.hands = hands;
+        this.executor = executor;
         this.done = done;
         this.failed = failed;
-        Thread.ofPlatform().daemon().name("hands").start(this::run);
+        Thread.ofPlatform().daemon().name("teardown").start(this::run);
     }
 
     /// Called by the lease thread; does not block.
@@ -64,40 +64,37 @@ public final class TeardownWorker {
             long begun = BootClock.now();
             steps.add(step("noticed", loss.lostNanos(), begun));
             long deadline = begun + loss.boundNanos();
-            var problem = tearDown(hands.deeds(), deadline, steps);
-            if (problem.isEmpty() && hands.hasUndoings()) {
+            var result = tearDown(executor.stops(), deadline, steps);
+            if (result.isStopped() && executor.owesStopActions()) {
                 long from = BootClock.now();
-                problem = hands.undoAll();
+                result = executor.runStopActions();
                 steps.add(step("undone", from, BootClock.now()));
             }
-            if (problem.isEmpty()) {
-                hands.forgetOpen();
-                machine.gate().forgetAddresses();
-                done.accept(new Report(loss.incarnation(), loss.reason(), loss.why(), List.copyOf(steps)));
-            } else {
-                failed.accept("incarnation " + loss.incarnation() + " (" + loss.why() + ") was not torn down within "
-                        + loss.boundNanos() / 1_000_000 + " ms: " + problem);
+            switch (result) {
+                case StopResult.Stopped _ -> {
+                    executor.forgetEpochs();
+                    machine.gate().forgetAddresses();
+                    done.accept(new Report(loss.incarnation(), loss.reason(), loss.why(), List.copyOf(steps)));
+                }
+                case StopResult.NotStopped(var reason) -> failed.accept("incarnation " + loss.incarnation() + " ("
+                        + loss.why() + ") was not torn down within " + loss.boundNanos() / 1_000_000 + " ms: " + reason);
             }
         }
     }
 
-    /// Ends and verifies; answers what is left at `deadline`, or nothing. Also what a guard does first of all, for what an
+    /// Stops and verifies everything, until `deadline` at the latest. A guard does this first of all, for what an
     /// earlier one left behind.
-    public static String tearDown(Machine machine, long deadline, List<TeardownStep> steps) {
-        return tearDown(new Deeds(machine.processes(), machine.addresses(), new Ledger()), deadline, steps);
+    public static StopResult tearDown(Machine machine, long deadline, List<TeardownStep> steps) {
+        return tearDown(new StopSteps(machine.processes(), machine.freezers(), machine.addresses(), new EpochTable()),
+                deadline, steps);
     }
 
-    private static String tearDown(Deeds deeds, long deadline, List<TeardownStep> steps) {
+    private static StopResult tearDown(StopSteps stops, long deadline, List<TeardownStep> steps) {
         var stopwatch = new Stopwatch(steps);
         while (true) {
-            String problem;
-            try {
-                problem = deeds.clear(stopwatch::finished);
-            } catch (IOException e) {
-                problem = String.valueOf(e.getMessage());
-            }
-            if (problem.isEmpty() || BootClock.now() >= deadline) {
-                return problem;
+            var result = stops.clearAll(stopwatch::finished);
+            if (result.isStopped() || BootClock.now() >= deadline) {
+                return result;
             }
             LockSupport.parkNanos(500_000);
         }

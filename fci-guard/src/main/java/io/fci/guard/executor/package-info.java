@@ -1,7 +1,9 @@
-/// What is done to the machine in the name of an ownership, and how all of it is undone.
+/// Changes the machine for the groups that this node owns, and stops them again.
 ///
-/// Promise: nothing is done unless, right before the system call that does it, the incarnation is current, its lease valid
-/// and the epoch not released. Work that blocks runs on a bounded pool; the lease thread never waits for any of it.
+/// Every step that starts, adds, announces or signals something runs through
+/// [io.fci.guard.executor.ownership.Authorization]; `AuthorizationRuleTest` checks that. Steps that only kill or remove
+/// are in [io.fci.guard.executor.ownership.StopSteps]. Work that blocks runs on workers and a bounded pool, and the
+/// lease thread never waits for it.
 ///
-/// Deliberately absent: the lease itself. [io.fci.guard.executor.ownership.Permission] is all that is known of it here.
+/// The lease itself is kept elsewhere. [io.fci.guard.executor.ownership.LeaseGrant] is all that is known of it here.
 package io.fci.guard.executor;

@@ -39,9 +39,9 @@ public interface Addresses extends HostAddresses {
     /// Adds the routes of an address, or brings them up to date. They are removed before the address. If the first call
     /// fails, it leaves no route.
     ///
-    /// @param check made before each route is added
+    /// @param authorizer adds each route
     /// @return false if a route had been lost and was restored
-    boolean setRoutes(Target target, RouteSet routes, Check check) throws IOException, RefusedException;
+    boolean setRoutes(Target target, RouteSet routes, Authorizer authorizer) throws IOException, RefusedException;
 
     /// Reports each address that has routes whenever the routing tables change.
     void onRouteChange(Consumer<InetAddress> listener);
@@ -54,8 +54,8 @@ public interface Addresses extends HostAddresses {
 
     /// Sends peers of connections that are over what makes them find that out, and lets those on the link know where the address is.
     ///
-    /// @param check made before each, and ends it
-    void tickle(InetAddress address, List<Peer> peers, Check check) throws IOException, RefusedException;
+    /// @param authorizer sends each packet; a refusal ends the series
+    void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException;
 
     /// Why nobody reaches an address there although it is on this machine, such as "interface eth1 has no carrier"; empty:
     /// nothing speaks against it.

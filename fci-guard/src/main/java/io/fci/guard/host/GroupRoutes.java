@@ -61,7 +61,7 @@ final class GroupRoutes {
     }
 
     /// See [Addresses#setRoutes].
-    synchronized boolean set(Target target, RouteSet wanted, Check check) throws IOException, RefusedException {
+    synchronized boolean set(Target target, RouteSet wanted, Authorizer authorizer) throws IOException, RefusedException {
         boolean first = !yielded.containsKey(wanted.address());
         try {
             var routes = plan(target, wanted);
@@ -72,7 +72,7 @@ final class GroupRoutes {
             }
             boolean restored = false;
             for (var route : routes) {
-                restored |= add(wanted.address(), route, check);
+                restored |= add(wanted.address(), route, authorizer);
             }
             installed.retain(wanted.address(), keys);
             return first || !restored;
@@ -128,11 +128,11 @@ final class GroupRoutes {
     }
 
     /// A new IPv6 address is no valid source until a kernel worker has run, even without duplicate address detection.
-    private boolean add(InetAddress address, Route route, Check check) throws IOException, RefusedException {
+    private boolean add(InetAddress address, Route route, Authorizer authorizer) throws IOException, RefusedException {
         long begin = BootClock.now();
         while (true) {
             try {
-                return installed.add(address, route, check);
+                return installed.add(address, route, authorizer);
             } catch (SystemCallException e) {
                 long waited = BootClock.now() - begin;
                 if (e.errno() != SystemCallException.EINVAL || !(address instanceof Inet6Address)

@@ -55,34 +55,41 @@ final class InstalledRoutes {
         }
     }
 
-    /// The lock orders this with a teardown: either the check fails here, or the teardown sees the route.
+    /// The lock orders this with a teardown: either the step is refused here, or the teardown sees the route.
     ///
     /// @return whether the address had the route before, and it had to be restored
-    synchronized boolean add(InetAddress user, Route route, Check check) throws IOException, RefusedException {
-        check.now();
+    synchronized boolean add(InetAddress user, Route route, Authorizer authorizer)
+            throws IOException, RefusedException {
+        return authorizer.call(() -> {
+            var shared = reserve(user, route);
+            boolean lost = !shared.present && shared.users.contains(user);
+            if (!shared.route.equals(route)) {
+                kernel.delete(shared.route);
+                shared.route = route;
+                shared.present = false;
+            }
+            // Before the request, which may take effect even if it times out.
+            shared.users.add(user);
+            if (!shared.present) {
+                kernel.add(route);
+                shared.present = true;
+            }
+            return lost;
+        });
+    }
+
+    private Shared reserve(InetAddress user, Route route) throws RefusedException {
         if (routes.size() >= RouteSnapshots.MAX_GROUP_ROUTES && !routes.containsKey(route.key())) {
             throw new RefusedException(HandsReason.INVALID, "the virtual IPs on this node need more than "
                     + RouteSnapshots.MAX_GROUP_ROUTES + " routes, including the copies for 'source'");
         }
         var shared = routes.computeIfAbsent(route.key(), _ -> new Shared(route));
-        boolean lost = !shared.present && shared.users.contains(user);
-        if (!shared.route.equals(route)) {
-            var other = shared.users.stream().filter(each -> !each.equals(user)).findAny();
-            if (other.isPresent() && !RoutePlan.isExemption(route)) {
-                throw new RefusedException(HandsReason.INVALID, "virtual IP " + other.get().getHostAddress()
-                        + " already has a different route to " + route + " on this node");
-            }
-            kernel.delete(shared.route);
-            shared.route = route;
-            shared.present = false;
+        var other = shared.users.stream().filter(each -> !each.equals(user)).findAny();
+        if (!shared.route.equals(route) && other.isPresent() && !RoutePlan.isExemption(route)) {
+            throw new RefusedException(HandsReason.INVALID, "virtual IP " + other.get().getHostAddress()
+                    + " already has a different route to " + route + " on this node");
         }
-        // Before the request, which may take effect even if it times out.
-        shared.users.add(user);
-        if (!shared.present) {
-            kernel.add(route);
-            shared.present = true;
-        }
-        return lost;
+        return shared;
     }
 
     synchronized boolean hasRoomFor(Set<Route.Key> keys) {

@@ -3,6 +3,7 @@ package io.fci.guard.host;
 import io.fci.guard.linux.Link;
 import io.fci.guard.linux.LocalAddress;
 import io.fci.guard.linux.LocalAddresses;
+import io.fci.guard.linux.News;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.linux.TcpSockets;
@@ -128,8 +129,8 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
-    public boolean setRoutes(Target target, RouteSet wanted, Check check) throws IOException, RefusedException {
-        return groupRoutes.set(target, wanted, check);
+    public boolean setRoutes(Target target, RouteSet wanted, Authorizer authorizer) throws IOException, RefusedException {
+        return groupRoutes.set(target, wanted, authorizer);
     }
 
     @Override
@@ -148,7 +149,7 @@ final class KernelAddresses implements Addresses {
     }
 
     /// Some machines learn nothing from announcements. Routers are among those that are known, where clients are beyond them.
-    private void introduce(InetAddress address, List<Peer> peers, Check check) throws IOException, RefusedException {
+    private void introduce(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException {
         var own = Stream.concat(here.own().stream(), Stream.ofNullable(foreign.get(address))).toList();
         for (var local : here.of(address)) {
             var link = netlink.link(local.linkIndex()).filter(Link::speaksArp);
@@ -157,17 +158,16 @@ final class KernelAddresses implements Addresses {
                         .filter(remote -> own.stream().anyMatch(
                                 each -> each.linkIndex() == local.linkIndex() && each.networkHas(remote)))
                         .toList()) {
-                    check.now();
-                    announcements.introduce(link.get(), address, machine);
+                    authorizer.perform(() -> announcements.introduce(link.get(), address, machine));
                 }
             }
         }
     }
 
     @Override
-    public void tickle(InetAddress address, List<Peer> peers, Check check) throws IOException, RefusedException {
-        introduce(address, peers, check);
-        StaleConnections.tickle(address, peers.stream().filter(peer -> peer.port() > 0).toList(), check);
+    public void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException {
+        introduce(address, peers, authorizer);
+        StaleConnections.tickle(address, peers.stream().filter(peer -> peer.port() > 0).toList(), authorizer);
     }
 
     @Override

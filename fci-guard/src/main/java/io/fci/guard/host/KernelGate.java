@@ -13,12 +13,13 @@ import java.util.concurrent.locks.LockSupport;
 /// on. Whatever happens to this thread, the kernel closes the gate at the deadline that it was given last.
 ///
 /// A renewal only prolongs what is still open (see [GateRenewal] and, where that does not work, [GateRules#renew]). So a guard that
-/// is frozen in the middle of one, and thaws after its lease, opens nothing. To open a closed gate happens once in an incarnation,
-/// and is checked against the clock afterwards.
+/// is frozen in the middle of one, and thaws after its lease, opens nothing. To open a closed gate happens once in an incarnation
+/// and after each suspension, and is checked against the clock afterwards.
 final class KernelGate implements Gate {
     /// A renewal that took longer than this gave its time away: the timeout counts from its end.
     private static final long LATE_NANOS = 8_000_000;
 
+    private static final long POLL_NANOS = 200_000;
     private static final Duration END = Duration.ofSeconds(1);
     private static final long CLOSED = Long.MIN_VALUE;
 
@@ -29,6 +30,8 @@ final class KernelGate implements Gate {
     private final Thread thread;
     private volatile long wanted = CLOSED;
     private volatile boolean removed;
+    /// The value of `wanted` that the kernel was given last.
+    private volatile long applied;
 
     // Of the gate's thread alone.
     private boolean open;
@@ -55,6 +58,18 @@ final class KernelGate implements Gate {
     public void close() {
         wanted = CLOSED;
         LockSupport.unpark(thread);
+    }
+
+    @Override
+    public boolean awaitApplied(long limitNanos) {
+        long end = BootClock.now() + limitNanos;
+        while (applied != wanted) {
+            if (BootClock.now() >= end) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return true;
     }
 
     @Override
@@ -87,6 +102,7 @@ final class KernelGate implements Gate {
             done = until;
             try {
                 set(until);
+                applied = until;
                 if (failing) {
                     failing = false;
                     log.info("Kernel gate recovered");

@@ -84,7 +84,13 @@ final class KernelTunnels implements Tunnels {
 
         @Override
         public void route(InetAddress address, Tunnelled how, boolean beyond) throws IOException {
-            netlink.route(address, address, beyond ? 0 : how.prefix(), link.index());
+            try {
+                netlink.route(address, address, beyond ? 0 : how.prefix(), link.index());
+            } catch (SystemCallException e) {
+                if (e.errno() != SystemCallException.EEXIST) {
+                    throw e;
+                }
+            }
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.fci.guard.host;
 
+import io.fci.guard.linux.News;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest.Tickle.Peer;
@@ -57,7 +58,7 @@ final class LoopbackAddresses implements Addresses {
     }
 
     @Override
-    public boolean setRoutes(Target target, RouteSet wanted, Check check) throws RefusedException {
+    public boolean setRoutes(Target target, RouteSet wanted, Authorizer authorizer) throws RefusedException {
         throw new RefusedException(HandsReason.NOT_LOOPBACK,
                 "this node runs the loopback demonstration, which cannot add routes");
     }
@@ -78,7 +79,7 @@ final class LoopbackAddresses implements Addresses {
     }
 
     @Override
-    public void tickle(InetAddress address, List<Peer> peers, Check check) {
+    public void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) {
         // The kernel of the last owner is that of the next one.
     }
 

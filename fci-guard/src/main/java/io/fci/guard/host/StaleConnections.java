@@ -33,7 +33,7 @@ final class StaleConnections {
 
     /// On the machine that the address comes to: each client answers what it is sent, and the kernel, which knows no such connection, resets
     /// it.
-    static void tickle(InetAddress address, List<Peer> peers, Check check) throws IOException, RefusedException {
+    static void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException {
         if (peers.isEmpty()) {
             return;
         }
@@ -41,10 +41,9 @@ final class StaleConnections {
         int told = 0;
         try (var socket = IpSocket.open(address)) {
             for (var peer : peers) {
-                check.now();
                 try {
-                    socket.send(TcpSegments.tickle(address, peer.port(), peer.remote(), peer.remotePort()),
-                            peer.remote());
+                    var segment = TcpSegments.tickle(address, peer.port(), peer.remote(), peer.remotePort());
+                    authorizer.perform(() -> socket.send(segment, peer.remote()));
                     told++;
                 } catch (SystemCallException e) {
                     if (e.errno() != SystemCallException.ENETUNREACH && e.errno() != SystemCallException.EHOSTUNREACH) {

@@ -19,7 +19,8 @@ public interface Tunnels {
         /// The device, for its address.
         Addresses.Target target();
 
-        /// Sends what comes from the address that was put on the device, and no other, through it.
+        /// Sends what comes from the address that was put on the device, and no other, through it. Can be repeated, also
+        /// after [#close], as long as the device exists.
         ///
         /// @param beyond also what goes to no other end of such a tunnel
         void route(InetAddress address, Tunnelled how, boolean beyond) throws IOException;

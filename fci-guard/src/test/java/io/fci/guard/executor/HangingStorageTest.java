@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.linux.Self;
@@ -38,7 +39,7 @@ class HangingStorageTest {
     @TempDir
     Path home;
 
-    private GuardHands hands;
+    private GuardExecutor executor;
     private Process server;
     private Path storage;
 
@@ -56,10 +57,10 @@ class HangingStorageTest {
                 sys.stdin.read()
                 """, directory.toString()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         storage = Path.of("/proc/" + server.inputReader().readLine() + "/root" + directory);
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
         assertThat(perform(new HandsRequest.Open(ORDERS)).get(20, TimeUnit.SECONDS)).isEqualTo(new HandsAnswer.Done());
     }
 
@@ -72,7 +73,7 @@ class HangingStorageTest {
 
     private CompletableFuture<HandsAnswer> perform(HandsRequest.Claimed request) {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer;
     }
 
@@ -83,7 +84,7 @@ class HangingStorageTest {
 
     private CompletableFuture<HandsAnswer> look(Path directory) {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.look(new HandsRequest.Need("DIRECTORY", directory.toString()), answer::complete);
+        executor.perform(new HandsRequest.Need("DIRECTORY", directory.toString()), answer::complete);
         return answer;
     }
 

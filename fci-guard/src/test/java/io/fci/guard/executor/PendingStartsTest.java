@@ -3,9 +3,9 @@ package io.fci.guard.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
-import io.fci.guard.host.Check;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
@@ -30,14 +30,14 @@ class PendingStartsTest {
     private static final HandsRequest.Undo UNDO = new HandsRequest.Undo(CLAIM, "data", 60_000);
     private static final HandsRequest.Completed MOUNT = new HandsRequest.Completed(PROGRAM, 60_000);
 
-    private GuardHands hands;
+    private GuardExecutor executor;
 
     @BeforeEach
     void openGroup(@TempDir Path home) throws IOException {
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
         succeed(new HandsRequest.Open(CLAIM));
     }
 
@@ -61,7 +61,7 @@ class PendingStartsTest {
         var launching = new CompletableFuture<Void>();
         var resume = new CompletableFuture<Void>();
         var start = send(spawn(MOUNT), () -> {
-            if (hands.hasUndoings()) {
+            if (executor.owesStopActions()) {
                 launching.complete(null);
                 resume.join();
             }
@@ -69,7 +69,7 @@ class PendingStartsTest {
         try {
             launching.orTimeout(1, TimeUnit.MINUTES).join();
             assertRefused(send(UNDO, () -> {}).join(), HandsReason.BUSY);
-            assertThat(hands.hasUndoings()).isTrue();
+            assertThat(executor.owesStopActions()).isTrue();
         } finally {
             resume.complete(null);
         }
@@ -92,9 +92,15 @@ class PendingStartsTest {
         assertThat(send(request, () -> {}).join()).isInstanceOf(HandsAnswer.Done.class);
     }
 
-    private CompletableFuture<HandsAnswer> send(HandsRequest.Claimed request, Check beforeWork) {
+    private CompletableFuture<HandsAnswer> send(HandsRequest.Claimed request, Runnable beforeWork) {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, beforeWork, answer::complete);
+        var caller = Thread.currentThread();
+        executor.perform(request, () -> {
+            if (!Thread.currentThread().equals(caller)) {
+                beforeWork.run();
+            }
+            return true;
+        }, answer::complete);
         return answer.orTimeout(1, TimeUnit.MINUTES);
     }
 }

@@ -3,7 +3,9 @@ package io.fci.guard.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Addresses;
 import io.fci.guard.host.Gate;
@@ -27,7 +29,6 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -196,7 +197,7 @@ class TeardownWorkerTest {
         loopback.addresses().add(new Addresses.Target(1, "lo"), address, 1);
         var machine = new Stubborn(loopback.addresses(), 2);
         var steps = new ArrayList<TeardownStep>();
-        assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, steps)).isEmpty();
+        assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, steps)).isEqualTo(StopResult.STOPPED);
         assertThat(machine.kills).isEqualTo(3);
         assertThat(loopback.addresses().marked()).isEmpty();
         assertThat(steps.getLast().what()).isEqualTo("verify");
@@ -206,7 +207,8 @@ class TeardownWorkerTest {
     void whatAKillMissedIsKilledAgain() throws Exception {
         var machine = new Stubborn(LoopbackMachine.in(home).addresses(), 0);
         machine.escaping = 3;
-        assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, new ArrayList<>())).isEmpty();
+        assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, new ArrayList<>()))
+                .isEqualTo(StopResult.STOPPED);
         assertThat(machine.kills).isEqualTo(3);
     }
 
@@ -214,10 +216,10 @@ class TeardownWorkerTest {
     void whatIsNotGoneInTimeIsReportedForTheSelfFence() throws Exception {
         var machine = new Stubborn(LoopbackMachine.in(home).addresses(), Integer.MAX_VALUE);
         var fenced = new CompletableFuture<String>();
-        var permission = new Permission();
-        var hands = new GuardHands(machine, Profile.LAN, permission, new Reaper(_ -> {}), home, home.resolve("run"),
-                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
-        var teardown = new TeardownWorker(machine, hands,
+        var lease = new LeaseGrant();
+        var executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home.resolve("run"),
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
+        var teardown = new TeardownWorker(machine, executor,
                 _ -> fenced.completeExceptionally(new AssertionError("verified")),
                 fenced::complete);
         teardown.begin(new TeardownWorker.Loss(3, LeaseLossReason.NO_QUORUM, "a test", BootClock.now(), 50_000_000));
@@ -230,37 +232,37 @@ class TeardownWorkerTest {
     @Tag("thorough")
     void whatHangsIsNeverReleasedAndFencesTheNodeIfThatIsMoreThanAKill() throws Exception {
         var machine = new Stubborn(LoopbackMachine.in(home).addresses(), 0);
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
         var fenced = new CompletableFuture<String>();
-        for (var fence : List.<Optional<java.util.function.Consumer<String>>>of(Optional.empty(),
-                Optional.of(fenced::complete))) {
+        for (var fence : List.of(new Safeguards(fenced::complete, false, true, false),
+                new Safeguards(fenced::complete, true, true, false))) {
             machine.hangs = true;
-            var hands = new GuardHands(machine, Profile.LAN, permission, new Reaper(_ -> {}), home, home.resolve("run"),
-                    new LeaseFiles(home, permission, _ -> {}), _ -> {}, fence,
+            var executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home.resolve("run"),
+                    new LeaseFiles(home, lease, _ -> {}), _ -> {}, fence,
                     _ -> {});
-            assertThat(ask(hands, new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
-            assertThat(refusal(ask(hands, new HandsRequest.Close(ORDERS)))).isEqualTo(HandsReason.NOT_STOPPED);
-            assertThat(refusal(ask(hands, new HandsRequest.Kill(ORDERS, "web")))).isEqualTo(HandsReason.NOT_STOPPED);
+            assertThat(ask(executor, new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
+            assertThat(refusal(ask(executor, new HandsRequest.Close(ORDERS)))).isEqualTo(HandsReason.NOT_STOPPED);
+            assertThat(refusal(ask(executor, new HandsRequest.Kill(ORDERS, "web")))).isEqualTo(HandsReason.NOT_STOPPED);
             assertThat(fenced).isNotDone();
-            var last = ask(hands, new HandsRequest.Fence(ORDERS, "web"));
-            if (fence.isEmpty()) {
+            var last = ask(executor, new HandsRequest.Fence(ORDERS, "web"));
+            if (!fence.reboots()) {
                 assertThat(refusal(last)).isEqualTo(HandsReason.NOT_STOPPED);
             } else {
                 assertThat(fenced.join()).isEqualTo(
                         "group 'orders' epoch 7 is not stopped: resource 'web' still has processes");
             }
             machine.hangs = false;
-            assertThat(refusal(ask(hands, new HandsRequest.Fence(ORDERS, "web")))).isEqualTo(HandsReason.NOT_RUNNING);
-            assertThat(ask(hands, new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
+            assertThat(refusal(ask(executor, new HandsRequest.Fence(ORDERS, "web")))).isEqualTo(HandsReason.NOT_RUNNING);
+            assertThat(ask(executor, new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
         }
     }
 
     private static final Claim ORDERS = new Claim(1, "orders", 7);
 
-    private static HandsAnswer ask(GuardHands hands, HandsRequest.Claimed request) throws Exception {
+    private static HandsAnswer ask(GuardExecutor executor, HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer.get(20, TimeUnit.SECONDS);
     }
 

@@ -3,7 +3,8 @@ package io.fci.guard.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.protocol.Claim;
@@ -33,20 +34,20 @@ class TermsTest {
     Path home;
 
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
-    private GuardHands hands;
+    private GuardExecutor executor;
 
     @BeforeEach
     void open() throws Exception {
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, permission, _ -> {}), events::add, Optional.empty(), _ -> {});
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, lease, _ -> {}), events::add, Safeguards.NONE, _ -> {});
         ask(new HandsRequest.Open(ORDERS));
     }
 
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer.get(20, TimeUnit.SECONDS);
     }
 

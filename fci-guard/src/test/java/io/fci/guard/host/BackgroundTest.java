@@ -3,9 +3,10 @@ package io.fci.guard.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.linux.Self;
 import io.fci.guard.protocol.Claim;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real programs that go to the background, in real control groups under the real hands.
+/// Real programs that go to the background, in real control groups under the real executor.
 class BackgroundTest {
     private static final Claim ORDERS = new Claim(1, "orders", 7);
 
@@ -71,7 +72,7 @@ class BackgroundTest {
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
     private Path cgroup;
     private Path pidFile;
-    private GuardHands hands;
+    private GuardExecutor executor;
 
     @BeforeEach
     void open() throws Exception {
@@ -81,19 +82,19 @@ class BackgroundTest {
         assumeTrue(mount.isPresent(), "needs a mounted cgroup2 file system");
         cgroup = mount.get().resolve("fci-background-" + ProcessHandle.current().pid());
         pidFile = home.resolve("pid");
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
         var plain = LoopbackMachine.in(home);
         var processes = new CgroupProcesses(cgroup, Optional.of(new UnitSlices(home.resolve("absent.slice"))));
-        hands = new GuardHands(new LoopbackMachine(processes, plain.daemon(), plain.undoing(), plain.addresses()),
-                Profile.LAN, permission, new Reaper(_ -> {}), home, home, new LeaseFiles(home, permission, _ -> {}),
-                events::add, Optional.empty(), _ -> {});
+        executor = new GuardExecutor(new LoopbackMachine(processes, plain.daemon(), plain.undoing(), plain.addresses()),
+                Profile.LAN, lease, new Reaper(_ -> {}), home, home, new LeaseFiles(home, lease, _ -> {}),
+                events::add, Safeguards.NONE, _ -> {});
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
     }
 
     @AfterEach
     void close() throws Exception {
-        if (hands != null) {
+        if (executor != null) {
             assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
             assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
             Files.delete(cgroup);
@@ -102,7 +103,7 @@ class BackgroundTest {
 
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer.get(40, TimeUnit.SECONDS);
     }
 

@@ -158,10 +158,11 @@ class GroupRoutesTest {
                     new Item(address(FAR_PEER), six ? 128 : 32, Optional.empty(), Optional.empty(), 0, 0, false)))
                     .hasMessageContaining("would divert");
             var checks = new AtomicInteger();
-            assertThatThrownBy(() -> addresses.setRoutes(target(VIP), wanted(VIP, true), () -> {
+            assertThatThrownBy(() -> addresses.setRoutes(target(VIP), wanted(VIP, true), step -> {
                 if (checks.incrementAndGet() > 3) {
                     throw new RefusedException(HandsReason.NO_LEASE, "expired");
                 }
+                step.run();
             })).hasMessage("expired");
             assertThat(groupRoutes()).isEmpty();
         }
@@ -285,7 +286,7 @@ class GroupRoutesTest {
                 return groupRoutes();
             });
             // No route can be deleted while the check runs.
-            assertThatThrownBy(() -> addresses.setRoutes(target(VIP), wanted(VIP, true), () -> {
+            assertThatThrownBy(() -> addresses.setRoutes(target(VIP), wanted(VIP, true), _ -> {
                 Thread.ofPlatform().daemon().start(teardown);
                 assertThatCode(() -> Deadline.until("the address is gone", 30_000,
                         () -> !ip("address show").contains(translate(VIP)))).doesNotThrowAnyException();
@@ -332,7 +333,7 @@ class GroupRoutesTest {
         }
 
         private boolean set(String vip, boolean source, Item... routes) throws IOException, RefusedException {
-            return addresses.setRoutes(target(vip), wanted(vip, source, routes), () -> {});
+            return addresses.setRoutes(target(vip), wanted(vip, source, routes), Authorizer.Step::run);
         }
 
         private void assertPeersUnaffected() throws IOException, InterruptedException {

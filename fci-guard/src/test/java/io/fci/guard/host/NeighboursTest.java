@@ -107,7 +107,8 @@ class NeighboursTest {
                     "$1");
             // IPv6 takes a moment to work on a link that has just come up.
             Deadline.until("the neighbour knows the machine", 10_000, () -> {
-                addresses.tickle(address, List.of(new Peer(0, InetAddress.ofLiteral(neighbour), 0)), () -> {});
+                addresses.tickle(address, List.of(new Peer(0, InetAddress.ofLiteral(neighbour), 0)),
+                        Authorizer.Step::run);
                 return other("ip", "neigh", "show", ip).contains(mac);
             });
         }

@@ -1,31 +1,36 @@
 package io.fci.guard.executor.address;
 
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.Authority;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.host.Addresses;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /// Hears from the kernel what becomes of the addresses of resources and of the interfaces that they are on, and tells the
 /// daemon at once which resource it should look after. What follows is the daemon's affair: its check may find that all is
-/// well again.
+/// well again. Nothing is reported without a valid lease, because a suspension removes addresses on purpose.
 public final class AddressWatch {
     private static final int WAIT_MILLIS = 1_000;
 
     private final Addresses addresses;
-    private final Ledger ledger;
+    private final Authority authority;
+    private final EpochTable epochs;
     private final Consumer<ToDaemon> events;
     private final Consumer<Set<Integer>> back;
     private final Log log;
 
     /// @param back told of interfaces that others can be reached over again
-    public AddressWatch(Addresses addresses, Ledger ledger, Consumer<ToDaemon> events, Consumer<Set<Integer>> back,
-            Log log) {
+    public AddressWatch(Addresses addresses, Authority authority, Consumer<ToDaemon> events,
+            Consumer<Set<Integer>> back, Log log) {
         this.addresses = addresses;
-        this.ledger = ledger;
+        this.authority = authority;
+        this.epochs = authority.epochs();
         this.events = events;
         this.back = back;
         this.log = log;
@@ -33,7 +38,7 @@ public final class AddressWatch {
 
     /// On a thread of its own, for as long as this process lives.
     public void start() {
-        addresses.onRouteChange(this::requestCheck);
+        addresses.onRouteChange(this::routesChanged);
         Thread.ofPlatform().daemon().name("addresses").start(() -> {
             while (true) {
                 try {
@@ -48,36 +53,60 @@ public final class AddressWatch {
 
     private void take(Addresses.News news) throws IOException {
         for (var address : news.removed()) {
-            // Those that are removed on purpose are nobody's by now, and that is known without asking the kernel.
-            if (ledger.whose(address).isPresent() && !addresses.has(address)) {
-                tell(address);
+            // One that was removed for good has no owner by now, which is known without asking the kernel.
+            var owner = epochs.ownerOf(address);
+            if (owner.isPresent()) {
+                check(owner.get(), address, () -> !addresses.has(address));
             }
         }
         if (news.lost()) {
-            for (var open : ledger.all().values()) {
-                for (var address : open.addresses().keySet()) {
-                    if (!addresses.has(address)) {
-                        tell(address);
-                    }
-                }
-            }
+            checkAll();
         }
-        if (!news.down().isEmpty()) {
-            ledger.on(news.down()).forEach(this::tell);
+        for (var address : news.down().isEmpty() ? List.<InetAddress>of() : epochs.addressesOn(news.down())) {
+            var owner = epochs.ownerOf(address);
+            if (owner.isPresent()) {
+                check(owner.get(), address, () -> true);
+            }
         }
         if (!news.up().isEmpty()) {
             back.accept(news.up());
         }
     }
 
-    private void tell(InetAddress address) {
-        log.warn("Address was removed, or its interface is down", "address", address.getHostAddress());
-        requestCheck(address);
+    /// For when notifications were lost, or ignored during a suspension.
+    public void checkAll() throws IOException {
+        for (var open : epochs.all()) {
+            for (var entry : open.addresses().entrySet()) {
+                check(open, entry.getKey(), () -> !addresses.has(entry.getKey())
+                        || addresses.cutOff(entry.getValue().target()).isPresent());
+            }
+        }
     }
 
-    /// Nothing when it belongs to no resource, or not any more.
-    private void requestCheck(InetAddress address) {
-        ledger.whose(address).ifPresent(whose -> events.accept(
-                new ToDaemon.AddressLost(whose.getKey().group(), whose.getKey().epoch(), whose.getValue(), address)));
+    private interface Fault {
+        boolean exists() throws IOException;
+    }
+
+    /// The authorization spans the reading, so a removal by suspension is not reported even after the resumption.
+    private void check(OpenEpoch open, InetAddress address, Fault fault) throws IOException {
+        var authorization = authority.forUpkeep(open.claim());
+        if (fault.exists() && !authorization.isInterrupted() && requestCheck(open, address)) {
+            log.warn("Address was removed, or its interface is down", "address", address.getHostAddress());
+        }
+    }
+
+    private void routesChanged(InetAddress address) {
+        epochs.ownerOf(address).filter(open -> !authority.forUpkeep(open.claim()).isInterrupted())
+                .ifPresent(open -> requestCheck(open, address));
+    }
+
+    /// @return false if the address belongs to no resource any more, or the daemon no longer manages the group
+    private boolean requestCheck(OpenEpoch open, InetAddress address) {
+        var assigned = open.addresses().get(address);
+        if (assigned == null || open.isStopping() || open.incarnation() != authority.lease().state().incarnation()) {
+            return false;
+        }
+        events.accept(new ToDaemon.AddressLost(open.id().group(), open.id().epoch(), assigned.resource(), address));
+        return true;
     }
 }

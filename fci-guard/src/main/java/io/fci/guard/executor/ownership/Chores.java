@@ -3,16 +3,21 @@ package io.fci.guard.executor.ownership;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.log.Log;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /// What the hands do without being asked at that moment: again and again for as long as the guard lives, or once a little
 /// later.
 public final class Chores {
     /// All memory of a guard is locked.
     public static final int HAND_STACK_BYTES = 256 * 1_024;
+    /// A timeout that pauses just before its end must not spin.
+    private static final long MIN_RECHECK_MILLIS = 10;
 
     public interface Deed {
         void run() throws IOException, RefusedException;
@@ -52,5 +57,48 @@ public final class Chores {
                 log.warn("Background task failed", "task", what, "error", e);
             }
         }, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /// Like [#after], but by a clock that may pause, such as [LeaseGrant#timerNanos].
+    public Future<?> timeout(long millis, LongSupplier clock, String what, Deed deed) {
+        var timeout = new Timeout(clock.getAsLong() + millis * 1_000_000, clock, what, deed);
+        timeout.checkAfter(millis);
+        return timeout;
+    }
+
+    private final class Timeout extends CompletableFuture<Void> {
+        private final long endNanos;
+        private final LongSupplier clock;
+        private final String what;
+        private final Deed deed;
+        private Optional<Future<?>> next = Optional.empty();
+
+        Timeout(long endNanos, LongSupplier clock, String what, Deed deed) {
+            this.endNanos = endNanos;
+            this.clock = clock;
+            this.what = what;
+            this.deed = deed;
+        }
+
+        synchronized void checkAfter(long millis) {
+            if (!isDone()) {
+                next = Optional.of(after(millis, what, this::check));
+            }
+        }
+
+        private void check() throws IOException, RefusedException {
+            long left = endNanos - clock.getAsLong();
+            if (left > 0) {
+                checkAfter(Math.max(MIN_RECHECK_MILLIS, Math.ceilDiv(left, 1_000_000)));
+            } else if (complete(null)) {
+                deed.run();
+            }
+        }
+
+        @Override
+        public synchronized boolean cancel(boolean interrupt) {
+            next.ifPresent(it -> it.cancel(false));
+            return super.cancel(interrupt);
+        }
     }
 }

@@ -140,7 +140,7 @@ public final class CleanupRecords {
     public void requireNone(GroupEpoch of) throws RefusedException {
         var owed = of(of);
         if (!owed.isEmpty()) {
-            throw Deeds.notStopped(of, owed.getFirst().describe(), owed.getFirst().resource());
+            throw StopSteps.notStopped(of, owed.getFirst().describe(), owed.getFirst().resource());
         }
     }
 }

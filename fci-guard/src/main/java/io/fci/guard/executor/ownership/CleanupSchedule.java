@@ -6,8 +6,10 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Decides when the guard runs which stop command after a lost lease or its own restart. Groups proceed concurrently;
 /// within a group the resource that started last stops first. A command is retried until its timeout expires, and then
@@ -26,7 +28,9 @@ public final class CleanupSchedule {
     private static final int MAX_REPORTED = 8;
 
     private final Map<String, Lane> lanes = new TreeMap<>();
-    private final List<String> problems;
+    private final List<String> unreadable;
+    /// The commands that were given up, by group.
+    private final Map<String, List<String>> problems = new TreeMap<>();
 
     /// The records of one group. The other fields describe the first of them.
     private static final class Lane {
@@ -42,8 +46,13 @@ public final class CleanupSchedule {
     /// @param entries the newest first
     /// @param unreadable messages about records that cannot be run; they make the cleanup fail
     public CleanupSchedule(List<CleanupRecords.Entry> entries, List<String> unreadable) {
+        this.unreadable = List.copyOf(unreadable);
+        add(entries);
+    }
+
+    /// @param entries the newest first, of groups that have no command scheduled
+    public void add(List<CleanupRecords.Entry> entries) {
         entries.forEach(entry -> lanes.computeIfAbsent(entry.of().group(), _ -> new Lane()).queue.add(entry));
-        this.problems = new ArrayList<>(unreadable);
     }
 
     /// The commands to start now. To be called after each result, and several times a second.
@@ -76,14 +85,12 @@ public final class CleanupSchedule {
     }
 
     /// The result of a command that was already given up is ignored.
-    ///
-    /// @param failure empty if the command succeeded
-    public void finished(CleanupRecords.Entry entry, Optional<String> failure, long now) {
+    public void finished(CleanupRecords.Entry entry, StopResult result, long now) {
         running(entry).ifPresent(lane -> {
-            if (failure.isEmpty()) {
+            if (!(result instanceof StopResult.NotStopped(var reason))) {
                 advance(lane);
             } else if (now >= lane.retryUntil) {
-                giveUp(lane, failure.get());
+                giveUp(lane, reason);
             } else {
                 lane.running = false;
                 lane.due = now + RETRY_NANOS;
@@ -98,7 +105,8 @@ public final class CleanupSchedule {
 
     private void giveUp(Lane lane, String why) {
         var entry = lane.queue.getFirst();
-        problems.add(entry.of() + ": " + entry.describe() + ": " + why);
+        problems.computeIfAbsent(entry.of().group(), _ -> new ArrayList<>())
+                .add(entry.of() + ": " + entry.describe() + ": " + why);
         advance(lane);
     }
 
@@ -116,9 +124,22 @@ public final class CleanupSchedule {
         return lanes.isEmpty();
     }
 
-    /// What is not proven to be stopped once it is over; empty if every command succeeded.
-    public String problem() {
-        return String.join("; ", problems.stream().limit(MAX_REPORTED).toList())
-                + (problems.size() > MAX_REPORTED ? "; and " + (problems.size() - MAX_REPORTED) + " more" : "");
+    /// The result for all groups, once the schedule is over.
+    public StopResult result() {
+        return summary(Stream.concat(unreadable.stream(), problems.values().stream().flatMap(List::stream)).toList());
+    }
+
+    /// Removes and returns the result for one group; empty while it has commands left.
+    public Optional<StopResult> takeResult(String group) {
+        return lanes.containsKey(group)
+                ? Optional.empty()
+                : Optional.of(summary(Objects.requireNonNullElse(problems.remove(group), List.of())));
+    }
+
+    private static StopResult summary(List<String> all) {
+        return all.isEmpty()
+                ? StopResult.STOPPED
+                : new StopResult.NotStopped(String.join("; ", all.stream().limit(MAX_REPORTED).toList())
+                        + (all.size() > MAX_REPORTED ? "; and " + (all.size() - MAX_REPORTED) + " more" : ""));
     }
 }

@@ -18,16 +18,21 @@ import java.util.concurrent.locks.LockSupport;
 /// A small file for each open epoch of a group, from which its processes read whether they may still act, without asking
 /// anybody: `<run>/leases/<group>.<epoch>`, readable by every user. `docs/lease-file.md` is for them.
 ///
-/// The lease thread only tells [Permission]; a thread of its own puts that into the files, since a run directory may lie on
+/// The lease thread only tells [LeaseGrant]; a thread of its own puts that into the files, since a run directory may lie on
 /// a disk that is busy. Late it is harmless: an old deadline is an earlier one.
+///
+/// A deadline of 0 is final, so a suspension never writes it. The deadline of a suspended lease can move earlier, but
+/// moves later only after [#restore].
 public final class LeaseFiles {
     private static final String DIRECTORY = "leases";
 
     private final Path directory;
-    private final Permission permission;
+    private final LeaseGrant lease;
     private final Log log;
     private final boolean left;
     private final Map<GroupEpoch, Entry> entries = new ConcurrentHashMap<>();
+    /// The [LeaseGrant.State#term] in which a suspended lease's addresses were last restored.
+    private volatile long restoredTerm = -1;
 
     /// One file. Its end is written under its lock, and nothing is after that.
     private final class Entry {
@@ -35,6 +40,7 @@ public final class LeaseFiles {
         final LeaseFile file;
         final long incarnation;
         private boolean ended;
+        private long deadline = Long.MAX_VALUE;
 
         Entry(Path path, LeaseFile file, long incarnation) {
             this.path = path;
@@ -43,8 +49,13 @@ public final class LeaseFiles {
         }
 
         synchronized void refresh(Conversion conversion) {
-            if (!ended) {
-                file.until(conversion.steered(permission.until(incarnation)));
+            var state = lease.state();
+            if (state.incarnation() != incarnation) {
+                end();
+            } else if (!ended && (state.deadlineNanos() < deadline || !state.suspended()
+                    || state.term() == restoredTerm)) {
+                deadline = state.deadlineNanos();
+                file.until(conversion.steered(deadline));
             }
         }
 
@@ -63,16 +74,16 @@ public final class LeaseFiles {
         long steered(long until) {
             if (until != deadline) {
                 deadline = until;
-                steered = until == 0 ? 0 : SteeredClock.before(until);
+                steered = SteeredClock.before(until);
             }
             return steered;
         }
     }
 
     /// Files of an earlier guard's life say that it is over, also to who has them open, and are gone.
-    public LeaseFiles(Path run, Permission permission, Log log) throws IOException {
+    public LeaseFiles(Path run, LeaseGrant lease, Log log) throws IOException {
         this.directory = run.resolve(DIRECTORY);
-        this.permission = permission;
+        this.lease = lease;
         this.log = log;
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -83,7 +94,8 @@ public final class LeaseFiles {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        permission.toldTo(Thread.ofPlatform().daemon().name("lease files").start(this::run));
+        var writer = Thread.ofPlatform().daemon().name("lease files").start(this::run);
+        lease.onChange(() -> LockSupport.unpark(writer));
     }
 
     private static void over(Path file) {
@@ -126,7 +138,7 @@ public final class LeaseFiles {
         }
     }
 
-    /// Everything of an incarnation was torn down.
+    /// The incarnation has ended.
     public void endAll() {
         entries.keySet().forEach(this::end);
     }
@@ -140,10 +152,20 @@ public final class LeaseFiles {
         }
     }
 
+    /// Writes the renewed deadline of a suspended lease, and follows further renewals until it is interrupted again.
+    public void restore(long term) {
+        restoredTerm = term;
+        refresh();
+    }
+
+    private void refresh() {
+        var conversion = new Conversion();
+        entries.values().forEach(entry -> entry.refresh(conversion));
+    }
+
     private void run() {
         while (true) {
-            var conversion = new Conversion();
-            entries.values().forEach(entry -> entry.refresh(conversion));
+            refresh();
             LockSupport.park(this);
         }
     }

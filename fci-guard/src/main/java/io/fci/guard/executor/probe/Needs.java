@@ -2,7 +2,7 @@ package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.process.EnvironmentFiles;
 import io.fci.guard.executor.process.Lookout;
-import io.fci.guard.executor.process.ProcessHands;
+import io.fci.guard.executor.process.ProcessControl;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Addresses;
 import io.fci.guard.host.Processes;
@@ -38,9 +38,9 @@ public record Needs(Processes processes, Addresses addresses, Reaper reaper, Loo
 
     private void look(HandsRequest.Need need) throws IOException, RefusedException {
         switch (need.kind()) {
-            case "USER" -> ProcessHands.user(Optional.of(need.name()));
-            case "PROGRAM" -> ProcessHands.requireProgram(need.name());
-            case "DIRECTORY" -> ProcessHands.requireDirectory(need.name());
+            case "USER" -> ProcessControl.user(Optional.of(need.name()));
+            case "PROGRAM" -> ProcessControl.requireProgram(need.name());
+            case "DIRECTORY" -> ProcessControl.requireDirectory(need.name());
             case "ENVIRONMENT_FILE" -> EnvironmentFiles.read(List.of(need.name()));
             case "LIMIT" -> processes.requireLimit(need.name());
             case "INTERFACE" -> addresses.requireInterface(need.name());

@@ -1,6 +1,7 @@
 package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.ownership.Chores;
+import io.fci.guard.executor.ownership.LeaseExemption;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.process.Examinations;
 import io.fci.guard.executor.process.Lookout;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Answers [ProbeRequest]s. Thread-safe.
 public final class ResourceProbes {
@@ -54,12 +56,12 @@ public final class ResourceProbes {
     }
 
     public ResourceProbes(Machine machine, Examinations programs, Chores chores, LeaseFiles leaseFiles,
-            Reaper reaper, long timeoutNanos) {
+            Reaper reaper, long timeoutNanos, LongSupplier timerClock) {
         this.machine = machine;
         this.programs = programs;
         this.chores = chores;
         this.leaseFiles = leaseFiles;
-        this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos);
+        this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos, timerClock);
         this.processes = new ProcessSearch(machine.processes(), reaper::pids);
         chores.after(0, "ending the probes of the previous guard", this::endLeftovers);
     }
@@ -184,7 +186,7 @@ public final class ResourceProbes {
             }
         };
         try {
-            programs.run(of, command, place, leaseFiles.path(of), () -> {}, answer -> {
+            programs.run(of, command, place, leaseFiles.path(of), LeaseExemption.PROBE, answer -> {
                 removeWhenEmpty(of, resource);
                 reply.accept(answer);
             });

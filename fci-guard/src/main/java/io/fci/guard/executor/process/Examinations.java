@@ -1,9 +1,9 @@
 package io.fci.guard.executor.process;
 
 import io.fci.guard.executor.ownership.Chores;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.SecretValues;
-import io.fci.guard.host.Check;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Runs programs that look whether a resource is well: as its user and inside its place, so that whatever ends the resource ends them. Each
 /// has a bounded time, and no thread waits for one. What they print is kept in the run directory: a disk that stands still must not hold up
@@ -31,14 +32,17 @@ public final class Examinations {
     private static final int AGAIN_MILLIS = 200;
 
     private final Processes processes;
-    private final ProcessHands starts;
+    private final ProcessControl starts;
     private final LastWords words;
     private final Reaper reaper;
     private final Chores chores;
     private final Executor hands;
+    private final LongSupplier timerClock;
 
-    public Examinations(Processes processes, ProcessHands starts, LastWords words, Reaper reaper, Chores chores,
-            Executor hands) {
+    /// @param timerClock by which time limits count
+    public Examinations(Processes processes, ProcessControl starts, LastWords words, Reaper reaper, Chores chores,
+            Executor hands, LongSupplier timerClock) {
+        this.timerClock = timerClock;
         this.processes = processes;
         this.starts = starts;
         this.words = words;
@@ -58,6 +62,11 @@ public final class Examinations {
         /// How much longer the program has asked to run; 0 if it has not.
         default long extensionMillis() {
             return 0;
+        }
+
+        /// The clock of the program's time limit, if it is not the usual one.
+        default Optional<LongSupplier> clock() {
+            return Optional.empty();
         }
     }
 
@@ -80,7 +89,8 @@ public final class Examinations {
         }
 
         synchronized void endIn(long millis) {
-            limit = Optional.of(chores.after(millis, "timing out a health check of " + of, this::timeIsUp));
+            limit = Optional.of(chores.timeout(millis, place.clock().orElse(timerClock),
+                    "timing out a health check of " + of, this::timeIsUp));
         }
 
         private synchronized void timeIsUp() throws IOException {
@@ -128,8 +138,9 @@ public final class Examinations {
     }
 
     /// One at a time of each resource: who asks sees to that.
-    public void begin(GroupEpoch of, Ledger.Open open, HandsRequest.Examine request, Path leaseFile, Check check,
+    public void begin(OpenEpoch open, HandsRequest.Examine request, Path leaseFile, Authorizer authorizer,
             Consumer<HandsAnswer> reply) throws IOException, RefusedException {
+        var of = open.id();
         var program = request.program();
         if (!open.mains().containsKey(program.resource())) {
             throw new RefusedException(HandsReason.NOT_RUNNING, "resource '" + program.resource()
@@ -145,23 +156,23 @@ public final class Examinations {
             public void end() throws IOException {
                 processes.endExamination(of, program.resource());
             }
-        }, leaseFile, check, reply);
+        }, leaseFile, authorizer, reply);
     }
 
-    public void run(GroupEpoch of, HandsRequest.Examine request, Place place, Path leaseFile, Check check,
+    public void run(GroupEpoch of, HandsRequest.Examine request, Place place, Path leaseFile, Authorizer authorizer,
             Consumer<HandsAnswer> reply) throws IOException, RefusedException {
         var program = request.program();
-        var user = ProcessHands.user(program.user());
+        var user = ProcessControl.user(program.user());
         var given = starts.given(program);
         var environment = starts.environment(given, user.flatMap(Users.User::account), leaseFile);
-        check.now();
-        var command = place.joining(ProcessHands.command(program, user, given));
-        check.now();
+        var invocation = ProcessControl.command(program, user, given);
+        var command = authorizer.call(() -> place.joining(invocation));
         var output = words.next();
         Child child;
         try {
-            child = new Launch(command, environment, Optional.of(output), program.directory()).start();
-        } catch (IOException e) {
+            var launch = new Launch(command, environment, Optional.of(output), program.directory());
+            child = authorizer.call(() -> launch.start());
+        } catch (IOException | RefusedException e) {
             words.take(output);
             throw e;
         }

@@ -2,7 +2,6 @@ package io.fci.guard.executor.process;
 
 import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.host.RefusedException;
-import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.HandsReason;
 import java.io.IOException;
 import java.util.Map;
@@ -48,11 +47,8 @@ public final class Lookout {
 
     /// @param most look at the same time
     /// @param waiting so many hands at most wait for what does not answer soon
-    public Lookout(int most, int waiting, long patienceNanos) {
-        this(most, waiting, patienceNanos, BootClock::now);
-    }
-
-    Lookout(int most, int waiting, long patienceNanos, LongSupplier clock) {
+    /// @param clock by which the patience counts; it may pause
+    public Lookout(int most, int waiting, long patienceNanos, LongSupplier clock) {
         this.clock = clock;
         this.lookers = new ThreadPoolExecutor(Math.min(READY, most), Integer.MAX_VALUE, 10, TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
@@ -103,7 +99,7 @@ public final class Lookout {
         try {
             return within(Math.min(left, SOON_NANOS), looking);
         } catch (TimeoutException e) {
-            if (left <= SOON_NANOS) {
+            if (looking.begun() + patienceNanos <= clock.getAsLong()) {
                 throw silent(looking);
             }
         }
@@ -112,11 +108,23 @@ public final class Lookout {
             throw busy();
         }
         try {
-            return within(left - SOON_NANOS, looking);
-        } catch (TimeoutException e) {
-            throw silent(looking);
+            return awaitPatiently(left - SOON_NANOS, looking);
         } finally {
             patient.release();
+        }
+    }
+
+    private Map<String, String> awaitPatiently(long nanos, Looking looking) throws IOException, RefusedException {
+        for (long left = nanos;;) {
+            try {
+                return within(left, looking);
+            } catch (TimeoutException e) {
+                left = looking.begun() + patienceNanos - clock.getAsLong();
+                if (left <= 0) {
+                    throw silent(looking);
+                }
+                left = Math.max(left, SOON_NANOS);
+            }
         }
     }
 

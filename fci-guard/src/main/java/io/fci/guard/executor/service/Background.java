@@ -1,6 +1,5 @@
 package io.fci.guard.executor.service;
 
-import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.protocol.HandsAnswer;
@@ -75,7 +74,7 @@ final class Background implements Service {
                 become(next.get());
                 return;
             }
-            if (members.isEmpty() || BootClock.now() > until) {
+            if (members.isEmpty() || kin.timerNanos() > until) {
                 end(last);
                 return;
             }
@@ -122,7 +121,7 @@ final class Background implements Service {
         if (PidFile.read(pidFile.orElseThrow()) == process.pid()) {
             end(ending);
         } else {
-            look(ending, BootClock.now() + HANDOVER_NANOS);
+            look(ending, kin.timerNanos() + HANDOVER_NANOS);
         }
     }
 

@@ -21,6 +21,12 @@ interface Kin {
     /// Once, a little later, unless it is cancelled.
     Future<?> after(int millis, Runnable what);
 
+    /// The clock of timeouts and watchdogs, which pauses during a suspension.
+    long timerNanos();
+
+    /// Like [#after], by that clock.
+    Future<?> timeout(int millis, Runnable what);
+
     /// Logs a warning about this resource, with one more field.
     void warn(String message, String key, Object value);
 

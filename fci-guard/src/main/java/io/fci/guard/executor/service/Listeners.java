@@ -20,7 +20,7 @@ final class Listeners {
 
     /// @param late the answer when the time is up
     synchronized void add(int limitMillis, Consumer<HandsAnswer> reply, Supplier<HandsAnswer> late) {
-        all.add(new Listener(reply, kin.after(limitMillis, () -> timeIsUp(reply, late))));
+        all.add(new Listener(reply, kin.timeout(limitMillis, () -> timeIsUp(reply, late))));
     }
 
     private void timeIsUp(Consumer<HandsAnswer> reply, Supplier<HandsAnswer> late) {

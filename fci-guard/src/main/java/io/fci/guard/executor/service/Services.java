@@ -2,11 +2,11 @@ package io.fci.guard.executor.service;
 
 import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.executor.ownership.CleanupRecords;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.SecretValues;
-import io.fci.guard.executor.process.ProcessHands;
+import io.fci.guard.executor.process.ProcessControl;
 import io.fci.guard.executor.process.Reaper;
-import io.fci.guard.host.Check;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
@@ -45,7 +45,7 @@ public final class Services {
     private static final long REST_NANOS = 5_000_000;
 
     private final Processes processes;
-    private final ProcessHands hands;
+    private final ProcessControl hands;
     private final Reaper reaper;
     private final Chores chores;
     private final CleanupRecords records;
@@ -61,7 +61,7 @@ public final class Services {
     private record Listening(Supervised service, Path file) {}
 
     /// @param run the run directory
-    public Services(Processes processes, ProcessHands hands, Reaper reaper, Chores chores, CleanupRecords records,
+    public Services(Processes processes, ProcessControl hands, Reaper reaper, Chores chores, CleanupRecords records,
             TimeoutExtensions extensions, Path run, Consumer<ToDaemon> events, Log log)
             throws IOException {
         this.processes = processes;
@@ -90,27 +90,27 @@ public final class Services {
     }
 
     /// Starts the main process of a resource that goes to the background.
-    public void start(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, HandsRequest.Forked how,
-            Path leaseFile,
-            Check check, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
+    public void start(OpenEpoch open, HandsRequest.Spawn request, HandsRequest.Forked how, Path leaseFile,
+            Authorizer authorizer, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
             throws IOException, RefusedException {
+        var of = open.id();
         var service = new Background(new Home(of, request.resource()), how.pidFile().map(Path::of), ended::accept);
-        var child = hands.spawn(of, open, request, leaseFile, service::begin, check);
+        var child = hands.spawn(open, request, leaseFile, service::begin, authorizer);
         reply.accept(new HandsAnswer.Spawned(child.pid()));
         reaper.watch(child, hands.afterEscapeCheck(of, request.resource(), service::started));
     }
 
     /// Starts the program of a resource of which nothing has to run when that has ended.
-    public void start(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, HandsRequest.Completed how,
-            Path leaseFile,
-            Check check, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
+    public void start(OpenEpoch open, HandsRequest.Spawn request, HandsRequest.Completed how, Path leaseFile,
+            Authorizer authorizer, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
             throws IOException, RefusedException {
+        var of = open.id();
         var service = new Completed(new Home(of, request.resource()), ended::accept);
         var undoing = records.add(of, request, how.undo(), how.undoMillis());
         var tracked = extensions.track(of, request.resource());
         Child child;
         try {
-            child = hands.spawn(of, open, tracked.withFile(request), leaseFile, service::begin, check);
+            child = hands.spawn(open, tracked.withFile(request), leaseFile, service::begin, authorizer);
         } catch (IOException | RefusedException e) {
             tracked.close();
             undoing.ifPresent(records::remove);
@@ -124,15 +124,14 @@ public final class Services {
     }
 
     /// Starts the program of a resource that looks after what the service manager runs.
-    public void start(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, HandsRequest.Attending how,
-            Path leaseFile,
-            Check check, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
+    public void start(OpenEpoch open, HandsRequest.Spawn request, HandsRequest.Attending how, Path leaseFile,
+            Authorizer authorizer, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
             throws IOException, RefusedException {
+        var of = open.id();
         var undoing = records.add(of, request, how.undo(), how.undoMillis());
         try {
-            check.now();
-            processes.allowUnits();
-            start(of, open, request, new HandsRequest.Notified(0), leaseFile, check, reply, ended);
+            processes.requireUnits();
+            start(open, request, new HandsRequest.Notified(0), leaseFile, authorizer, reply, ended);
         } catch (IOException | RefusedException e) {
             undoing.ifPresent(records::remove);
             throw e;
@@ -140,10 +139,10 @@ public final class Services {
     }
 
     /// Starts the main process of a resource that speaks for itself.
-    public void start(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, HandsRequest.Notified how,
-            Path leaseFile,
-            Check check, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
+    public void start(OpenEpoch open, HandsRequest.Spawn request, HandsRequest.Notified how, Path leaseFile,
+            Authorizer authorizer, Consumer<HandsAnswer> reply, BiConsumer<Service, Child.Ending> ended)
             throws IOException, RefusedException {
+        var of = open.id();
         var environment = hands.given(request);
         var file = directory.resolve(Long.toString(numbers.incrementAndGet()));
         var socket = socket(file);
@@ -156,7 +155,7 @@ public final class Services {
                 });
         try {
             var started = told(request, environment, file, how.watchdogMillis());
-            var child = hands.spawn(of, open, started, leaseFile, service::begin, check);
+            var child = hands.spawn(open, started, leaseFile, service::begin, authorizer);
             // Answered before it is watched, so that nobody hears of the end before the beginning.
             reply.accept(new HandsAnswer.Spawned(child.pid()));
             reaper.watch(child, hands.afterEscapeCheck(of, request.resource(), ending -> service.ended(child, ending)));
@@ -191,7 +190,7 @@ public final class Services {
     }
 
     /// What a resource says of itself.
-    public void listen(Ledger.Open open, HandsRequest.Listen request, Consumer<HandsAnswer> reply)
+    public void listen(OpenEpoch open, HandsRequest.Listen request, Consumer<HandsAnswer> reply)
             throws RefusedException {
         if (!(open.mains().get(request.resource()) instanceof Service service)) {
             throw new RefusedException(HandsReason.NOT_RUNNING, "resource '" + request.resource()
@@ -273,6 +272,17 @@ public final class Services {
         @Override
         public Future<?> after(int millis, Runnable what) {
             return chores.after(millis, "monitoring resource '" + resource + "' of " + of, what::run);
+        }
+
+        @Override
+        public long timerNanos() {
+            return extensions.clock().getAsLong();
+        }
+
+        @Override
+        public Future<?> timeout(int millis, Runnable what) {
+            return chores.timeout(millis, extensions.clock(), "waiting for resource '" + resource + "' of " + of,
+                    what::run);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.fci.guard.executor.service;
 
-import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Child;
 import io.fci.guard.linux.NotifySocket;
 import io.fci.guard.linux.SystemCallException;
@@ -81,7 +80,7 @@ final class Supervised implements Service {
             strangers.add(message.pid());
             return;
         }
-        var named = word.hear(message.text(), BootClock.now());
+        var named = word.hear(message.text(), kin.timerNanos());
         if (named.isPresent()) {
             become(named.getAsInt());
         }
@@ -137,7 +136,7 @@ final class Supervised implements Service {
     }
 
     private synchronized HandsAnswer said() {
-        return ended ? new HandsAnswer.Said(false, "it has exited") : word.said(BootClock.now());
+        return ended ? new HandsAnswer.Said(false, "it has exited") : word.said(kin.timerNanos());
     }
 
     @Override

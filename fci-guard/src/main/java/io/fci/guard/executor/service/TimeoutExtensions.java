@@ -1,7 +1,6 @@
 package io.fci.guard.executor.service;
 
 import io.fci.guard.host.GroupEpoch;
-import io.fci.guard.linux.BootClock;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.ToDaemon;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Tracks the programs that may extend their timeout, and reports their requests to the daemon. Reports are periodic,
 /// so a program cannot flood the daemon, and a new daemon learns what its predecessor knew. Thread-safe.
@@ -28,13 +28,15 @@ public final class TimeoutExtensions {
 
     private final Path directory;
     private final Consumer<ToDaemon> events;
+    private final LongSupplier clock;
     private final Log log;
     private final AtomicLong numbers = new AtomicLong();
     /// Bounded by the number of running programs.
     private final Set<Tracked> tracked = ConcurrentHashMap.newKeySet();
 
     /// @param run the run directory
-    public TimeoutExtensions(Path run, Consumer<ToDaemon> events, Log log) throws IOException {
+    public TimeoutExtensions(Path run, Consumer<ToDaemon> events, LongSupplier clock, Log log) throws IOException {
+        this.clock = clock;
         this.directory = run.resolve("extend");
         this.events = events;
         this.log = log;
@@ -52,6 +54,17 @@ public final class TimeoutExtensions {
         var program = new Tracked(of, resource);
         tracked.add(program);
         return program;
+    }
+
+    /// The longest extension that a program of the resource has left.
+    public long remainingMillis(GroupEpoch of, String resource) {
+        return tracked.stream().filter(each -> each.of.equals(of) && each.resource.equals(resource))
+                .mapToLong(Tracked::remainingMillis).max().orElse(0);
+    }
+
+    /// The clock of all extensions, which pauses during a suspension.
+    public LongSupplier clock() {
+        return clock;
     }
 
     /// Called several times a second.
@@ -91,7 +104,7 @@ public final class TimeoutExtensions {
 
         public synchronized long remainingMillis() {
             file.filter(Files::isRegularFile).ifPresent(this::read);
-            return extension.remainingMillis(BootClock.now());
+            return extension.remainingMillis(clock.getAsLong());
         }
 
         /// The modification time only tells writes apart; no deadline depends on the wall clock.
@@ -102,7 +115,7 @@ public final class TimeoutExtensions {
                 var write = modified + " " + text;
                 if (text.endsWith("\n") && !write.equals(lastWrite)) {
                     lastWrite = write;
-                    extension.request(text.strip(), BootClock.now());
+                    extension.request(text.strip(), clock.getAsLong());
                 }
             } catch (IOException e) {
                 log.warn("Cannot read a timeout extension", "group", of.group(), "epoch", of.epoch(),

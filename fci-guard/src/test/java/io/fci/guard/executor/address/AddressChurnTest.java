@@ -3,14 +3,18 @@ package io.fci.guard.executor.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.Chores;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.KernelMachine;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.linux.Self;
 import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
@@ -45,7 +49,7 @@ class AddressChurnTest {
 
     static final class InNamespace {
         private static final Claim ORDERS = new Claim(1, "orders", 7);
-        private static final Ledger.Open OPEN = new Ledger.Open(1);
+        private static final OpenEpoch OPEN = new OpenEpoch(ORDERS, GroupTerms.KILL_AT_EXPIRY);
 
         public static void main(String[] args) throws Exception {
             Shell.run("ip", "link", "add", "one", "type", "veth", "peer", "name", "two");
@@ -59,9 +63,11 @@ class AddressChurnTest {
             machine.gate().openUntil(BootClock.now() + 600_000_000_000L);
             Deadline.until("the gate is open", 5_000,
                     () -> Shell.run("nft", "list", "ruleset").split("expires", -1).length == 3);
-            var hands = new AddressHands(machine.addresses(),
-                    new Deeds(machine.processes(), machine.addresses(), new Ledger()), new Chores(logged::add),
-                    60, logged::add);
+            var epochs = new EpochTable();
+            var stops = new StopSteps(machine.processes(), machine.freezers(), machine.addresses(), epochs);
+            var hands = new AddressControl(machine.addresses(),
+                    new AuthorizedSteps(machine.processes(), machine.addresses(), epochs, stops), stops,
+                    new Chores(logged::add), 60, logged::add);
             measure(hands, "10.1.1.", "the first IPv4 addresses");
             measure(hands, "10.1.1.", "IPv4 addresses");
             measure(hands, "fd77::1:", "IPv6 addresses");
@@ -82,7 +88,7 @@ class AddressChurnTest {
                     .map(line -> line.split("\\s+", -1)[3]).toList();
         }
 
-        private static void measure(AddressHands hands, String network, String what) throws Exception {
+        private static void measure(AddressControl hands, String network, String what) throws Exception {
             long[] adding = new long[ROUNDS];
             long[] removing = new long[ROUNDS];
             for (int i = 0; i < ROUNDS; i++) {
@@ -90,16 +96,16 @@ class AddressChurnTest {
                 long start = System.nanoTime();
                 add(hands, address);
                 long added = System.nanoTime();
-                hands.remove(OPEN, new HandsRequest.RemoveAddress(ORDERS, "ip", address, false), () -> {});
+                hands.remove(OPEN, new HandsRequest.RemoveAddress(ORDERS, "ip", address, false), Authorizer.Step::run);
                 adding[i] = added - start;
                 removing[i] = System.nanoTime() - added;
             }
             System.out.printf("%s: added in %s, removed in %s%n", what, times(adding), times(removing));
         }
 
-        private static void add(AddressHands hands, InetAddress address) throws Exception {
+        private static void add(AddressControl hands, InetAddress address) throws Exception {
             hands.add(OPEN, new HandsRequest.AddAddress(ORDERS, "ip", address, address.getAddress().length * 4,
-                    Optional.empty(), false, 1, 50), () -> {});
+                    Optional.empty(), false, 1, 50), Authorizer.Step::run);
         }
 
         private static String times(long[] nanos) {

@@ -2,11 +2,11 @@ package io.fci.guard.executor.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
-import io.fci.guard.host.Check;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
 import io.fci.guard.linux.BootClock;
@@ -38,15 +38,15 @@ class AddressStopTest {
             new HandsRequest.Kill(CLAIM, "ip"));
 
     private Machine machine;
-    private GuardHands hands;
+    private GuardExecutor executor;
 
     @BeforeEach
     void openGroup(@TempDir Path home) throws IOException {
-        var permission = new Permission();
-        permission.until(1, BootClock.now() + TimeUnit.MINUTES.toNanos(10));
+        var lease = new LeaseGrant();
+        lease.until(1, BootClock.now() + TimeUnit.MINUTES.toNanos(10));
         machine = LoopbackMachine.in(home);
-        hands = new GuardHands(machine, Profile.LAN, permission, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+        executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
         succeed(new HandsRequest.Open(CLAIM));
     }
 
@@ -77,9 +77,15 @@ class AddressStopTest {
         assertThat(send(request, () -> {}).join()).isInstanceOf(HandsAnswer.Done.class);
     }
 
-    private CompletableFuture<HandsAnswer> send(HandsRequest.Claimed request, Check beforeWork) {
+    private CompletableFuture<HandsAnswer> send(HandsRequest.Claimed request, Runnable beforeWork) {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, beforeWork, answer::complete);
+        var caller = Thread.currentThread();
+        executor.perform(request, () -> {
+            if (!Thread.currentThread().equals(caller)) {
+                beforeWork.run();
+            }
+            return true;
+        }, answer::complete);
         return answer.orTimeout(1, TimeUnit.MINUTES);
     }
 }

@@ -2,13 +2,17 @@ package io.fci.guard.executor.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.Chores;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.Addresses;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.testbed.Deadline;
 import java.io.IOException;
@@ -30,7 +34,7 @@ class AnnouncementsTest {
 
     private final List<LogEntry> notes = new CopyOnWriteArrayList<>();
     private final Chores chores = new Chores(notes::add);
-    private final Ledger.Open open = new Ledger.Open(1);
+    private final OpenEpoch open = new OpenEpoch(ORDERS, GroupTerms.KILL_AT_EXPIRY);
 
     private interface Seeing {
         void announcement() throws Exception;
@@ -39,7 +43,7 @@ class AnnouncementsTest {
     @Test
     void pausesBetweenThemDouble() throws Exception {
         var at = new CopyOnWriteArrayList<Long>();
-        hands(() -> at.add(System.nanoTime())).add(open, add(4, 10), () -> {});
+        hands(() -> at.add(System.nanoTime())).add(open, add(4, 10), Authorizer.Step::run);
         Deadline.until("four", 10_000, () -> at.size() == 4);
         assertThat(at.get(1) - at.get(0)).isGreaterThanOrEqualTo(10_000_000);
         assertThat(at.get(2) - at.get(1)).isGreaterThanOrEqualTo(20_000_000);
@@ -51,7 +55,7 @@ class AnnouncementsTest {
     void anAddressDoesNotGoWhileItIsBeingAnnounced() throws Exception {
         var removing = new CopyOnWriteArrayList<Thread>();
         var states = new CopyOnWriteArrayList<Thread.State>();
-        var hands = new AddressHands[1];
+        var hands = new AddressControl[1];
         hands[0] = hands(() -> {
             if (Thread.currentThread().getName().startsWith("later")) {
                 var thread = Thread.ofPlatform().start(() -> remove(hands[0]));
@@ -61,7 +65,7 @@ class AnnouncementsTest {
                 states.add(thread.getState());
             }
         });
-        hands[0].add(open, add(2, 10), () -> {});
+        hands[0].add(open, add(2, 10), Authorizer.Step::run);
         Deadline.until("the second announcement", 10_000, () -> !states.isEmpty());
         assertThat(states).containsExactly(Thread.State.BLOCKED);
         removing.getFirst().join(10_000);
@@ -93,7 +97,7 @@ class AnnouncementsTest {
         assertThat(notes).singleElement().asString().contains("telling somebody", "a fault");
     }
 
-    private void remove(AddressHands hands) {
+    private void remove(AddressControl hands) {
         try {
             hands.remove(open, "ip", VIP);
         } catch (IOException | io.fci.guard.host.RefusedException e) {
@@ -106,7 +110,7 @@ class AnnouncementsTest {
     }
 
     /// Addresses of the loopback demonstration, which are announced to the test.
-    private AddressHands hands(Seeing seeing) throws IOException {
+    private AddressControl hands(Seeing seeing) throws IOException {
         var machine = LoopbackMachine.in(home);
         var loopback = machine.addresses();
         var seen = (Addresses) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Addresses.class},
@@ -116,6 +120,9 @@ class AnnouncementsTest {
                     }
                     return method.invoke(loopback, arguments);
                 });
-        return new AddressHands(seen, new Deeds(machine.processes(), seen, new Ledger()), chores, 2, notes::add);
+        var epochs = new EpochTable();
+        var stops = new StopSteps(machine.processes(), machine.freezers(), seen, epochs);
+        return new AddressControl(seen, new AuthorizedSteps(machine.processes(), seen, epochs, stops), stops, chores, 2,
+                notes::add);
     }
 }

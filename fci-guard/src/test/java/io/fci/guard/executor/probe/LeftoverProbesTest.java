@@ -2,9 +2,10 @@ package io.fci.guard.executor.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.LoopbackMachine;
@@ -32,9 +33,9 @@ class LeftoverProbesTest {
                         Optional.empty(), Optional.empty()).start(), _ -> {});
                 Deadline.until("the program runs", 60_000, () -> places.running(of, "db"));
             }
-            var permission = new Permission();
-            var _ = new GuardHands(machine, Profile.LAN, permission, reaper, home, home,
-                    new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+            var lease = new LeaseGrant();
+            var _ = new GuardExecutor(machine, Profile.LAN, lease, reaper, home, home,
+                    new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
 
             Deadline.until("the probe is gone", 60_000, () -> !places.isOpen(probe));
             assertThat(places.running(stop, "db")).isTrue();

@@ -2,9 +2,10 @@ package io.fci.guard.executor.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.protocol.Claim;
@@ -31,19 +32,19 @@ class NeedsTest {
     @TempDir
     Path home;
 
-    private GuardHands hands;
+    private GuardExecutor executor;
 
     @BeforeEach
     void open() throws Exception {
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, permission, _ -> {}), _ -> {}, Optional.empty(), _ -> {});
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
     }
 
     private HandsAnswer ask(String kind, Object name) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.look(new HandsRequest.Need(kind, name.toString()), answer::complete);
+        executor.perform(new HandsRequest.Need(kind, name.toString()), answer::complete);
         return answer.get(20, TimeUnit.SECONDS);
     }
 
@@ -84,7 +85,7 @@ class NeedsTest {
 
     private String start(String program, Optional<String> directory, List<String> files) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(new HandsRequest.Open(ORDERS), _ -> hands.perform(new HandsRequest.Spawn(ORDERS, "web", List.of(
+        executor.perform(new HandsRequest.Open(ORDERS), _ -> executor.perform(new HandsRequest.Spawn(ORDERS, "web", List.of(
                 program), Map.of(), Optional.empty(), directory, new HandsRequest.Started(),
                 new HandsRequest.Terms(
                         files, Map.of(), OptionalInt.empty(), 0, 0)),

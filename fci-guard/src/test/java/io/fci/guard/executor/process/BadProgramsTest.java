@@ -2,9 +2,10 @@ package io.fci.guard.executor.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real programs that hang, print without end, or are given what a shell would stumble over, under the real hands.
+/// Real programs that hang, print without end, or are given what a shell would stumble over, under the real executor.
 class BadProgramsTest {
     private static final Claim ORDERS = new Claim(1, "orders", 7);
     private static final String HUNDRED_MIB = "head -c 104857600 /dev/zero | tr '\\0' x; echo; echo the end";
@@ -45,14 +46,14 @@ class BadProgramsTest {
 
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<LogEntry> notes = new LinkedBlockingQueue<>();
-    private GuardHands hands;
+    private GuardExecutor executor;
 
     @BeforeEach
     void open() throws Exception {
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(notes::add), home, home,
-                new LeaseFiles(home, permission, notes::add), events::add, Optional.empty(), notes::add);
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(notes::add), home, home,
+                new LeaseFiles(home, lease, notes::add), events::add, Safeguards.NONE, notes::add);
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
     }
 
@@ -67,7 +68,7 @@ class BadProgramsTest {
 
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer.get(60, TimeUnit.SECONDS);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
@@ -79,14 +80,14 @@ class LookoutTest {
     void aCallerGivesUpWhenTheTimeoutExpires() throws Exception {
         var pipe = pipe("pipe");
         var refused = catchThrowableOfType(RefusedException.class,
-                () -> new Lookout(1, 1, 150_000_000).look(pipe, _ -> Map.of("said", Files.readString(pipe))));
+                () -> new Lookout(1, 1, 150_000_000, BootClock::now).look(pipe, _ -> Map.of("said", Files.readString(pipe))));
         assertThat(refused.answer().facts()).containsKey(RefusedException.LACKS);
         Files.writeString(pipe, "back");
     }
 
     @Test
     void aFinishedLookupNeitherBlocksNorAnswersTheNextOne() throws Exception {
-        var single = new Lookout(1, 1, PATIENCE_NANOS);
+        var single = new Lookout(1, 1, PATIENCE_NANOS, BootClock::now);
         for (int i = 0; i < 500; i++) {
             var expected = Map.of("round", Integer.toString(i));
             assertThat(single.look("file", _ -> expected)).isEqualTo(expected);

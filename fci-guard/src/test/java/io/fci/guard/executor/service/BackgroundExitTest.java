@@ -53,6 +53,16 @@ class BackgroundExitTest {
         }
 
         @Override
+        public long timerNanos() {
+            return 0;
+        }
+
+        @Override
+        public Future<?> timeout(int millis, Runnable what) {
+            return after(millis, what);
+        }
+
+        @Override
         public void warn(String message, String key, Object value) {
             throw new AssertionError(message + ": " + value);
         }

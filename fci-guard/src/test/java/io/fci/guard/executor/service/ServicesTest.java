@@ -3,9 +3,10 @@ package io.fci.guard.executor.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fci.guard.executor.GuardHands;
+import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.log.LogEntry;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real programs that say how they are doing, under the real hands.
+/// Real programs that say how they are doing, under the real executor.
 class ServicesTest {
     private static final Claim ORDERS = new Claim(1, "orders", 7);
 
@@ -49,15 +50,15 @@ class ServicesTest {
 
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<LogEntry> notes = new LinkedBlockingQueue<>();
-    private GuardHands hands;
+    private GuardExecutor executor;
     private Path words;
 
     @BeforeEach
     void open() throws Exception {
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        hands = new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(notes::add), home, home,
-                new LeaseFiles(home, permission, notes::add), events::add, Optional.empty(), notes::add);
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(notes::add), home, home,
+                new LeaseFiles(home, lease, notes::add), events::add, Safeguards.NONE, notes::add);
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
         words = home.resolve("words");
         assertThat(new ProcessBuilder("mkfifo", words.toString()).start().waitFor()).isZero();
@@ -80,7 +81,7 @@ class ServicesTest {
 
     private CompletableFuture<HandsAnswer> later(HandsRequest.Claimed request) {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer;
     }
 

@@ -3,9 +3,17 @@ package io.fci.guard.executor;
 import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.executor.ownership.CleanupRecords;
 import io.fci.guard.executor.ownership.CleanupSchedule;
+import io.fci.guard.executor.ownership.LeaseExemption;
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopCommands;
+import io.fci.guard.executor.ownership.StopResult;
+import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.executor.process.Examinations;
+import io.fci.guard.executor.process.ProcessControl;
+import io.fci.guard.executor.service.Completed;
 import io.fci.guard.executor.service.TimeoutExtensions;
-import io.fci.guard.host.Check;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
@@ -15,7 +23,6 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +32,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.LongSupplier;
 
-/// Runs the stop commands of [CleanupRecords]: one when the daemon asks, or all as [CleanupSchedule] decides.
-final class Undoings {
+/// Runs the stop commands of [CleanupRecords]: one for the daemon or a handover, or as a [CleanupSchedule] decides.
+final class StopActions implements StopCommands {
     private static final String TIMEOUT = "FCI_TIMEOUT_MILLIS";
     private static final String OCF_TIMEOUT = "OCF_RESKEY_CRM_meta_timeout";
     private static final int POLL_MILLIS = 100;
@@ -37,49 +43,94 @@ final class Undoings {
 
     private final CleanupRecords records;
     private final Processes places;
+    private final ProcessControl processes;
+    private final StopSteps stops;
     private final Examinations programs;
     private final TimeoutExtensions extensions;
+    private final LeaseFiles leaseFiles;
     private final Chores chores;
     private final Map<CleanupRecords.Entry, Attempt> underWay = new ConcurrentHashMap<>();
 
-    private record Attempt(TimeoutExtensions.Tracked program, CompletableFuture<HandsAnswer> answer) {}
+    private record Attempt(Apart place, CompletableFuture<HandsAnswer> answer) {}
 
-    private record Finished(CleanupRecords.Entry entry, Optional<String> failure) {}
+    private record Finished(CleanupRecords.Entry entry, StopResult result) {}
 
-    Undoings(CleanupRecords records, Processes places, Examinations programs, TimeoutExtensions extensions,
-            Chores chores) {
+    /// @param places for the commands, apart from those of groups
+    StopActions(CleanupRecords records, Processes places, ProcessControl processes, StopSteps stops,
+            Examinations programs, TimeoutExtensions extensions, LeaseFiles leaseFiles, Chores chores) {
         this.records = records;
         this.places = places;
+        this.processes = processes;
+        this.stops = stops;
         this.programs = programs;
         this.extensions = extensions;
+        this.leaseFiles = leaseFiles;
         this.chores = chores;
     }
 
-    /// Answered at once when there is nothing to undo, otherwise when the program has ended.
-    void undo(GroupEpoch of, HandsRequest.Undo request, Path leaseFile, Check check, Consumer<HandsAnswer> reply) {
-        records.find(of, request.resource()).ifPresentOrElse(
-                entry -> run(entry, request.limitMillis(), leaseFile, check, true, reply),
+    /// Stops a resource under the lease. Answered at once when no command is owed, otherwise when it has exited.
+    void stop(OpenEpoch open, String resource, int limitMillis, Authorizer authorizer, Consumer<HandsAnswer> reply)
+            throws IOException, RefusedException {
+        processes.awaitLaunch(open.id(), resource);
+        // A program that is still starting the resource is killed first.
+        var main = open.mains().get(resource);
+        if (main != null && !(main instanceof Completed program && program.isDone())) {
+            authorizer.perform(() -> processes.interrupt(open, resource));
+        }
+        records.find(open.id(), resource).ifPresentOrElse(entry -> run(entry, limitMillis, authorizer, true, reply),
                 () -> reply.accept(new HandsAnswer.Done()));
+    }
+
+    @Override
+    public void stopGracefully(OpenEpoch open, CleanupRecords.Entry entry, int limitMillis, Authorizer authorizer,
+            Consumer<StopResult> done) {
+        onOwnThread(() -> {
+            try {
+                stop(open, entry.resource(), limitMillis, authorizer, answer -> done.accept(result(entry, answer)));
+            } catch (IOException | RefusedException e) {
+                done.accept(new StopResult.NotStopped(String.valueOf(e.getMessage())));
+            }
+        });
+    }
+
+    @Override
+    public void cleanUp(CleanupRecords.Entry entry, Consumer<StopResult> done) {
+        onOwnThread(() -> run(entry, entry.command().limitMillis(), LeaseExemption.STOP_ACTION,
+                stops.isConclusive(entry), answer -> done.accept(result(entry, answer))));
+    }
+
+    @Override
+    public long extensionMillis(GroupEpoch of, String resource) {
+        return extensions.remainingMillis(of, resource);
+    }
+
+    /// Starting a program blocks on storage that hangs. The callers bound the number of these threads.
+    private static void onOwnThread(Runnable start) {
+        Thread.ofPlatform().daemon().stackSize(Chores.HAND_STACK_BYTES).name("cleanup").start(start);
     }
 
     /// A command that already runs, for an earlier daemon or since before the lease was lost, is awaited instead.
     ///
     /// @param conclusive whether success proves that the resource is stopped
-    private void run(CleanupRecords.Entry entry, int limitMillis, Path leaseFile, Check check, boolean conclusive,
+    private void run(CleanupRecords.Entry entry, int limitMillis, Authorizer authorizer, boolean conclusive,
             Consumer<HandsAnswer> reply) {
-        var attempt = new Attempt(extensions.track(entry.of(), entry.resource()), new CompletableFuture<>());
+        var tracked = extensions.track(entry.of(), entry.resource());
+        var place = new Apart(entry.of(), entry.resource(), tracked);
+        var attempt = new Attempt(place, new CompletableFuture<>());
         var earlier = underWay.putIfAbsent(entry, attempt);
+        if (authorizer == LeaseExemption.STOP_ACTION) {
+            (earlier == null ? attempt : earlier).place().countSuspendedTime();
+        }
         if (earlier != null) {
-            attempt.program().close();
+            tracked.close();
             var _ = earlier.answer().thenAccept(reply);
             return;
         }
-        var place = new Apart(entry.of(), entry.resource(), attempt.program());
         Consumer<HandsAnswer> finish = answer -> {
-            if (conclusive && failure(entry, answer).isEmpty()) {
+            if (conclusive && result(entry, answer).isStopped()) {
                 records.remove(entry);
             }
-            attempt.program().close();
+            tracked.close();
             underWay.remove(entry);
             chores.after(TIDY_MILLIS, "removing the cgroup of a stop command", place::remove);
             attempt.answer().complete(answer);
@@ -90,8 +141,9 @@ final class Undoings {
             return;
         }
         try {
-            var program = attempt.program().withFile(withTimeout(entry.command().program(), limitMillis));
-            programs.run(entry.of(), new HandsRequest.Examine(program, limitMillis), place, leaseFile, check, finish);
+            var program = tracked.withFile(withTimeout(entry.command().program(), limitMillis));
+            programs.run(entry.of(), new HandsRequest.Examine(program, limitMillis), place, leaseFiles.path(entry.of()),
+                    authorizer, finish);
         } catch (RefusedException e) {
             finish.accept(e.answer());
         } catch (IOException | RuntimeException e) {
@@ -108,59 +160,53 @@ final class Undoings {
                 program.directory(), program.beginning(), program.terms());
     }
 
-    /// Runs every stop command and returns what is not proven to be stopped, or the empty string.
-    ///
-    /// @param leaseFile of an ownership
-    /// @param conclusive whether the success of a command that starts now would prove that its resource is stopped
-    String all(Function<GroupEpoch, Path> leaseFile, Predicate<CleanupRecords.Entry> conclusive) {
+    /// Runs every stop command that is owed, and waits for them.
+    StopResult all() {
         var owed = records.all();
         var schedule = new CleanupSchedule(owed, records.unreadable());
         var results = new LinkedBlockingQueue<Finished>();
-        // Starting a program blocks on storage that hangs. The schedule bounds the number of these threads.
-        var threads = Thread.ofPlatform().daemon().stackSize(Chores.HAND_STACK_BYTES).name("cleanup-", 0);
         try {
             while (!schedule.isOver()) {
                 reportExtensions(schedule);
                 for (var entry : schedule.due(BootClock.now())) {
-                    threads.start(() -> run(entry, entry.command().limitMillis(), leaseFile.apply(entry.of()), () -> {},
-                            conclusive.test(entry),
-                            answer -> results.add(new Finished(entry, failure(entry, answer)))));
+                    cleanUp(entry, result -> results.add(new Finished(entry, result)));
                 }
                 for (var next = results.poll(POLL_MILLIS, TimeUnit.MILLISECONDS); next != null; next = results.poll()) {
-                    schedule.finished(next.entry(), next.failure(), BootClock.now());
+                    schedule.finished(next.entry(), next.result(), BootClock.now());
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "the guard is stopping";
+            return new StopResult.NotStopped("the guard is stopping");
         }
-        return !schedule.problem().isEmpty()
-                ? schedule.problem()
-                : owed.stream().filter(records::contains).findFirst()
-                        .map(entry -> entry.of() + ": resource '" + entry.resource() + "' still has processes")
-                        .orElse("");
+        var result = schedule.result();
+        var inconclusive = owed.stream().filter(records::contains).findFirst();
+        return result.isStopped() && inconclusive.isPresent()
+                ? new StopResult.NotStopped(inconclusive.get().of() + ": resource '" + inconclusive.get().resource()
+                        + "' still has processes")
+                : result;
     }
 
     private void reportExtensions(CleanupSchedule schedule) {
         underWay.forEach((entry, attempt) -> {
-            long millis = attempt.program().remainingMillis();
+            long millis = attempt.place().extensionMillis();
             if (millis > 0) {
                 schedule.extended(entry, BootClock.now() + millis * 1_000_000);
             }
         });
     }
 
-    private static Optional<String> failure(CleanupRecords.Entry entry, HandsAnswer answer) {
+    private static StopResult result(CleanupRecords.Entry entry, HandsAnswer answer) {
         return switch (answer) {
-            case HandsAnswer.Done _ -> Optional.empty();
+            case HandsAnswer.Done _ -> StopResult.STOPPED;
             case HandsAnswer.Examined(var status, var signal, var late, _) when status == 0 && signal == 0 && !late ->
-                Optional.empty();
+                StopResult.STOPPED;
             case HandsAnswer.Examined(var status, var signal, var late, var said) ->
-                Optional.of(entry.command().program().argv().getFirst() + (late
+                new StopResult.NotStopped(entry.command().program().argv().getFirst() + (late
                         ? " did not finish within " + entry.command().limitMillis() + " ms"
                         : signal != 0 ? " was killed by signal " + signal : " exited with " + status)
                         + (said.isBlank() ? "" : ": " + said.strip()));
-            case HandsAnswer.Refused refused -> Optional.of(refused.sentence());
+            case HandsAnswer.Refused refused -> new StopResult.NotStopped(refused.sentence());
             case HandsAnswer other -> throw new IllegalStateException("answered with " + other);
         };
     }
@@ -170,6 +216,8 @@ final class Undoings {
         private final GroupEpoch of;
         private final String resource;
         private final TimeoutExtensions.Tracked program;
+        private final long skippedNanos = BootClock.now() - extensions.clock().getAsLong();
+        private volatile boolean countsSuspendedTime;
 
         Apart(GroupEpoch of, String resource, TimeoutExtensions.Tracked program) {
             this.program = program;
@@ -181,7 +229,7 @@ final class Undoings {
         public List<String> joining(Invocation invocation) throws IOException {
             // One of an earlier guard may still be at it.
             places.kill(of, resource);
-            synchronized (Undoings.this) {
+            synchronized (StopActions.this) {
                 places.open(of);
                 return places.joining(of, resource, invocation);
             }
@@ -192,6 +240,17 @@ final class Undoings {
             return program.remainingMillis();
         }
 
+        /// The cleanup of a killed group does not wait for the lease to resume, so its time limit must not either.
+        void countSuspendedTime() {
+            countsSuspendedTime = true;
+        }
+
+        @Override
+        public Optional<LongSupplier> clock() {
+            return Optional
+                    .of(() -> countsSuspendedTime ? BootClock.now() - skippedNanos : extensions.clock().getAsLong());
+        }
+
         @Override
         public void end() throws IOException {
             places.kill(of, resource);
@@ -199,7 +258,7 @@ final class Undoings {
 
         /// The place of a command that is about to join it is empty, too, and must stay.
         void remove() throws IOException {
-            synchronized (Undoings.this) {
+            synchronized (StopActions.this) {
                 boolean inUse = underWay.keySet().stream()
                         .anyMatch(entry -> entry.of().equals(of) && entry.resource().equals(resource));
                 if (!inUse && !places.running(of, resource)) {

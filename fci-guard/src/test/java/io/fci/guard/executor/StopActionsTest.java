@@ -3,7 +3,9 @@ package io.fci.guard.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.LeaseFiles;
-import io.fci.guard.executor.ownership.Permission;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.protocol.Claim;
@@ -32,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real programs that do something to the machine which is there when they have ended, under the real hands.
-class UndoingsTest {
+/// Real programs that do something to the machine which is there when they have ended, under the real executor.
+class StopActionsTest {
     private static final Claim ORDERS = new Claim(1, "orders", 7);
     private static final HandsAnswer DONE = new HandsAnswer.Done();
 
@@ -41,26 +43,26 @@ class UndoingsTest {
     Path home;
 
     private final BlockingQueue<ToDaemon> events = new LinkedBlockingQueue<>();
-    private GuardHands hands;
+    private GuardExecutor executor;
     private Path work;
 
     @BeforeEach
     void open() throws Exception {
         work = home.resolve("work");
-        hands = guard();
+        executor = guard();
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(DONE);
     }
 
-    private GuardHands guard() throws Exception {
-        var permission = new Permission();
-        permission.until(1, Long.MAX_VALUE);
-        return new GuardHands(LoopbackMachine.in(home), Profile.LAN, permission, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, permission, _ -> {}), events::add, Optional.empty(), _ -> {});
+    private GuardExecutor guard() throws Exception {
+        var lease = new LeaseGrant();
+        lease.until(1, Long.MAX_VALUE);
+        return new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
+                new LeaseFiles(home, lease, _ -> {}), events::add, Safeguards.NONE, _ -> {});
     }
 
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.perform(request, answer::complete);
+        executor.perform(request, answer::complete);
         return answer.get(20, TimeUnit.SECONDS);
     }
 
@@ -129,10 +131,10 @@ class UndoingsTest {
         start(ORDERS, "disk", "touch $WORK", "test ! -e $WORK || { echo target is busy; exit 32; }", 2_000);
         assertThat(said("disk").well()).isTrue();
         assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(32, 0, false, "target is busy\n"));
-        assertThat(hands.undoAll()).isEqualTo(
+        assertThat(reason(executor.runStopActions())).isEqualTo(
                 "group 'orders' epoch 7: resource 'disk' is not cleaned up: /bin/sh exited with 32: target is busy");
         Files.delete(work);
-        assertThat(hands.undoAll()).isEmpty();
+        assertThat(executor.runStopActions()).isEqualTo(StopResult.STOPPED);
         end("disk");
     }
 
@@ -195,9 +197,9 @@ class UndoingsTest {
         start("files", "echo files >> $WORK", "echo no files >> $WORK");
         assertThat(said("files").well()).isTrue();
 
-        assertThat(guard().undoAll()).isEmpty();
+        assertThat(guard().runStopActions()).isEqualTo(StopResult.STOPPED);
         assertThat(Files.readAllLines(work)).containsExactly("disk", "files", "no files", "no disk");
-        assertThat(guard().undoAll()).isEmpty();
+        assertThat(guard().runStopActions()).isEqualTo(StopResult.STOPPED);
         assertThat(Files.readAllLines(work)).hasSize(4);
     }
 
@@ -208,8 +210,8 @@ class UndoingsTest {
         online("b", "disk", "echo b >> $WORK", 60_000);
         online("b", "fails", "exit 1", 1);
         online("c", "hangs", "sleep 1000", 1);
-        for (var guard : List.<Callable<GuardHands>>of(() -> hands, this::guard)) {
-            assertThat(guard.call().undoAll()).contains("'fails'", "'hangs'").doesNotContain("'disk'");
+        for (var guard : List.<Callable<GuardExecutor>>of(() -> executor, this::guard)) {
+            assertThat(reason(guard.call().runStopActions())).contains("'fails'", "'hangs'").doesNotContain("'disk'");
             assertThat(Files.readAllLines(work)).containsExactlyInAnyOrder("a", "b");
         }
     }
@@ -220,7 +222,7 @@ class UndoingsTest {
         Shell.run("mkfifo", work.toString());
         online("a", "disk", "echo > $WORK", 30_000);
         online("b", "disk", "cat $WORK", 30_000);
-        assertThat(hands.undoAll()).isEmpty();
+        assertThat(executor.runStopActions()).isEqualTo(StopResult.STOPPED);
     }
 
     @Test
@@ -228,7 +230,7 @@ class UndoingsTest {
         online("a", "disk", "touch $WORK", 60_000);
         var damaged = Files.write(home.resolve("undo/2"), new byte[]{6, 0});
         var empty = Files.createFile(home.resolve("undo/3"));
-        assertThat(guard().undoAll()).contains(damaged + " is unreadable", empty + " is unreadable");
+        assertThat(reason(guard().runStopActions())).contains(damaged + " is unreadable", empty + " is unreadable");
         assertThat(work).exists();
         assertThat(damaged).exists();
     }
@@ -240,7 +242,7 @@ class UndoingsTest {
                 BgAAAAAAAAADYAAAdTAAAAAAAAAAAQADb2xkAAAAAAAAAAUABGRpc2sAAwAHL2Jpbi9zaAACLWMAJWVjaG8gJEEgPiAke0ZD
                 SV9MRUFTRV9GSUxFJS8qLyp9L3dvcmsAAQABQQAHc3RvcHBlZAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=
                 """));
-        assertThat(guard().undoAll()).isEmpty();
+        assertThat(guard().runStopActions()).isEqualTo(StopResult.STOPPED);
         assertThat(work).hasContent("stopped");
         assertThat(written).doesNotExist();
     }
@@ -250,12 +252,12 @@ class UndoingsTest {
         start(ORDERS, "disk", "touch $WORK; exec sleep 1000", "rm -f $WORK", 60_000);
         Deadline.until("it has begun", 20_000, () -> Files.exists(work));
         var successor = guard();
-        assertThat(successor.undoAll()).contains("'disk' still has processes");
+        assertThat(reason(successor.runStopActions())).contains("'disk' still has processes");
         assertThat(work).doesNotExist();
         assertThat(home.resolve("undo/1")).exists();
         assertThat(ask(new HandsRequest.Kill(ORDERS, "disk"))).isEqualTo(DONE);
         // A stop command of the first guard would race with its successor, which removes the same cgroup.
-        assertThat(successor.undoAll()).isEmpty();
+        assertThat(successor.runStopActions()).isEqualTo(StopResult.STOPPED);
         assertThat(home.resolve("undo/1")).doesNotExist();
     }
 
@@ -283,10 +285,15 @@ class UndoingsTest {
         online("a", "disk", "true", 60_000);
         online("b", "disk", "true", 60_000);
         online("b", "plain", "", 60_000);
-        hands.keep(new ToGuard.Keep(new Claim(1, "a", 7), "disk", Optional.of("online")));
+        executor.keep(new ToGuard.Keep(new Claim(1, "a", 7), "disk", Optional.of("online")));
         var answer = new CompletableFuture<HandsAnswer>();
-        hands.takeOver(new HandsRequest.TakeOver(1, 0), () -> {}, answer::complete, () -> {});
+        executor.perform(new HandsRequest.TakeOver(1, 0), answer::complete);
         assertThat(((HandsAnswer.TakenOver) answer.get(20, TimeUnit.SECONDS)).kept()).extracting(Kept::memo)
                 .containsExactly("online", Kept.UNFINISHED);
+    }
+
+    private static String reason(StopResult result) {
+        assertThat(result).isInstanceOf(StopResult.NotStopped.class);
+        return ((StopResult.NotStopped) result).reason();
     }
 }

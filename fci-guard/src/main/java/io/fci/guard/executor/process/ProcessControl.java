@@ -1,10 +1,11 @@
 package io.fci.guard.executor.process;
 
 import io.fci.guard.containment.EscapePolicy;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.AuthorizedSteps;
+import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.SecretValues;
-import io.fci.guard.host.Check;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
@@ -35,8 +36,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Starts, signals and kills processes of resources. Called by the threads of the hands, several at a time.
-public final class ProcessHands {
+/// Starts, signals and kills processes of resources. Called by several request threads at a time.
+public final class ProcessControl {
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     /// Known to the guard alone, so nobody else may say it.
     private static final String LEASE_FILE = "FCI_LEASE_FILE";
@@ -48,22 +49,26 @@ public final class ProcessHands {
     private static final long KILL_NANOS = 5_000_000_000L;
 
     private final Processes processes;
-    private final Deeds deeds;
+    private final AuthorizedSteps steps;
+    private final StopSteps stops;
     private final OutputFiles outputs;
     private final Lookout lookout;
-    /// The resource whose main process is being launched and may not be in the ledger yet.
+    /// The resource whose main process is being launched and may not be listed yet.
     private final Map<GroupEpoch, String> launching = new ConcurrentHashMap<>();
 
-    public ProcessHands(Processes processes, Deeds deeds, OutputFiles outputs, Lookout lookout) {
+    public ProcessControl(Processes processes, AuthorizedSteps steps, StopSteps stops, OutputFiles outputs,
+            Lookout lookout) {
         this.processes = processes;
-        this.deeds = deeds;
+        this.steps = steps;
+        this.stops = stops;
         this.outputs = outputs;
         this.lookout = lookout;
     }
 
     /// @param as what is known as the main process of the resource
-    public Child spawn(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, Path leaseFile,
-            Function<Child, Signalable> as, Check check) throws IOException, RefusedException {
+    public Child spawn(OpenEpoch open, HandsRequest.Spawn request, Path leaseFile,
+            Function<Child, Signalable> as, Authorizer authorizer) throws IOException, RefusedException {
+        var of = open.id();
         var user = user(request.user());
         var given = given(request);
         var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
@@ -71,17 +76,22 @@ public final class ProcessHands {
         var output = outputs.prepare(of.group(), request.resource());
         // One start at a time within a group's epoch: two of the same resource must not both find it free.
         synchronized (open) {
-            deeds.requireFree(of, open, request.resource());
-            // Before the checks: either they see a stop, or the stop sees this launch.
+            steps.requireFree(open, request.resource());
+            // Before the authorization: either it sees a stop, or the stop sees this launch.
             launching.put(of, request.resource());
             try {
-                check.now();
-                var command = processes.joining(of, request.resource(), invocation);
-                processes.supervise(of, request.resource(), policy(of, open, request, output));
-                processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
-                check.now();
-                open.secrets().put(request.resource(), SecretValues.in(given));
-                var child = new Launch(command, environment, Optional.of(output), request.directory()).start();
+                var command = authorizer.call(() -> {
+                    var joining = processes.joining(of, request.resource(), invocation);
+                    processes.supervise(of, request.resource(), policy(open, request, output));
+                    processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
+                    return joining;
+                });
+                var secrets = SecretValues.in(given);
+                var launch = new Launch(command, environment, Optional.of(output), request.directory());
+                var child = authorizer.call(() -> {
+                    open.secrets().put(request.resource(), secrets);
+                    return launch.start();
+                });
                 open.started(request.resource(), as.apply(child), child.pid());
                 return child;
             } finally {
@@ -90,7 +100,7 @@ public final class ProcessHands {
         }
     }
 
-    /// Waits for a start that may be past its last check. A stop command that ran first would remove the cleanup record
+    /// Waits for a start that may be past its last authorization. A stop command that ran first would remove the cleanup record
     /// of a program that has yet to act. A kill need not wait: it removes the cgroup that the program must join.
     public void awaitLaunch(GroupEpoch of, String resource) throws RefusedException {
         long end = BootClock.now() + KILL_NANOS;
@@ -103,7 +113,7 @@ public final class ProcessHands {
         }
     }
 
-    private EscapePolicy policy(GroupEpoch of, Ledger.Open open, HandsRequest.Spawn request, Path output) {
+    private EscapePolicy policy(OpenEpoch open, HandsRequest.Spawn request, Path output) {
         var kind = EscapePolicy.Kind.PROCESS;
         if (request.beginning() instanceof HandsRequest.Attending) {
             kind = EscapePolicy.Kind.UNIT;
@@ -113,20 +123,20 @@ public final class ProcessHands {
         var resource = request.resource();
         return new EscapePolicy(kind, kind == EscapePolicy.Kind.UNIT ? request.argv() : List.of(),
                 "enforce".equals(request.env().get(CONTAINMENT)),
-                reason -> fail(of, open, resource, output, reason));
+                reason -> fail(open, resource, output, reason));
     }
 
     /// The daemon takes the reason of a failure from the output, where OCF's prefix marks it for any type.
-    private void fail(GroupEpoch of, Ledger.Open open, String resource, Path output, String reason) {
+    private void fail(OpenEpoch open, String resource, Path output, String reason) {
         try {
             try {
                 // Otherwise the program would go on printing, also about the death of what it has started. The exit
                 // is reported only after this method has returned (afterEscapeCheck).
-                processes.interrupt(of, resource);
+                processes.interrupt(open.id(), resource);
                 Files.writeString(output, "\nocf-exit-reason:" + reason + "\n", StandardOpenOption.CREATE,
                         StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
             } finally {
-                deeds.kill(of, open, resource);
+                stops.kill(open, resource);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -141,8 +151,8 @@ public final class ProcessHands {
     }
 
     /// Starts the guard's own program for a tunnel, without any rights. Within the lock of the epoch, when it is free.
-    public Child carry(GroupEpoch of, Ledger.Open open, String resource, List<String> arguments, List<Descriptor> ends,
-            Check check) throws IOException, RefusedException {
+    public Child carry(OpenEpoch open, String resource, List<String> arguments, List<Descriptor> ends,
+            Authorizer authorizer) throws IOException, RefusedException {
         // Clients wait for its start, which a compiler would only hold up: what carries packets is compiled after the first thousands.
         var argv = new ArrayList<>(List.of("/usr/bin/setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY,
                 "--clear-groups", "--inh-caps=-all", "--bounding-set=-all", "--no-new-privs", "--",
@@ -157,24 +167,21 @@ public final class ProcessHands {
         }
         argv.addAll(List.of("-cp", classes, Carrier.class.getName()));
         argv.addAll(arguments);
-        var output = outputs.prepare(of.group(), resource);
-        check.now();
-        var command = processes.joining(of, resource, argv);
-        check.now();
-        var child = new Launch(command, List.of("PATH=" + PATH), Optional.of(output), Optional.empty(), ends).start();
+        var output = outputs.prepare(open.id().group(), resource);
+        var command = authorizer.call(() -> processes.joining(open.id(), resource, argv));
+        var launch = new Launch(command, List.of("PATH=" + PATH), Optional.of(output), Optional.empty(), ends);
+        var child = authorizer.call(() -> launch.start());
         open.started(resource, child, child.pid());
         return child;
     }
 
     /// Returns when it is done.
-    public void kill(GroupEpoch of, Ledger.Open open, String resource, Check check)
-            throws IOException, RefusedException {
+    public void kill(OpenEpoch open, String resource) throws IOException, RefusedException {
         long end = BootClock.now() + KILL_NANOS;
-        check.now();
         while (true) {
-            deeds.kill(of, open, resource);
+            stops.kill(open, resource);
             try {
-                if (deeds.isGone(of, open, resource)) {
+                if (stops.isGone(open, resource)) {
                     return;
                 }
             } catch (IOException late) {
@@ -184,7 +191,7 @@ public final class ProcessHands {
                 }
             }
             if (BootClock.now() > end) {
-                throw notKilled(of, resource);
+                throw notKilled(open.id(), resource);
             }
             LockSupport.parkNanos(1_000_000);
         }
@@ -192,20 +199,18 @@ public final class ProcessHands {
 
     /// Kills the program that starts or attends a resource, before its stop command runs. Its containers keep
     /// running, so that the stop command can shut them down gracefully.
-    public void interrupt(GroupEpoch of, Ledger.Open open, String resource, Check check)
-            throws IOException, RefusedException {
+    public void interrupt(OpenEpoch open, String resource) throws IOException, RefusedException {
         long end = BootClock.now() + KILL_NANOS;
-        check.now();
         while (true) {
             var main = open.mains().get(resource);
-            if (processes.interrupt(of, resource) && main == null) {
+            if (processes.interrupt(open.id(), resource) && main == null) {
                 return;
             }
             if (main != null) {
                 main.signal(KILL);
             }
             if (BootClock.now() > end) {
-                throw notKilled(of, resource);
+                throw notKilled(open.id(), resource);
             }
             LockSupport.parkNanos(1_000_000);
         }

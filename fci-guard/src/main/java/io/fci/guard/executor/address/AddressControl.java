@@ -1,10 +1,11 @@
 package io.fci.guard.executor.address;
 
+import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.Chores;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.Addresses;
-import io.fci.guard.host.Check;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsAnswer;
@@ -16,11 +17,12 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Adds, announces and removes addresses of resources. Called by the threads of the hands, several at a time.
-public final class AddressHands {
+/// Adds, announces and removes addresses of resources. Called by several threads at a time.
+public final class AddressControl {
     private static final int PROBE_MILLIS = 50;
     private static final int KEPT_AT_ONCE = 50;
     private static final int TICKLES = 3;
@@ -31,49 +33,80 @@ public final class AddressHands {
     private static final Series AFTER_LINK_UP = new Series(6, 100);
 
     private final Addresses addresses;
-    private final Deeds deeds;
+    private final AuthorizedSteps steps;
+    private final StopSteps stops;
     private final Chores chores;
     private final int lifetimeSeconds;
     private final Log log;
 
     /// @param lifetimeSeconds how long an address may stay without [#keep]
-    public AddressHands(Addresses addresses, Deeds deeds, Chores chores, int lifetimeSeconds, Log log) {
-        this.deeds = deeds;
+    public AddressControl(Addresses addresses, AuthorizedSteps steps, StopSteps stops, Chores chores,
+            int lifetimeSeconds, Log log) {
+        this.steps = steps;
+        this.stops = stops;
         this.lifetimeSeconds = lifetimeSeconds;
         this.addresses = addresses;
         this.chores = chores;
         this.log = log;
     }
 
-    public void add(Ledger.Open open, HandsRequest.AddAddress request, Check check)
+    public void add(OpenEpoch open, HandsRequest.AddAddress request, Authorizer authorizer)
             throws IOException, RefusedException {
         var address = request.address();
         var target = addresses.target(address, request.prefix(), request.interfaceName());
-        if (deeds.isMissing(open, request.resource(), address)) {
+        if (steps.isMissing(open, request.resource(), address)) {
             if (request.probe()) {
                 addresses.probe(target, address, PROBE_MILLIS);
             }
-            place(open, request.resource(), address, target, check);
+            place(open, request.resource(), address, target, authorizer);
         }
-        announce(open, address, new Series(request.announceCount(), request.announceIntervalMillis()), check);
+        announce(open, address, new Series(request.announceCount(), request.announceIntervalMillis()), authorizer);
     }
 
     /// Refused with NO_INTERFACE while the address's own interface is down.
     ///
     /// @return false if a route had been lost and was restored
-    public boolean setRoutes(Ledger.Open open, String resource, RouteSet routes, Check check)
+    public boolean setRoutes(OpenEpoch open, String resource, RouteSet routes, Authorizer authorizer)
             throws IOException, RefusedException {
         var put = open.addresses().get(routes.address());
         if (put == null || !present(open, resource, routes.address())) {
             throw removed(routes.address());
         }
-        return addresses.setRoutes(put.target(), routes, () -> {
-            check.now();
-            // A stop may overtake the request of an interrupted check. It clears the ledger before the routes.
-            if (!Deeds.belongs(open, resource, routes.address())) {
+        // Recorded first: a suspension may remove the routes as soon as they are added.
+        open.addresses().computeIfPresent(routes.address(),
+                (_, old) -> new OpenEpoch.Address(old.resource(), old.target(), Optional.of(routes), old.tunnelRoute()));
+        return addRoutes(open, put, routes, authorizer);
+    }
+
+    private boolean addRoutes(OpenEpoch open, OpenEpoch.Address assigned, RouteSet routes, Authorizer authorizer)
+            throws IOException, RefusedException {
+        return addresses.setRoutes(assigned.target(), routes, step -> authorizer.perform(() -> {
+            // A stop may overtake the request of an interrupted check. It unlists the address before it removes routes.
+            if (!open.hasAddress(assigned.resource(), routes.address())) {
                 throw removed(routes.address());
             }
-        });
+            step.run();
+        }));
+    }
+
+    /// Adds an address again after a suspension.
+    public void restoreAddress(OpenEpoch open, InetAddress address, Authorizer authorizer)
+            throws IOException, RefusedException {
+        synchronized (addresses) {
+            steps.restoreAddress(open, address, lifetimeSeconds, authorizer);
+        }
+    }
+
+    /// Adds the routes of a restored address again.
+    public void restoreRoutes(OpenEpoch open, InetAddress address, Authorizer authorizer)
+            throws IOException, RefusedException {
+        var assigned = open.addresses().get(address);
+        if (assigned != null && assigned.tunnelRoute().isPresent()) {
+            authorizer.perform(assigned.tunnelRoute().get());
+        }
+        if (assigned != null && assigned.routes().isPresent()) {
+            addRoutes(open, assigned, assigned.routes().get(), authorizer);
+        }
     }
 
     private static RefusedException removed(InetAddress address) {
@@ -99,11 +132,11 @@ public final class AddressHands {
                 request.address(), PROBE_MILLIS);
     }
 
-    /// The lock orders this with the teardown: withdrawn permission is seen here, or the address is seen there.
-    void place(Ledger.Open open, String resource, InetAddress address, Addresses.Target target,
-            Check check) throws IOException, RefusedException {
+    /// The lock orders this with the teardown: either the step is refused here, or the address is seen there.
+    void place(OpenEpoch open, String resource, InetAddress address, Addresses.Target target,
+            Authorizer authorizer) throws IOException, RefusedException {
         synchronized (addresses) {
-            deeds.add(open, resource, address, target, lifetimeSeconds, check);
+            steps.addAddress(open, resource, address, target, lifetimeSeconds, authorizer);
         }
     }
 
@@ -119,46 +152,50 @@ public final class AddressHands {
     /// The first at once, the others later without holding anything up; each only while the lease is valid and the
     /// address still here, because a raw frame of a node that lost its lease takes traffic away from the new owner. Under the
     /// lock, so that none follows the end of the address.
-    private void announce(Ledger.Open open, InetAddress address, Series series, Check check)
+    private void announce(OpenEpoch open, InetAddress address, Series series, Authorizer authorizer)
             throws IOException, RefusedException {
         synchronized (addresses) {
             var put = open.addresses().get(address);
             if (series.left() == 0 || put == null) {
                 return;
             }
-            check.now();
-            addresses.announce(put.target(), address);
+            authorizer.perform(() -> addresses.announce(put.target(), address));
         }
         if (series.left() > 1) {
             chores.after(series.pauseMillis(), "announcing " + address.getHostAddress(),
-                    () -> announce(open, address, series.next(), check));
+                    () -> announce(open, address, series.next(), authorizer.afterAnswer()));
         }
     }
 
-    public void announce(Ledger.Open open, HandsRequest.Announce request, Check check)
+    public void announce(OpenEpoch open, HandsRequest.Announce request, Authorizer authorizer)
             throws IOException, RefusedException {
-        if (Deeds.belongs(open, request.resource(), request.address())) {
-            announce(open, request.address(), ONCE, check);
+        if (open.hasAddress(request.resource(), request.address())) {
+            announce(open, request.address(), ONCE, authorizer);
         }
     }
 
     /// All addresses of an open epoch.
-    public void announceAgain(Ledger.Open open, Check check) {
-        announceAll(open, _ -> true, ONCE, check);
+    public void announceAgain(OpenEpoch open, Authorizer authorizer) {
+        announceAll(open, _ -> true, ONCE, authorizer);
     }
 
     /// The addresses on interfaces that came back. More than once: a switch may take seconds until it lets anything pass that comes
     /// from a port which was down.
-    public void announceOn(Set<Integer> links, Ledger.Open open, Check check) {
-        announceAll(open, target -> links.contains(target.linkIndex()), AFTER_LINK_UP, check);
+    public void announceOn(Set<Integer> links, OpenEpoch open, Authorizer authorizer) {
+        announceAll(open, target -> links.contains(target.linkIndex()), AFTER_LINK_UP, authorizer);
     }
 
-    private void announceAll(Ledger.Open open, Predicate<Addresses.Target> where, Series series,
-            Check check) {
+    /// All addresses of a group that has resumed. More than once, because the network may still be recovering.
+    public void announceResumed(OpenEpoch open, Authorizer authorizer) {
+        announceAll(open, _ -> true, AFTER_LINK_UP, authorizer);
+    }
+
+    private void announceAll(OpenEpoch open, Predicate<Addresses.Target> where, Series series,
+            Authorizer authorizer) {
         open.addresses().forEach((address, put) -> {
             try {
                 if (where.test(put.target())) {
-                    announce(open, address, series, check);
+                    announce(open, address, series, authorizer);
                 }
             } catch (RefusedException e) {
                 return; // The lease is lost: silence is right.
@@ -169,86 +206,81 @@ public final class AddressHands {
     }
 
     /// At once and twice more: each is one packet that can be lost.
-    public void tickle(Ledger.Open open, HandsRequest.Tickle request, Check check)
+    public void tickle(OpenEpoch open, HandsRequest.Tickle request, Authorizer authorizer)
             throws IOException, RefusedException {
-        tickle(open, request, check, TICKLES);
+        tickle(open, request, authorizer, TICKLES);
     }
 
-    private void tickle(Ledger.Open open, HandsRequest.Tickle request, Check check, int left)
+    private void tickle(OpenEpoch open, HandsRequest.Tickle request, Authorizer authorizer, int left)
             throws IOException, RefusedException {
-        check.now();
-        if (!Deeds.belongs(open, request.resource(), request.address())) {
+        if (!open.hasAddress(request.resource(), request.address())) {
             return;
         }
-        addresses.tickle(request.address(), request.peers(), check::now);
+        addresses.tickle(request.address(), request.peers(), authorizer);
         if (left > 1) {
             chores.after(TICKLE_MILLIS, "notifying the clients of " + request.address().getHostAddress(),
-                    () -> tickle(open, request, check, left - 1));
+                    () -> tickle(open, request, authorizer.afterAnswer(), left - 1));
         }
     }
 
-    public void remove(Ledger.Open open, HandsRequest.RemoveAddress request, Check check)
+    public void remove(OpenEpoch open, HandsRequest.RemoveAddress request, Authorizer authorizer)
             throws IOException, RefusedException {
-        check.now();
-        if (request.reset() && Deeds.belongs(open, request.resource(), request.address())) {
-            endConnections(request.address());
+        if (request.reset() && open.hasAddress(request.resource(), request.address())) {
+            endConnections(request.address(), authorizer);
         }
         synchronized (addresses) {
-            check.now();
-            deeds.removeAddresses(open, request.resource());
+            authorizer.perform(() -> stops.removeAddresses(open, request.resource()));
         }
     }
 
     /// Not under the lock: a machine with very many connections takes its time to list them, and a teardown must not wait for
     /// that. Nothing is added by it. An address is not kept because its clients cannot be told.
-    private void endConnections(InetAddress address) {
+    private void endConnections(InetAddress address, Authorizer authorizer) throws RefusedException {
         try {
-            addresses.endConnections(address);
+            authorizer.perform(() -> addresses.endConnections(address));
         } catch (IOException e) {
             log.warn("Cannot reset client connections, so they will time out", "address", address.getHostAddress(),
                     "error", e.getMessage());
         }
     }
 
-    public void remove(Ledger.Open open, String resource, InetAddress address) throws IOException, RefusedException {
-        synchronized (addresses) {
-            deeds.remove(open, resource, address);
-        }
+    public void remove(OpenEpoch open, String resource, InetAddress address) throws IOException, RefusedException {
+        stops.removeAddress(open, resource, address);
     }
 
     /// Lets the addresses of an open epoch live on while its lease does. The kernel's timer runs also when this guard is
     /// frozen: then it takes them away, and nobody answers for them when the next owner asks the wire.
     ///
     /// A few at a time: a teardown waits for no more than one part.
-    public void keep(Ledger.Open open, Check check) {
+    public void keep(OpenEpoch open, Authorizer authorizer) {
         var all = new ArrayList<>(open.addresses().keySet());
         for (int from = 0; from < all.size(); from += KEPT_AT_ONCE) {
-            keep(open, check, all.subList(from, Math.min(all.size(), from + KEPT_AT_ONCE)));
+            keep(open, authorizer, all.subList(from, Math.min(all.size(), from + KEPT_AT_ONCE)));
         }
     }
 
-    private void keep(Ledger.Open open, Check check, List<InetAddress> part) {
+    private void keep(OpenEpoch open, Authorizer authorizer, List<InetAddress> part) {
         synchronized (addresses) {
             try {
                 for (var address : part) {
-                    keep(open, address, check);
+                    keep(open, address, authorizer);
                 }
             } catch (RefusedException e) {
-                return; // The lease is lost: the teardown removes them.
+                return; // Without a lease, the suspension or the teardown removes them.
             }
         }
     }
 
-    private void keep(Ledger.Open open, InetAddress address, Check check) throws RefusedException {
+    private void keep(OpenEpoch open, InetAddress address, Authorizer authorizer) throws RefusedException {
         try {
-            deeds.keep(open, address, lifetimeSeconds, check);
+            steps.keepAddress(open, address, lifetimeSeconds, authorizer);
         } catch (IOException e) {
             log.warn("Cannot refresh a virtual IP", "address", address.getHostAddress(), "error", e.getMessage());
         }
     }
 
     /// Refused when it is here and nobody reaches it.
-    public boolean present(Ledger.Open open, String resource, InetAddress address)
+    public boolean present(OpenEpoch open, String resource, InetAddress address)
             throws IOException, RefusedException {
         var put = open.addresses().get(address);
         if (put == null || !put.resource().equals(resource)) {
@@ -263,7 +295,7 @@ public final class AddressHands {
     }
 
     /// Refused when somebody else answers for an address of the resource. One that is not its own is nobody's concern here.
-    public void confirm(Ledger.Open open, HandsRequest.ConfirmAddress request) throws IOException, RefusedException {
+    public void confirm(OpenEpoch open, HandsRequest.ConfirmAddress request) throws IOException, RefusedException {
         var put = open.addresses().get(request.address());
         if (put != null && put.resource().equals(request.resource())) {
             addresses.probe(put.target(), request.address(), PROBE_MILLIS);

@@ -1,0 +1,199 @@
+package io.fci.guard.executor;
+
+import io.fci.guard.executor.address.AddressControl;
+import io.fci.guard.executor.ownership.Authority;
+import io.fci.guard.executor.ownership.Authorization;
+import io.fci.guard.executor.ownership.AuthorizedSteps;
+import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.PendingStarts;
+import io.fci.guard.executor.ownership.Requester;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.SecretValues;
+import io.fci.guard.executor.ownership.StopResult;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.executor.process.Examinations;
+import io.fci.guard.executor.suspension.Suspension;
+import io.fci.guard.host.RefusedException;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
+
+/// Turns each request for an epoch of a group into authorised steps. A new request needs one case in [#submit].
+record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pending, DaemonChange daemonChange,
+        AuthorizedSteps steps, StopSteps stops, ResourceStarts starts, StopActions stopActions,
+        Examinations examinations, AddressControl addresses, CleanupRecords records, LeaseFiles leaseFiles,
+        Suspension suspension, Safeguards safeguards) {
+    private static final int LOCK_SECONDS = 5;
+    private static final HandsAnswer DONE = new HandsAnswer.Done();
+
+    /// Answers through `reply`, now or later, or throws.
+    private interface Work {
+        void run(OpenEpoch open, Authorization authorization, Consumer<HandsAnswer> reply)
+                throws IOException, RefusedException;
+    }
+
+    /// [Work] that is done when it returns.
+    private interface Action {
+        void run(OpenEpoch open, Authorization authorization) throws IOException, RefusedException;
+    }
+
+    /// Must be called in the order in which the requests arrive.
+    void submit(HandsRequest.Claimed request, Requester from, Consumer<HandsAnswer> answer) {
+        var call = new Call(this, request.claim(), from, answer);
+        switch (request) {
+            case HandsRequest.Open r -> call.attempt((auth, reply) -> reply.accept(open(r, auth)));
+            case HandsRequest.Close r -> call.closing().attempt((auth, reply) -> reply.accept(close(r.claim(), auth)));
+            case HandsRequest.Spawn r -> call.start(r.resource(), (open, auth, reply) -> {
+                starts.spawn(open, r, auth, reply);
+                suspension.started(open);
+            });
+            case HandsRequest.OpenTunnel r ->
+                call.start(r.resource(), (open, auth, reply) -> starts.openTunnel(open, r, auth, reply));
+            case HandsRequest.AddAddress r -> call.start(r.resource(), done((open, auth) -> addresses.add(open, r, auth)));
+            case HandsRequest.Signal r -> {
+                daemonChange.stopRequested(r.claim(), r.resource());
+                call.run(done((open, auth) -> steps.signal(open, r.resource(), r.signo(), auth)));
+            }
+            case HandsRequest.Kill r -> call.stop(r.resource(), done((open, _) -> {
+                starts.processes().kill(open, r.resource());
+                stops.removeAddresses(open, r.resource());
+            }));
+            case HandsRequest.Undo r -> call.stop(r.resource(),
+                    (open, auth, reply) -> stopActions.stop(open, r.resource(), r.limitMillis(), auth, reply));
+            case HandsRequest.RemoveAddress r ->
+                call.stop(r.resource(), done((open, auth) -> addresses.remove(open, r, auth)));
+            case HandsRequest.Fence r -> call.run(done((open, auth) -> fence(open, r.resource(), auth)));
+            case HandsRequest.Examine r ->
+                call.run((open, auth, reply) -> examinations.begin(open, r, leaseFiles.path(open.id()), auth, reply));
+            case HandsRequest.Listen r -> call.run((open, _, reply) -> starts.services().listen(open, r, reply));
+            case HandsRequest.Hide r -> call.run((open, _, reply) -> reply.accept(new HandsAnswer.Said(true,
+                    open.secrets().getOrDefault(r.resource(), SecretValues.NONE).hide(r.text()))));
+            case HandsRequest.SetRoutes r -> call.run((open, auth, reply) -> reply
+                    .accept(new HandsAnswer.Checked(addresses.setRoutes(open, r.resource(), r.routes(), auth))));
+            case HandsRequest.CheckAddress r -> call.run((open, _, reply) -> reply
+                    .accept(new HandsAnswer.Checked(addresses.present(open, r.resource(), r.address()))));
+            case HandsRequest.ConfirmAddress r -> call.run(done((open, _) -> addresses.confirm(open, r)));
+            case HandsRequest.Announce r -> call.run(done((open, auth) -> addresses.announce(open, r, auth)));
+            case HandsRequest.Tickle r -> call.run(done((open, auth) -> addresses.tickle(open, r, auth)));
+        }
+    }
+
+    private static Work done(Action action) {
+        return (open, authorization, reply) -> {
+            action.run(open, authorization);
+            reply.accept(DONE);
+        };
+    }
+
+    /// One request on its way into the queue.
+    private record Call(GroupRequests requests, Claim claim, Requester from, Consumer<HandsAnswer> answer) {
+        /// A later [#stop] of the resource cancels it.
+        void start(String resource, Work work) {
+            var start = requests.pending().register(claim, resource);
+            submit(Optional.of(start), within(work), answer.andThen(_ -> start.answered()));
+        }
+
+        void stop(String resource, Work work) {
+            requests.daemonChange().stopRequested(claim, resource);
+            requests.pending().cancel(claim, resource);
+            run(work);
+        }
+
+        void run(Work work) {
+            attempt(within(work));
+        }
+
+        /// For an epoch that need not be open.
+        void attempt(RequestQueue.Attempt attempt) {
+            submit(Optional.empty(), attempt, answer);
+        }
+
+        /// Closing an epoch that the guard has already closed by itself succeeds.
+        Call closing() {
+            return new Call(requests, claim, from, result -> answer.accept(
+                    result instanceof HandsAnswer.Refused refused && refused.reason() == HandsReason.RELEASED
+                            && requests.authority().epochs().wasClosedByGuard(OpenEpoch.id(claim)) ? DONE : result));
+        }
+
+        private void submit(Optional<PendingStarts.Start> start, RequestQueue.Attempt attempt,
+                Consumer<HandsAnswer> reply) {
+            requests.queue().submit(claim.toString(), () -> requests.authority().forRequest(claim, from, start), attempt,
+                    reply);
+        }
+
+        private RequestQueue.Attempt within(Work work) {
+            return (authorization, reply) -> {
+                var open = requests.authority().epochs().get(OpenEpoch.id(claim));
+                var lock = acquire(open.lock().readLock(), open.id() + " is being closed");
+                try {
+                    // The epoch may have been closed, or the next daemon taken over, while this waited for the lock.
+                    authorization.require();
+                    work.run(open, authorization, reply);
+                } finally {
+                    lock.unlock();
+                }
+            };
+        }
+    }
+
+    private static Lock acquire(Lock lock, String busy) throws RefusedException, InterruptedException {
+        if (!lock.tryLock(LOCK_SECONDS, TimeUnit.SECONDS)) {
+            throw new RefusedException(HandsReason.BUSY, busy);
+        }
+        return lock;
+    }
+
+    private HandsAnswer open(HandsRequest.Open request, Authorization authorization)
+            throws IOException, RefusedException {
+        synchronized (authority.epochs()) {
+            suspension.opened(steps.open(request.claim(), request.terms(), authorization));
+        }
+        return DONE;
+    }
+
+    private HandsAnswer close(Claim claim, Authorization authorization)
+            throws IOException, RefusedException, InterruptedException {
+        var of = OpenEpoch.id(claim);
+        var lock = authority.epochs().find(of).map(open -> open.lock().writeLock());
+        if (lock.isPresent()) {
+            acquire(lock.get(), "an action is still in progress for " + of);
+        }
+        try {
+            synchronized (authority.epochs()) {
+                if (lock.isEmpty() && authority.epochs().find(of).isPresent()) {
+                    throw new RefusedException(HandsReason.BUSY, "an action is still in progress for " + of);
+                }
+                steps.close(of, records, authorization);
+                suspension.closed(of);
+            }
+        } finally {
+            lock.ifPresent(Lock::unlock);
+        }
+        return DONE;
+    }
+
+    private void fence(OpenEpoch open, String resource, Authorization authorization)
+            throws IOException, RefusedException {
+        var left = stops.verify(open, resource) instanceof StopResult.NotStopped(var reason)
+                ? Optional.of(reason)
+                : records.find(open.id(), resource).map(CleanupRecords.Entry::describe);
+        if (left.isEmpty()) {
+            throw new RefusedException(HandsReason.NOT_RUNNING, "nothing of resource '" + resource + "' of "
+                    + open.id() + " is left", Map.of("resource", resource));
+        }
+        if (!safeguards.reboots()) {
+            throw StopSteps.notStopped(open.id(),
+                    left.get() + ", and this node is not configured to reboot when a kill fails", resource);
+        }
+        authorization.perform(() -> safeguards.selfFence().accept(open.id() + " is not stopped: " + left.get()));
+    }
+}

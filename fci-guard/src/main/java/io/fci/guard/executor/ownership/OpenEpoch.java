@@ -1,0 +1,130 @@
+package io.fci.guard.executor.ownership;
+
+import io.fci.guard.host.Authorizer;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.HostAddresses;
+import io.fci.guard.linux.Signalable;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.Kept;
+import io.fci.guard.protocol.RouteSet;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/// What one epoch of one group has on this machine. Thread-safe.
+public final class OpenEpoch {
+    /// An address of a resource, with all that is needed to restore it. It stays listed while a suspension has removed
+    /// it from the machine.
+    ///
+    /// @param tunnelRoute adds the route of the tunnel that the address is on
+    public record Address(String resource, HostAddresses.Target target, Optional<RouteSet> routes,
+            Optional<Authorizer.Step> tunnelRoute) {}
+
+    private final Claim claim;
+    private final GroupEpoch id;
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Map<String, Signalable> mains = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Address> addresses = new ConcurrentHashMap<>();
+    private final Map<String, Kept.Main> last = new ConcurrentHashMap<>();
+    private final Map<String, SecretValues> secrets = new ConcurrentHashMap<>();
+    private final Map<String, String> memos = new ConcurrentHashMap<>();
+    private final AtomicReference<GroupStopReason> killed = new AtomicReference<>();
+    private volatile boolean handingOver;
+    private volatile GroupTerms terms;
+
+    public OpenEpoch(Claim claim, GroupTerms terms) {
+        this.claim = claim;
+        this.id = id(claim);
+        this.terms = terms;
+    }
+
+    public static GroupEpoch id(Claim claim) {
+        return new GroupEpoch(claim.group(), claim.epoch());
+    }
+
+    public GroupEpoch id() {
+        return id;
+    }
+
+    public Claim claim() {
+        return claim;
+    }
+
+    public long incarnation() {
+        return claim.incarnation();
+    }
+
+    public GroupTerms terms() {
+        return terms;
+    }
+
+    void setTerms(GroupTerms next) {
+        terms = next;
+    }
+
+    /// A request holds the read lock. `Close` and a daemon's takeover hold the write lock, so that they verify a state
+    /// that no request changes. Suspension, kills and the teardown never take it.
+    public ReentrantReadWriteLock lock() {
+        return lock;
+    }
+
+    /// The running main processes, by resource.
+    public Map<String, Signalable> mains() {
+        return mains;
+    }
+
+    public Map<InetAddress, Address> addresses() {
+        return addresses;
+    }
+
+    /// The latest main process of each resource, even if it has exited.
+    public Map<String, Kept.Main> last() {
+        return last;
+    }
+
+    /// The secrets that each resource's process was given, even if it has exited.
+    public Map<String, SecretValues> secrets() {
+        return secrets;
+    }
+
+    /// What the daemon recorded for its successor, for each resource that is online and not being stopped.
+    public Map<String, String> memos() {
+        return memos;
+    }
+
+    public void started(String resource, Signalable main, int pid) {
+        last.put(resource, new Kept.Main(pid, false, 0, 0));
+        mains.put(resource, main);
+    }
+
+    public boolean hasAddress(String resource, InetAddress address) {
+        var assigned = addresses.get(address);
+        return assigned != null && assigned.resource().equals(resource);
+    }
+
+    /// No step is authorised for the epoch from now on. The first reason stays.
+    ///
+    /// @return whether this was the first
+    public boolean markKilled(GroupStopReason reason) {
+        return killed.compareAndSet(null, reason);
+    }
+
+    public Optional<GroupStopReason> killed() {
+        return Optional.ofNullable(killed.get());
+    }
+
+    /// No request of a daemon is authorised for the epoch from now on.
+    public void markHandingOver() {
+        handingOver = true;
+    }
+
+    /// Whether the guard is stopping the group by itself, with a kill or gracefully.
+    public boolean isStopping() {
+        return handingOver || killed.get() != null;
+    }
+}

@@ -1,0 +1,328 @@
+package io.fci.guard.executor.suspension;
+
+import io.fci.guard.executor.ownership.Authority;
+import io.fci.guard.executor.ownership.AuthorizedSteps;
+import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.executor.ownership.CleanupSchedule;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.StopCommands;
+import io.fci.guard.executor.ownership.StopResult;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.lease.MachineEvent;
+import io.fci.guard.log.Log;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// Stops single groups while their incarnation continues: with a kill, or gracefully for a handover. Groups proceed
+/// independently. The lease thread calls [#kill] and [#handOver], and one worker calls [#step], which never waits.
+///
+/// A group is reported as stopped only when its processes and addresses are gone, its stop actions have succeeded and
+/// its epoch is closed. If a killed group cannot be verified within the reaction time while a successor may start
+/// without fencing, the node fences itself. Any other failure blocks only that group, and is retried; a node that is
+/// configured to reboot when a kill fails does so.
+public final class GroupStops {
+    /// What else belongs to a stop. Called by the worker.
+    public interface Listener {
+        /// The group's ownership has ended, and its stop actions are about to run.
+        void ownershipEnded(GroupEpoch of);
+
+        /// Called under the monitor of the epoch table.
+        void closed(GroupEpoch of);
+
+        void stopped(MachineEvent.Stopped event);
+    }
+
+    /// For a group whose successor waits for its release or for fencing.
+    private static final long PATIENT_NANOS = 5_000_000_000L;
+    private static final long VERIFY_NANOS = 500_000;
+    private static final long POLL_NANOS = 10_000_000;
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
+    private enum Phase {
+        GRACEFUL, PROCESSES, ADDRESSES, STOP_ACTIONS, AWAIT_STOP_ACTIONS, CLOSE
+    }
+
+    private static final class Stop {
+        final OpenEpoch open;
+        final GracefulStop graceful;
+        Phase phase = Phase.GRACEFUL;
+        /// Whether a successor may start by time alone.
+        boolean urgent;
+        /// When the present phase first failed to verify.
+        long failingSince = Long.MAX_VALUE;
+        long dueNanos = Long.MIN_VALUE;
+        boolean blocked;
+
+        Stop(OpenEpoch open, GracefulStop graceful) {
+            this.open = open;
+            this.graceful = graceful;
+        }
+
+        void enter(Phase next) {
+            phase = next;
+            failingSince = Long.MAX_VALUE;
+            dueNanos = Long.MIN_VALUE;
+        }
+    }
+
+    private record Finished(CleanupRecords.Entry entry, StopResult result) {}
+
+    private final Authority authority;
+    private final AuthorizedSteps steps;
+    private final StopSteps stops;
+    private final CleanupRecords records;
+    private final StopCommands commands;
+    private final Safeguards safeguards;
+    private final long reactionNanos;
+    private final Listener listener;
+    private final Log log;
+    private final NavigableMap<Claim, GroupStopReason> orders = new ConcurrentSkipListMap<>(
+            Comparator.comparing(Claim::group).thenComparingLong(Claim::epoch).thenComparingLong(Claim::incarnation));
+    private final Queue<Finished> finished = new ConcurrentLinkedQueue<>();
+
+    // Of the worker alone.
+    private final Map<GroupEpoch, Stop> underWay = new LinkedHashMap<>();
+    private CleanupSchedule schedule = new CleanupSchedule(List.of(), List.of());
+
+    public GroupStops(Authority authority, AuthorizedSteps steps, StopSteps stops, CleanupRecords records,
+            StopCommands commands, Safeguards safeguards, long reactionNanos, Listener listener, Log log) {
+        this.authority = authority;
+        this.steps = steps;
+        this.stops = stops;
+        this.records = records;
+        this.commands = commands;
+        this.safeguards = safeguards;
+        this.reactionNanos = reactionNanos;
+        this.listener = listener;
+        this.log = log;
+    }
+
+    /// The epoch is marked first, so a start is either refused or finds its cgroup frozen and is killed again.
+    public void kill(Claim group, GroupStopReason reason) {
+        authority.epochs().find(OpenEpoch.id(group)).ifPresent(open -> {
+            open.markKilled(reason);
+            try {
+                stops.killGroup(open.id());
+            } catch (IOException e) {
+                log.warn("Cannot kill a group, trying again", "group", group.group(), "error", e);
+            }
+        });
+        orders.put(group, reason);
+    }
+
+    public void handOver(Claim group) {
+        orders.putIfAbsent(group, GroupStopReason.HANDED_OVER);
+    }
+
+    /// @return the nanoseconds until the next step
+    public long step() {
+        dropOvertaken();
+        for (var order = orders.pollFirstEntry(); order != null; order = orders.pollFirstEntry()) {
+            begin(order.getKey(), order.getValue());
+        }
+        // Kills come first: only they have a deadline, and the other phases may wait for the kernel.
+        var all = List.copyOf(underWay.values());
+        all.stream().filter(stop -> stop.phase == Phase.PROCESSES).forEach(this::advance);
+        if (all.stream().anyMatch(stop -> stop.urgent && stop.phase == Phase.PROCESSES)) {
+            return VERIFY_NANOS;
+        }
+        for (var stop : all) {
+            if (!orders.isEmpty()) {
+                return 0;
+            }
+            advance(stop);
+        }
+        runStopActions();
+        long now = now();
+        return underWay.values().stream().mapToLong(stop -> stop.dueNanos > now ? stop.dueNanos - now : POLL_NANOS)
+                .min().orElse(Worker.IDLE);
+    }
+
+    /// The teardown of the incarnation takes over, and joins the stop commands that still run.
+    private void dropOvertaken() {
+        if (underWay.values().removeIf(stop -> !isCurrent(stop.open.claim()))) {
+            schedule = new CleanupSchedule(List.of(), List.of());
+        }
+    }
+
+    private boolean isCurrent(Claim claim) {
+        return claim.incarnation() == authority.lease().state().incarnation();
+    }
+
+    private void begin(Claim group, GroupStopReason reason) {
+        if (!isCurrent(group)) {
+            return;
+        }
+        var open = authority.epochs().find(OpenEpoch.id(group));
+        if (open.isEmpty()) {
+            if (reason == GroupStopReason.HANDED_OVER) {
+                closeUnopened(group);
+            }
+            return;
+        }
+        open.get().markHandingOver();
+        var stop = underWay.computeIfAbsent(open.get().id(),
+                _ -> new Stop(open.get(), new GracefulStop(open.get(), authority, steps, stops, records, commands)));
+        if (reason != GroupStopReason.HANDED_OVER) {
+            stop.urgent = !stop.open.terms().fenced();
+            if (stop.phase == Phase.GRACEFUL || stop.blocked && stop.phase == Phase.PROCESSES) {
+                stop.enter(Phase.PROCESSES);
+            }
+        }
+    }
+
+    private void closeUnopened(Claim group) {
+        synchronized (authority.epochs()) {
+            var same = authority.epochs().all().stream()
+                    .filter(open -> open.id().group().equals(group.group()) && open.id().epoch() <= group.epoch())
+                    .findFirst();
+            if (same.isPresent()) {
+                // Opened just now, or an earlier epoch, which closing this one would close too.
+                if (same.get().id().epoch() == group.epoch()) {
+                    handOver(group);
+                }
+                return;
+            }
+            authority.epochs().close(OpenEpoch.id(group), true);
+        }
+        listener.stopped(new MachineEvent.Stopped(group, GroupStopReason.HANDED_OVER));
+    }
+
+    private void advance(Stop stop) {
+        Phase before;
+        do {
+            before = stop.phase;
+            if (now() >= stop.dueNanos) {
+                advanceOnce(stop);
+            }
+            // The processes of all groups are verified before any address is removed.
+        } while (stop.phase != before && before != Phase.PROCESSES);
+    }
+
+    private void advanceOnce(Stop stop) {
+        var of = stop.open.id();
+        long begun = now();
+        switch (stop.phase) {
+            case GRACEFUL -> {
+                if (stop.graceful.advance()) {
+                    stop.open.markKilled(GroupStopReason.HANDED_OVER);
+                    stop.enter(Phase.PROCESSES);
+                }
+            }
+            case PROCESSES -> {
+                if (isVerified(stop, begun, stops.clearProcesses(stop.open))) {
+                    stop.enter(Phase.ADDRESSES);
+                }
+            }
+            case ADDRESSES -> {
+                listener.ownershipEnded(of);
+                if (isVerified(stop, begun, stops.clearAddresses(stop.open))) {
+                    stop.enter(Phase.STOP_ACTIONS);
+                }
+            }
+            case STOP_ACTIONS -> {
+                schedule.add(records.of(of));
+                stop.enter(Phase.AWAIT_STOP_ACTIONS);
+            }
+            case AWAIT_STOP_ACTIONS -> schedule.takeResult(of.group()).ifPresent(result -> stopActionsEnded(stop, result));
+            case CLOSE -> close(stop, begun);
+        }
+    }
+
+    /// @param begun the time before the attempt, so that a stall of this thread alone never fences the node
+    private boolean isVerified(Stop stop, long begun, StopResult result) {
+        if (!(result instanceof StopResult.NotStopped(var reason))) {
+            return true;
+        }
+        stop.failingSince = Math.min(stop.failingSince, begun);
+        boolean urgent = stop.urgent && stop.phase != Phase.CLOSE;
+        long waited = begun - stop.failingSince;
+        if (waited < (urgent ? reactionNanos : PATIENT_NANOS)) {
+            stop.dueNanos = now() + VERIFY_NANOS + (urgent ? 0 : waited / 16);
+        } else if (urgent && isCurrent(stop.open.claim())) {
+            safeguards.selfFence().accept(stop.open.id() + " was not stopped within " + reactionNanos / 1_000_000
+                    + " ms: " + reason);
+        } else {
+            block(stop, reason);
+        }
+        return false;
+    }
+
+    private void block(Stop stop, String reason) {
+        if (!stop.blocked) {
+            log.warn("Cannot stop a group, so it stays on this node; trying again", "group", stop.open.id().group(),
+                    "epoch", stop.open.id().epoch(), "error", reason);
+        }
+        stop.blocked = true;
+        stop.dueNanos = now() + RETRY_NANOS;
+        if (safeguards.reboots()) {
+            safeguards.selfFence().accept(stop.open.id() + " is not stopped: " + reason);
+        }
+    }
+
+    private void runStopActions() {
+        for (var next = finished.poll(); next != null; next = finished.poll()) {
+            schedule.finished(next.entry(), next.result(), now());
+        }
+        for (var stop : underWay.values()) {
+            if (stop.phase == Phase.AWAIT_STOP_ACTIONS) {
+                records.of(stop.open.id()).forEach(this::reportExtension);
+            }
+        }
+        for (var entry : schedule.due(now())) {
+            commands.cleanUp(entry, result -> finished.add(new Finished(entry, result)));
+        }
+    }
+
+    private void reportExtension(CleanupRecords.Entry entry) {
+        long millis = commands.extensionMillis(entry.of(), entry.resource());
+        if (millis > 0) {
+            schedule.extended(entry, now() + millis * 1_000_000);
+        }
+    }
+
+    /// A record that is left belongs to a start that the kill overtook, or to a command that proved nothing.
+    private void stopActionsEnded(Stop stop, StopResult result) {
+        if (result instanceof StopResult.NotStopped(var reason)) {
+            stop.enter(Phase.PROCESSES);
+            stop.urgent = false;
+            block(stop, reason);
+        } else if (records.of(stop.open.id()).isEmpty()) {
+            stop.enter(Phase.CLOSE);
+        } else {
+            stop.enter(Phase.PROCESSES);
+            stop.urgent = false;
+            stop.dueNanos = now() + POLL_NANOS;
+        }
+    }
+
+    /// Verifies once more: systemd may have spawned a process for a stop action, or a repeated Open made the cgroup.
+    private void close(Stop stop, long begun) {
+        var of = stop.open.id();
+        synchronized (authority.epochs()) {
+            if (!isVerified(stop, begun, stops.clearProcesses(stop.open))) {
+                return;
+            }
+            authority.epochs().close(of, true);
+            listener.closed(of);
+        }
+        underWay.remove(of);
+        listener.stopped(new MachineEvent.Stopped(stop.open.claim(), stop.open.killed().orElseThrow()));
+    }
+
+    private long now() {
+        return authority.lease().now();
+    }
+}

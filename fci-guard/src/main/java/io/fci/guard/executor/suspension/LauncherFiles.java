@@ -1,0 +1,72 @@
+package io.fci.guard.executor.suspension;
+
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.protocol.GroupTerms;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+
+/// The files through which guard and launcher share the state of a group, each named `<group>.<epoch>`.
+///
+/// - `<run>/suspendable/`: written by the guard. Without it, the launcher kills the group at the deadline.
+/// - `<run>/killed/`: created by the launcher before it kills the group.
+public final class LauncherFiles {
+    private final Path suspendable;
+    private final Path killed;
+    /// Outside `suspendable/`, so that the launcher never sees an incomplete file.
+    private final Path next;
+
+    /// Deletes the files of an earlier guard, whose groups have been stopped.
+    public LauncherFiles(Path run) throws IOException {
+        this.suspendable = Files.createDirectories(run.resolve("suspendable"));
+        this.killed = Files.createDirectories(run.resolve("killed"));
+        this.next = run.resolve("suspendable.next");
+        deleteAll();
+    }
+
+    static String name(GroupEpoch of) {
+        return of.group() + "." + of.epoch();
+    }
+
+    /// The limit is rounded up: the launcher only steps in for a guard that is late.
+    synchronized void allowSuspension(GroupEpoch of, GroupTerms terms) throws IOException {
+        Files.writeString(next, Math.ceilDiv(terms.suspendLimitMillis(), 10) + (terms.fenced() ? " fenced\n" : " lease\n"));
+        Files.move(next, suspendable.resolve(name(of)), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void forbidSuspension(GroupEpoch of) throws IOException {
+        Files.deleteIfExists(suspendable.resolve(name(of)));
+    }
+
+    public boolean isKilled(GroupEpoch of) {
+        return Files.exists(killed.resolve(name(of)));
+    }
+
+    /// The names of all kill records.
+    List<String> killRecords() throws IOException {
+        return list(killed).stream().map(file -> file.getFileName().toString()).toList();
+    }
+
+    void deleteKillRecord(String name) throws IOException {
+        Files.deleteIfExists(killed.resolve(name));
+    }
+
+    private void deleteAll() throws IOException {
+        for (var directory : List.of(suspendable, killed)) {
+            for (var file : list(directory)) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.fci.guard.executor.suspension;
+
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.host.Freezers;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.lease.OpenGroup;
+import io.fci.guard.lease.OpenGroups;
+import io.fci.guard.log.Log;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.ToDaemon;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// Decides which open groups this machine can suspend, and tells the lease thread, the launcher and the daemon.
+/// Changes are made under the monitor of the [EpochTable], so none outlives its epoch.
+final class Obstacles implements OpenGroups {
+    private static final long FIRST_SCAN_NANOS = 1_000_000_000;
+    private static final long MAX_SCAN_INTERVAL_NANOS = 600_000_000_000L;
+    private static final long RETRY_NANOS = 1_000_000_000;
+
+    private record Scan(long dueNanos, long intervalNanos) {}
+
+    private final LeaseGrant lease;
+    private final EpochTable epochs;
+    private final Optional<Freezers> freezers;
+    private final LauncherFiles files;
+    private final Consumer<ToDaemon> daemon;
+    private final Log log;
+    /// Why this node can suspend no group.
+    private final Optional<GroupStopReason> nodeObstacle;
+    private final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
+    private final Map<GroupEpoch, Scan> scans = new ConcurrentHashMap<>();
+    private final Set<GroupEpoch> changed = ConcurrentHashMap.newKeySet();
+    private final Map<GroupEpoch, GroupStopReason> reported = new ConcurrentHashMap<>();
+
+    Obstacles(LeaseGrant lease, EpochTable epochs, Optional<Freezers> freezers, Safeguards safeguards,
+            LauncherFiles files, Consumer<ToDaemon> daemon, Log log) {
+        this.lease = lease;
+        this.epochs = epochs;
+        this.freezers = freezers;
+        this.files = files;
+        this.daemon = daemon;
+        this.log = log;
+        if (safeguards.watchdog()) {
+            nodeObstacle = Optional.of(GroupStopReason.WATCHDOG);
+        } else if (freezers.isEmpty() || !safeguards.launcher()) {
+            nodeObstacle = Optional.of(GroupStopReason.NO_FREEZER);
+        } else {
+            nodeObstacle = Optional.empty();
+        }
+    }
+
+    @Override
+    public List<OpenGroup> list() {
+        long incarnation = lease.state().incarnation();
+        // An Open that the teardown overtook may have left an epoch of an earlier incarnation.
+        return epochs.all().stream().filter(open -> open.incarnation() >= incarnation).map(this::describe).toList();
+    }
+
+    @Override
+    public boolean supportsSuspension() {
+        return nodeObstacle.isEmpty();
+    }
+
+    private OpenGroup describe(OpenEpoch open) {
+        var terms = open.terms();
+        var obstacle = nodeObstacle;
+        if (obstacle.isEmpty() && freezers.orElseThrow().hasForeignCgroup(open.id())) {
+            obstacle = Optional.of(GroupStopReason.FOREIGN_CGROUP);
+        } else if (obstacle.isEmpty() && !terms.fenced() && withIoUring.contains(open.id())) {
+            obstacle = Optional.of(GroupStopReason.IO_URING);
+        }
+        return new OpenGroup(open.claim(), terms, obstacle);
+    }
+
+    /// Brings the launcher's file and the daemon up to date.
+    void publish(GroupEpoch of) throws IOException {
+        synchronized (epochs) {
+            var open = epochs.find(of);
+            if (open.isEmpty()) {
+                return;
+            }
+            var group = describe(open.get());
+            if (group.killAtExpiry().isEmpty()) {
+                files.allowSuspension(of, group.terms());
+            } else {
+                files.forbidSuspension(of);
+            }
+            var obstacle = group.obstacle().filter(_ -> group.terms().suspendLimitMillis() > 0);
+            var before = obstacle.isPresent() ? reported.put(of, obstacle.get()) : reported.remove(of);
+            if (!obstacle.equals(Optional.ofNullable(before))) {
+                daemon.accept(new ToDaemon.SuspensionObstacle(group.claim(), obstacle));
+            }
+        }
+    }
+
+    /// For a daemon that has just taken over.
+    void repeatReports() {
+        synchronized (epochs) {
+            reported.forEach((of, obstacle) -> epochs.find(of).ifPresent(
+                    open -> daemon.accept(new ToDaemon.SuspensionObstacle(open.claim(), Optional.of(obstacle)))));
+        }
+    }
+
+    /// Does not block; the next [#step] publishes it.
+    void mayHaveChanged(GroupEpoch of) {
+        changed.add(of);
+    }
+
+    /// Looks for io_uring soon, then less and less often. This only informs the status and the launcher: the
+    /// verification of a freeze looks again.
+    void scheduleScan(OpenEpoch open) {
+        if (needsScan(open)) {
+            scans.put(open.id(), new Scan(lease.now() + FIRST_SCAN_NANOS, FIRST_SCAN_NANOS));
+        }
+    }
+
+    private boolean needsScan(OpenEpoch open) {
+        return nodeObstacle.isEmpty() && open.terms().suspendLimitMillis() > 0 && !open.terms().fenced();
+    }
+
+    void forget(GroupEpoch of) {
+        withIoUring.remove(of);
+        scans.remove(of);
+        reported.remove(of);
+    }
+
+    /// @return the nanoseconds until the next step
+    long step() {
+        boolean published = publishChanges();
+        long now = lease.now();
+        var due = scans.entrySet().stream().filter(entry -> entry.getValue().dueNanos() <= now).findFirst();
+        if (due.isPresent()) {
+            scan(due.get().getKey(), due.get().getValue());
+            return 0;
+        }
+        long next = scans.values().stream().mapToLong(scan -> scan.dueNanos() - now).min().orElse(Worker.IDLE);
+        return published ? next : Math.min(next, RETRY_NANOS);
+    }
+
+    private boolean publishChanges() {
+        boolean published = true;
+        for (var of : List.copyOf(changed)) {
+            changed.remove(of);
+            try {
+                publish(of);
+            } catch (IOException e) {
+                log.warn("Cannot tell the launcher whether a group can be suspended", "group", of.group(), "error", e);
+                changed.add(of);
+                published = false;
+            }
+        }
+        return published;
+    }
+
+    private void scan(GroupEpoch of, Scan scan) {
+        if (epochs.find(of).filter(this::needsScan).isEmpty()) {
+            scans.remove(of, scan);
+            return;
+        }
+        long interval = Math.min(2 * scan.intervalNanos(), MAX_SCAN_INTERVAL_NANOS);
+        scans.replace(of, scan, new Scan(lease.now() + interval, interval));
+        try {
+            boolean found = freezers.orElseThrow().usesIoUring(of);
+            synchronized (epochs) {
+                if (epochs.find(of).isPresent() && (found ? withIoUring.add(of) : withIoUring.remove(of))) {
+                    changed.add(of);
+                }
+            }
+        } catch (IOException e) {
+            log.warn("Cannot check a group for io_uring", "group", of.group(), "error", e);
+        }
+    }
+}

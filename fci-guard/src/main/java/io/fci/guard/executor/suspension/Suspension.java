@@ -1,0 +1,165 @@
+package io.fci.guard.executor.suspension;
+
+import io.fci.guard.executor.address.AddressControl;
+import io.fci.guard.executor.address.AddressWatch;
+import io.fci.guard.executor.ownership.Authority;
+import io.fci.guard.executor.ownership.AuthorizedSteps;
+import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.StopCommands;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.Machine;
+import io.fci.guard.lease.MachineEffect;
+import io.fci.guard.lease.MachineEvent;
+import io.fci.guard.lease.OpenGroups;
+import io.fci.guard.log.Log;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.ToDaemon;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Performs each [MachineEffect], and keeps the files of each open epoch. Freezes, stops, addresses and obstacles have
+/// a worker each, so that none waits for another.
+public final class Suspension {
+    /// The parts of the executor that a suspension acts through.
+    public record Parts(Machine machine, Authority authority, AuthorizedSteps steps, StopSteps stops,
+            CleanupRecords records, StopCommands commands, AddressControl addresses, AddressWatch watch,
+            LeaseFiles leaseFiles, LauncherFiles launcherFiles, KillReports kills) {}
+
+    private final Parts parts;
+    private final Log log;
+    private final Obstacles obstacles;
+    private final Optional<FreezeControl> freezes;
+    private final GroupStops groupStops;
+    private final AddressSuspension addresses;
+    private final Worker obstacleWorker;
+    private final Worker freezeWorker;
+    private final Worker stopWorker;
+    private final Worker addressWorker;
+
+    /// @param events to the lease thread; called by workers only
+    /// @param daemon must not block
+    public Suspension(Parts parts, Safeguards safeguards, long reactionNanos, Consumer<MachineEvent> events,
+            Consumer<ToDaemon> daemon, Log log) {
+        this.parts = parts;
+        this.log = log;
+        var authority = parts.authority();
+        var freezers = parts.machine().freezers();
+        obstacles = new Obstacles(authority.lease(), authority.epochs(), freezers, safeguards, parts.launcherFiles(),
+                daemon, log);
+        freezes = freezers.map(it -> new FreezeControl(it, authority.epochs(), authority.lease()::now,
+                parts.kills()::mustKill, events, log));
+        groupStops = new GroupStops(authority, parts.steps(), parts.stops(), parts.records(), parts.commands(),
+                safeguards, reactionNanos, new GroupStops.Listener() {
+                    @Override
+                    public void ownershipEnded(GroupEpoch of) {
+                        parts.leaseFiles().end(of);
+                    }
+
+                    @Override
+                    public void closed(GroupEpoch of) {
+                        Suspension.this.closed(of);
+                    }
+
+                    @Override
+                    public void stopped(MachineEvent.Stopped event) {
+                        events.accept(event);
+                    }
+                }, log);
+        addresses = new AddressSuspension(parts.machine(), authority, parts.stops(), parts.addresses(), parts.watch(),
+                parts.leaseFiles(), safeguards, reactionNanos, events, log);
+        obstacleWorker = new Worker("obstacles", obstacles::step);
+        freezeWorker = new Worker("freezes", () -> freezes.map(FreezeControl::step).orElse(Worker.IDLE));
+        stopWorker = new Worker("group stops", groupStops::step);
+        addressWorker = new Worker("suspension", addresses::step);
+        freezers.ifPresent(it -> it.onForeignCgroup(of -> {
+            obstacles.mayHaveChanged(of);
+            obstacleWorker.wake();
+        }));
+    }
+
+    /// Called by the lease thread; does not block.
+    public void apply(MachineEffect effect) {
+        switch (effect) {
+            case MachineEffect.HoldRequests(var sinceNanos) -> parts.authority().lease().suspend(sinceNanos);
+            case MachineEffect.ReleaseRequests() -> {
+                parts.authority().lease().resume();
+                addresses.resumed();
+                addressWorker.wake();
+            }
+            case MachineEffect.Freeze(var group) -> freeze(group);
+            case MachineEffect.Thaw(var group) -> freezes.ifPresent(it -> it.thaw(group));
+            case MachineEffect.KillStrays() -> freezes.ifPresent(FreezeControl::killStrays);
+            case MachineEffect.VerifyFreeze order -> {
+                freezes.ifPresent(it -> it.verify(order));
+                freezeWorker.wake();
+            }
+            case MachineEffect.KillGroup(var group, var reason) -> {
+                groupStops.kill(group, reason);
+                stopWorker.wake();
+            }
+            case MachineEffect.HandOver(var group) -> {
+                groupStops.handOver(group);
+                stopWorker.wake();
+            }
+            case MachineEffect.RemoveAddresses() -> {
+                addresses.remove();
+                addressWorker.wake();
+            }
+            case MachineEffect.Restore(var suspension) -> {
+                addresses.restore(suspension);
+                addressWorker.wake();
+            }
+        }
+    }
+
+    private void freeze(Claim group) {
+        if (freezes.isPresent()) {
+            freezes.get().freeze(group);
+            freezeWorker.wake();
+        } else {
+            parts.authority().epochs().find(OpenEpoch.id(group))
+                    .ifPresent(open -> parts.kills().mustKill(open, GroupStopReason.NO_FREEZER));
+        }
+    }
+
+    public OpenGroups groups() {
+        return obstacles;
+    }
+
+    /// Writes the files of an epoch that was opened, or whose terms have changed.
+    public void opened(OpenEpoch open) throws IOException {
+        parts.leaseFiles().open(open.id(), open.incarnation());
+        obstacles.publish(open.id());
+        started(open);
+    }
+
+    /// A new process may use io_uring.
+    public void started(OpenEpoch open) {
+        obstacles.scheduleScan(open);
+        obstacleWorker.wake();
+    }
+
+    /// Deletes the files of an epoch that was closed.
+    public void closed(GroupEpoch of) {
+        parts.leaseFiles().end(of);
+        obstacles.forget(of);
+        try {
+            parts.launcherFiles().forbidSuspension(of);
+            parts.launcherFiles().deleteKillRecord(LauncherFiles.name(of));
+        } catch (IOException e) {
+            log.warn("Cannot remove the launcher's files of a closed epoch", "group", of.group(), "error", e);
+        }
+    }
+
+    /// A new daemon has taken over.
+    public void repeatObstacles() {
+        obstacles.repeatReports();
+    }
+}
