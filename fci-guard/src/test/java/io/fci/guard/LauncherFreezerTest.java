@@ -1,0 +1,125 @@
+package io.fci.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fci.guard.linux.Self;
+import io.fci.guard.testbed.Deadline;
+import io.fci.guard.testbed.GuardNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The launcher with real cgroups. The test plays the guard: it writes the lines and the guard's files, and never freezes.
+@Tag("thorough")
+class LauncherFreezerTest {
+    private static final long HOUR = 360_000;
+
+    @TempDir
+    Path home;
+    private Process launcher;
+    private Path cgroup;
+
+    @BeforeEach
+    void start() throws Exception {
+        assumeTrue(Self.root(), "needs root (cgroups)");
+        var settings = Files.writeString(home.resolve("settings"),
+                "cluster.name=freezer%d\nnode=a\nrun=%s\n".formatted(ProcessHandle.current().pid(), home));
+        var named = home.resolve("cgroup");
+        // A background job has no standard input, so the lines come through descriptor 9.
+        launcher = new ProcessBuilder("/bin/bash", "-c", "exec 9<&0 && exec \"$@\"", "-",
+                Path.of("src/main/dist/fci-launcher").toAbsolutePath().toString(), "--settings", settings.toString(),
+                "/bin/bash", "-c", "echo $4 > " + named + "; exec cat <&9 >&250", "guard")
+                .redirectError(home.resolve("log").toFile()).start();
+        Deadline.until("the guard runs", 20_000, () -> Files.exists(named) && Files.size(named) > 0);
+        cgroup = Path.of(Files.readString(named).strip());
+        send("D " + (uptime() + HOUR));
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (launcher != null) {
+            launcher.toHandle().destroy();
+            assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void aHungGuardLeavesOnlyFencedGroupsFrozenAndEachUntilItsLimit() throws Exception {
+        var unlisted = group("unlisted", "");
+        var unfenced = group("unfenced", HOUR + " lease");
+        var brief = group("brief", "200 fenced");
+        var database = group("database", HOUR + " fenced");
+        long expiry = uptime();
+        send("D " + expiry);
+
+        Deadline.until("the unfenced groups are killed", 10_000, () -> !unlisted.isAlive() && !unfenced.isAlive());
+        assertThat(brief.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(uptime()).isGreaterThanOrEqualTo(expiry + 200);
+        assertThat(database.isAlive()).isTrue();
+        assertThat(frozen()).isTrue();
+        assertThat(home.resolve("killed").toFile().list()).containsOnly("unlisted.7", "unfenced.7", "brief.7");
+    }
+
+    @Test
+    void aVerifiedGroupIsThawedOnlyForADeadlineThatHasNotPassed() throws Exception {
+        var orders = group("orders", HOUR + " lease");
+        send("D " + uptime() + "V");
+        Deadline.until("the node is frozen", 10_000, this::frozen);
+
+        // The kill of this group proves that the launcher has acted on the lines.
+        var witness = group("witness", "");
+        send("D " + (uptime() + HOUR) + "\nD " + uptime() + "V");
+        assertThat(witness.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(frozen()).isTrue();
+
+        send("D " + (uptime() + HOUR));
+        Deadline.until("the node is thawed", 10_000, () -> !frozen());
+        assertThat(orders.isAlive()).isTrue();
+    }
+
+    @Test
+    void aLauncherThatWakesLateGivesTheGuardItsWindow() throws Exception {
+        var orders = group("orders", HOUR + " lease");
+        var unlisted = group("unlisted", "");
+        long past = uptime() - 500;
+        long woke = uptime();
+        send("D %d %d %d 100".formatted(past, past, past));
+
+        assertThat(unlisted.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(orders.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(uptime()).isGreaterThanOrEqualTo(woke + 100);
+    }
+
+    /// @param terms the content of the guard's file for the group; empty: it cannot be suspended
+    private Process group(String name, String terms) throws Exception {
+        var place = cgroup.resolve(name + ".7");
+        var process = new ProcessBuilder("sleep", "1000").start();
+        Deadline.until("it runs", 10_000, () -> GuardNode.became(process.pid(), "sleep"));
+        if (!terms.isEmpty()) {
+            Files.writeString(home.resolve("suspendable/" + name + ".7"), terms + "\n");
+        }
+        Files.writeString(Files.createDirectory(place).resolve("cgroup.procs"), Long.toString(process.pid()));
+        return process;
+    }
+
+    private boolean frozen() throws IOException {
+        return Files.readString(cgroup.resolve("cgroup.freeze")).strip().equals("1");
+    }
+
+    private void send(String line) throws IOException {
+        launcher.getOutputStream().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+        launcher.getOutputStream().flush();
+    }
+
+    private static long uptime() throws IOException {
+        return Long.parseLong(Files.readString(Path.of("/proc/uptime")).split(" ")[0].replace(".", ""));
+    }
+}
