@@ -24,6 +24,7 @@ import io.fci.v1.ReportProto;
 import io.fci.v1.ResourceProto;
 import io.fci.v1.ResponseHeader;
 import io.fci.v1.Role;
+import io.fci.v1.SettingsProto;
 import io.fci.v1.TokenProto;
 import io.fci.v1.UserProto;
 import io.fci.v1.ValidationProto;
@@ -42,7 +43,7 @@ class ContractTest {
                 WatchProto.getDescriptor(), InstanceProto.getDescriptor(), ResourceProto.getDescriptor(),
                 HistoryProto.getDescriptor(), ConfigProto.getDescriptor(), HoldProto.getDescriptor(),
                 OutputProto.getDescriptor(), UserProto.getDescriptor(), BackupProto.getDescriptor(),
-                NotificationProto.getDescriptor(), ReportProto.getDescriptor(),
+                NotificationProto.getDescriptor(), ReportProto.getDescriptor(), SettingsProto.getDescriptor(),
                 TokenProto.getDescriptor(), ValidationProto.getDescriptor(), DashboardProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream());

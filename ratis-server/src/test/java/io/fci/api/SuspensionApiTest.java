@@ -12,12 +12,19 @@ import io.fci.v1.ExplainGroupResponse;
 import io.fci.v1.GetNodeResponse;
 import io.fci.v1.GetSettingsResponse;
 import io.fci.v1.GroupStatus;
+import io.fci.v1.ObjectKind;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.Suspension;
 import io.fci.v1.Suspension.Obstacle;
+import io.fci.v1.WatchRequest;
+import io.fci.v1.WatchResponse;
+import io.fci.v1.WatchServiceGrpc;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +145,23 @@ class SuspensionApiTest {
             assertThat(suspension(api).getLimit().getSeconds()).isZero();
             assertThat(suspension(api).getMessage()).isEqualTo(owner.node() + " has a watchdog");
         }
+    }
+
+    @Test
+    void aWatchSeesAGroupsNewLimit() throws StartFailed {
+        try (var api = cluster(4)) {
+            api.call("CreateGroup", group(PROCESS));
+            var watch = WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS)
+                    .watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_GROUP).build());
+            assertThat(nextLimit(watch)).isZero();
+            api.call("UpdateSettings", THIRTY);
+            assertThat(nextLimit(watch)).isEqualTo(30);
+        }
+    }
+
+    private static long nextLimit(Iterator<WatchResponse> watch) {
+        return Stream.generate(watch::next).flatMap(response -> response.getChangesList().stream()).findFirst()
+                .orElseThrow().getObject().getGroup().getStatus().getSuspension().getLimit().getSeconds();
     }
 
     @Test
