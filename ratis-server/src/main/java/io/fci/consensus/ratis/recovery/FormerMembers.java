@@ -3,14 +3,18 @@ package io.fci.consensus.ratis.recovery;
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.ratis.transport.EraClient;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.transport.tls.Credentials;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -53,26 +57,41 @@ final class FormerMembers {
     ///
     /// @return the answers by address
     Map<String, EraClient.Probe> probe(Optional<Credentials> credentials) {
-        var addresses = new TreeSet<String>();
-        directory.others().stream().flatMap(name -> directory.addressesOf(name).stream())
-                .forEach(address -> addresses.add(config.ports().at(address).api()));
+        var byApi = new TreeMap<String, Node.Addresses>();
+        directory.others().stream().flatMap(name -> directory.addressesOf(name).stream()).map(config.ports()::at)
+                .forEach(each -> byApi.put(each.api(), each));
         state.nodes().values().stream().flatMap(node -> node.allAddresses().stream())
-                .forEach(each -> addresses.add(each.api()));
-        config.addresses().forEach(own -> addresses.remove(config.ports().at(own).api()));
-        var running = addresses.stream().map(address -> Map.entry(address,
-                CompletableFuture.supplyAsync(() -> probe(address, credentials), Thread::startVirtualThread))).toList();
+                .forEach(each -> byApi.put(each.api(), each));
+        config.addresses().forEach(own -> byApi.remove(config.ports().at(own).api()));
+        var running = byApi.values().stream().map(each -> Map.entry(each.api(),
+                CompletableFuture.supplyAsync(() -> probe(each, credentials), Thread::startVirtualThread))).toList();
         var answers = new LinkedHashMap<String, EraClient.Probe>();
         running.forEach(probe -> answers.put(probe.getKey(), probe.getValue().join()));
         return answers;
     }
 
-    /// A machine that accepts the connection is on, even if its handshake fails or its daemon hangs.
-    private EraClient.Probe probe(String address, Optional<Credentials> credentials) {
-        try (var client = new EraClient(config, address, Credentials.forPeers(credentials).get())) {
+    /// A machine that accepts the connection is on, even if its handshake fails or its daemon hangs. One whose daemon
+    /// cannot start still runs its groups.
+    private EraClient.Probe probe(Node.Addresses addresses, Optional<Credentials> credentials) {
+        var guard = CompletableFuture.supplyAsync(
+                () -> GuardDetector.listens(socketAddress(addresses.lease()), socketAddress(addresses.api())),
+                Thread::startVirtualThread);
+        try (var client = new EraClient(config, addresses.api(), Credentials.forPeers(credentials).get())) {
             var answer = client.status(PROBE_TIMEOUT);
-            return answer instanceof EraClient.Probe.Unreached(var why) && client.acceptsConnections(PROBE_TIMEOUT)
-                    ? new EraClient.Probe.Declined(why)
+            if (!(answer instanceof EraClient.Probe.Unreached(var why))) {
+                return answer;
+            }
+            if (client.acceptsConnections(PROBE_TIMEOUT)) {
+                return new EraClient.Probe.Declined(why);
+            }
+            return guard.join()
+                    ? new EraClient.Probe.Declined("its guard listens at " + addresses.lease() + " and may run groups")
                     : answer;
         }
+    }
+
+    private static InetSocketAddress socketAddress(String hostAndPort) {
+        return new InetSocketAddress(InetAddress.ofLiteral(Node.Addresses.host(hostAndPort)),
+                Integer.parseInt(hostAndPort.substring(hostAndPort.lastIndexOf(':') + 1)));
     }
 }
