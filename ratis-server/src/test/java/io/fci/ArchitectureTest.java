@@ -16,13 +16,21 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.fci.guard.crypto.GuardKey;
 import io.fci.guard.crypto.KeyException;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardRoster;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.SecretNames;
 import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.Steering;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +76,7 @@ class ArchitectureTest {
             new Arrow("consensus..",
                     "core.. config time transport transport.tls guard.protocol proto.. journal.v1.. v1..",
                     "the log carries commands and does not act on them"),
-            new Arrow("resource..", "core.. time transport transport.guard proto..",
+            new Arrow("resource..", "core.. time transport transport.guard guard.protocol proto..",
                     "a resource agent knows its resource and nothing of the cluster"),
             new Arrow("network..", "core.. config time consensus transport transport.tls transport.guard proto..",
                     "network observations are exchanged and recorded; they decide nothing"),
@@ -127,9 +135,10 @@ class ArchitectureTest {
             new Arrow("api.codec", "core.. v1.. proto..", "a codec only translates"),
             new Arrow("transport", "core.state config transport.tls",
                     "how a node is reached does not depend on the request"),
-            new Arrow("transport.guard", "guard.protocol",
+            new Arrow("transport.guard", "time guard.protocol",
                     "the guard is reached by messages only, so that it can be replaced on its own"),
-            new Arrow("resource", "core.. time transport.guard resource.health", "every effect goes through the guard"),
+            new Arrow("resource", "core.. time transport.guard guard.protocol resource.health",
+                    "every effect goes through the guard"),
             new Arrow("resource.exec", "", "how a program is run does not depend on the caller"),
             new Arrow("resource.health", "core.state", "a health check follows from its specification"),
             new Arrow("resource.systemd", "", "unit states do not depend on the caller"),
@@ -210,10 +219,13 @@ class ArchitectureTest {
                         .and(not(equivalentTo(Steering.class))) // Pure arithmetic.
                         .and(not(equivalentTo(LeaseHealth.class)))
                         .and(not(belongToAnyOf(GuardRoster.class, Standing.class, LeasePlaneStatus.class))) // Plain values.
+                        // Messages are values too: only the link can encode and send one.
+                        .and(not(belongToAnyOf(ToDaemon.class, ToGuard.class, HandsRequest.class, HandsAnswer.class,
+                                Claim.class, GroupTerms.class, LeaseLossReason.class, GroupStopReason.class)))
                         .and(not(equivalentTo(GuardRoster.Member.class)))
                         .and(not(equivalentTo(LeaseHealth.Peer.class))))
                 .because("an effect on the machine that does not go through the hands is not checked against the lease;"
-                        + " the profile is no message but a word of the node file, and the health is read only")
+                        + " the exceptions are values without an effect")
                 .check(CLASSES);
     }
 

@@ -6,6 +6,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.reconcile.Deed;
+import io.fci.core.reconcile.GuardTerms;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.reconcile.Result;
@@ -16,10 +17,15 @@ import io.fci.core.state.Conditions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.HealthCheck;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.StopReason;
+import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.ToGuard;
 import io.fci.resource.Agent;
 import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
@@ -104,6 +110,12 @@ public final class Monitor implements AutoCloseable {
 
         record Lost() implements Input {}
 
+        record Suspension(LossReason reason, long millis) implements Input {}
+
+        record StoppedByGuard(EpochKey key, StopReason reason) implements Input {}
+
+        record Obstacle(EpochKey key, Optional<StopReason> reason) implements Input {}
+
         record Ended(Work.Ended step) implements Input {}
 
         record Exited(EpochKey key, ResourceName resource, Remaining.Main main, String words,
@@ -169,6 +181,21 @@ public final class Monitor implements AutoCloseable {
     /// The guard tears everything down, or cannot be reached: what is here is not this daemon's to look after.
     public void leaseLost() {
         inputs.add(new Input.Lost());
+    }
+
+    /// See [Upkeep#suspension].
+    public void suspension(LossReason reason, long millis) {
+        inputs.add(new Input.Suspension(reason, millis));
+    }
+
+    /// See [Upkeep#stoppedByGuard].
+    public void stoppedByGuard(GroupClaim claim, StopReason reason) {
+        inputs.add(new Input.StoppedByGuard(Inherited.key(claim), reason));
+    }
+
+    /// See [Upkeep#suspensionObstacle].
+    public void suspensionObstacle(GroupClaim claim, Optional<StopReason> obstacle) {
+        inputs.add(new Input.Obstacle(Inherited.key(claim), obstacle));
     }
 
     /// This node is about to end. Whatever is stopped from now on is ended by force then, at the latest.
@@ -261,7 +288,12 @@ public final class Monitor implements AutoCloseable {
                     calm &= saysThatAllIsWell(input) && !upkeep.hasNews();
                     input = calm ? inputs.poll(Math.max(0, until - now()), TimeUnit.MILLISECONDS) : inputs.poll();
                 }
+                boolean gaveUp = upkeep.needsNewIncarnation();
                 upkeep.round(journal.state(), now()).forEach(this::perform);
+                if (upkeep.needsNewIncarnation() && !gaveUp) {
+                    hands.tell(new ToGuard.GiveUp(LeaseLossReason.UNKNOWN,
+                            "a group was killed, and needs a new incarnation to start again"));
+                }
                 if (closed) {
                     closed = false;
                     residents.retain(upkeep::has);
@@ -304,6 +336,13 @@ public final class Monitor implements AutoCloseable {
                 upkeep.lease(OptionalLong.empty());
                 residents.retain(upkeep::has);
             }
+            case Input.Suspension(var reason, var millis) -> upkeep.suspension(reason, millis);
+            case Input.StoppedByGuard(var key, var reason) -> {
+                upkeep.stoppedByGuard(key, reason);
+                // A probe port must not stay open until the lease resumes.
+                residents.retain(upkeep::has);
+            }
+            case Input.Obstacle(var key, var reason) -> upkeep.suspensionObstacle(key, reason);
             case Input.Ended(var ended) -> {
                 work.over(ended);
                 firstStops.remove(ended.number());
@@ -375,7 +414,7 @@ public final class Monitor implements AutoCloseable {
     private void perform(Deed deed) {
         switch (deed) {
             case Deed.Open(var number, var step) -> begin(number, step, () -> {
-                hands.open(Residents.claim(step));
+                hands.open(Residents.claim(step), wire(step.terms()));
                 return Result.done();
             });
             case Deed.Start start -> start(start);
@@ -405,6 +444,13 @@ public final class Monitor implements AutoCloseable {
                     subject.resource().orElseThrow().value(), memo.map(MemoCodec::encode));
             case Deed.Note(var sentence, var warning) -> LOG.atLevel(warning ? Level.WARN : Level.INFO).log(sentence);
         }
+    }
+
+    private static GroupTerms wire(GuardTerms terms) {
+        return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
+                .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
+                        Math.clamp(stop.timeoutMillis(), 0, Integer.MAX_VALUE)))
+                .toList());
     }
 
     private void begin(long number, Step step, Work.Doing doing) {

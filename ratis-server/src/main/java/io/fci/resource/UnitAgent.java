@@ -1,5 +1,6 @@
 package io.fci.resource;
 
+import io.fci.core.reconcile.GuardTerms;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourcePolicy;
@@ -29,9 +30,6 @@ final class UnitAgent implements Agent {
     static final int EXITED = 11;
     static final int STOPPED = 12;
     static final int RESTARTED = 13;
-
-    /// Bounds a stop that systemd times by the unit's own `TimeoutStopSec=`, which may be infinite.
-    private static final Duration MAX_OWN_STOP_TIMEOUT = Duration.ofHours(1);
 
     private final Hands hands;
     private final GroupClaim claim;
@@ -88,7 +86,7 @@ final class UnitAgent implements Agent {
     public void allow(Duration toStop) {
         boolean ownTimeout = started && failingChecks.isEmpty()
                 && toStop.toMillis() == ResourcePolicy.DEFAULT.stopTimeoutMillis();
-        wrapper.allow(ownTimeout ? MAX_OWN_STOP_TIMEOUT : toStop);
+        wrapper.allow(ownTimeout ? Duration.ofMillis(GuardTerms.MAX_UNIT_STOP_MILLIS) : toStop);
     }
 
     @Override

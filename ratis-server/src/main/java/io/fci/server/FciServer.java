@@ -53,6 +53,8 @@ import io.fci.node.Departure;
 import io.fci.node.GuardVoice;
 import io.fci.node.Monitor;
 import io.fci.node.NodeLife;
+import io.fci.node.SuspensionReporter;
+import io.fci.node.WatchdogUnitReporter;
 import io.fci.node.preflight.Inspection;
 import io.fci.node.preflight.NeedsService;
 import io.fci.node.preflight.Stock;
@@ -166,6 +168,8 @@ public final class FciServer implements AutoCloseable {
             var dns = answerNames(shared);
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
                     shared.printed(), timers, ending::because));
+            SuspensionWiring.connect(news, monitor,
+                    keep(new SuspensionReporter(config.node(), shared.journal(), clock, ending::because)));
             var publishing = publishNames(shared);
             var followers = new Followers(config.node(), shared.journal(), shared.journal(),
                     shared.journal().patience());
@@ -331,6 +335,7 @@ public final class FciServer implements AutoCloseable {
         keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
         keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()), shared.units(),
                 timers, ending::because));
+        keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
         keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others, Hardware::ofThisMachine,
                 ending::because));

@@ -28,8 +28,10 @@ import io.fci.node.Departure;
 import io.fci.node.GuardVoice;
 import io.fci.node.Monitor;
 import io.fci.node.NodeLife;
+import io.fci.node.SuspensionReporter;
 import io.fci.resource.logs.Printed;
 import io.fci.time.ManualClock;
+import io.fci.time.PausableClock;
 import io.fci.time.SystemClock;
 import io.fci.transport.guard.FakeHands;
 import java.io.IOException;
@@ -66,6 +68,8 @@ public final class Station implements AutoCloseable {
     public final FakeJournal journal;
     public final FakeHands hands = new FakeHands();
     public final ManualClock clock = new ManualClock();
+    public final PausableClock timers = new PausableClock(clock);
+    private final SuspensionReporter suspensions;
     private final Path data = directory();
     private final List<Throwable> faults = new CopyOnWriteArrayList<>();
     public final Monitor monitor;
@@ -88,7 +92,9 @@ public final class Station implements AutoCloseable {
         }
         var news = new GuardNews(new SystemClock());
         monitor = new Monitor(N1, journal, hands, address -> List.of(), new Printed(data, clock, Duration.ofMinutes(1)),
-                clock, faults::add);
+                timers, faults::add);
+        suspensions = new SuspensionReporter(N1, journal, clock, faults::add);
+        SuspensionWiring.connect(news, monitor, suspensions);
         losses = new Losses(N1, journal, journal, hands, clock, ANSWER);
         // It has listened for a while.
         clock.advance(2_000);
@@ -274,6 +280,7 @@ public final class Station implements AutoCloseable {
         departure.close();
         losses.close();
         life.close();
+        suspensions.close();
         monitor.close();
         journal.close();
         remove(data);

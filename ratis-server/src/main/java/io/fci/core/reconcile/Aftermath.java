@@ -41,8 +41,10 @@ final class Aftermath {
         switch (step) {
             case Step.Open s -> picture.held(key).ifPresent(held -> {
                 held.busy = false;
-                held.opened = ended.result() instanceof Result.Done;
-                if (!held.opened) {
+                if (ended.result() instanceof Result.Done) {
+                    held.opened = true;
+                    held.terms = Optional.of(s.terms());
+                } else {
                     again(Subject.of(s), "open", ended);
                 }
             });

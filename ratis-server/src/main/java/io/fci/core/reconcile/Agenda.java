@@ -70,8 +70,9 @@ final class Agenda {
 
     /// Orders follow from their group, and from these.
     private boolean isAnotherMachine(State state) {
-        return state.featureLevel() != seen.featureLevel() || state.nodes() != seen.nodes()
-                && !state.node(self).map(Agenda::bearing).equals(seen.node(self).map(Agenda::bearing));
+        return state.featureLevel() != seen.featureLevel() || !state.settings().equals(seen.settings())
+                || state.nodes() != seen.nodes()
+                        && !state.node(self).map(Agenda::bearing).equals(seen.node(self).map(Agenda::bearing));
     }
 
     /// A drain changes its node with each group that leaves, and no order by that.

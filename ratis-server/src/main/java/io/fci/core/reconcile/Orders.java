@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// What the state asks of one node: read from the state, so that a committed decision leaves nothing to choose.
 ///
@@ -74,6 +75,14 @@ public record Orders(List<GroupOrder> groups) {
     /// Of a node that is about to end: nothing is to run there. What is not ordered is stopped; what is ordered to stop is released, too.
     public Orders withoutRuns() {
         return new Orders(groups.stream().filter(order -> !order.run()).toList());
+    }
+
+    /// The epochs that are `over` are to be closed and released, whatever the log wants of them.
+    Orders stopping(Predicate<EpochKey> over) {
+        return new Orders(groups.stream().map(order -> over.test(order.key())
+                ? new GroupOrder(order.group(), order.incarnation(), order.epoch(), false, order.spec(),
+                        order.resources())
+                : order).toList());
     }
 
     /// Whether health of that resource is not to be looked at.

@@ -27,9 +27,16 @@ final class Picture {
         final SortedMap<ResourceName, Resource> resources = new TreeMap<>();
         boolean opened;
         boolean busy;
+        /// What the guard has confirmed; empty: nobody knows which terms it has.
+        Optional<GuardTerms> terms = Optional.empty();
 
         Held(long incarnation) {
             this.incarnation = incarnation;
+        }
+
+        /// The resources of which something may be on the machine, as they were started.
+        List<ResourceSpec> present() {
+            return resources.values().stream().filter(r -> r.phase != Phase.IDLE).map(r -> r.spec).toList();
         }
     }
 

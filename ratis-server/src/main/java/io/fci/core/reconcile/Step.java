@@ -10,8 +10,13 @@ public sealed interface Step {
 
     long incarnation();
 
-    /// Make the place where the group's processes live.
-    record Open(EpochKey owned, long incarnation) implements Step {}
+    /// Make the place where the group's processes live, or replace its terms.
+    record Open(EpochKey owned, long incarnation, GuardTerms terms) implements Step {
+        /// With the strictest terms; [Upkeep] knows the group's own.
+        public Open(EpochKey owned, long incarnation) {
+            this(owned, incarnation, GuardTerms.KILL_AT_EXPIRY);
+        }
+    }
 
     /// @param vacated the last owner had it online until it handed over
     record Start(EpochKey owned, long incarnation, ResourceSpec resource, int attempt, boolean vacated)

@@ -1,5 +1,6 @@
 package io.fci.core.reconcile;
 
+import io.fci.core.reconcile.Orders.EpochKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,15 @@ final class UnderWay {
             next = Math.min(next, until);
         }
         return next;
+    }
+
+    /// The epoch is over, so the ends of its steps mean nothing any more. The numbers of what is still under way.
+    List<Long> clear(EpochKey key) {
+        var left = running.entrySet().stream().filter(each -> each.getKey().key().equals(key)).map(Map.Entry::getValue)
+                .toList();
+        left.forEach(this::end);
+        notBefore.keySet().removeIf(subject -> subject.key().equals(key));
+        return left;
     }
 
     /// All of it is about an incarnation that is over. The numbers of what is still under way.

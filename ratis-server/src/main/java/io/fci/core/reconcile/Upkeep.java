@@ -4,7 +4,9 @@ import io.fci.core.command.Command;
 import io.fci.core.reconcile.Observed.Phase;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Readiness;
@@ -12,6 +14,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.state.StopReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,11 +35,13 @@ public final class Upkeep {
     private final Picture picture = new Picture();
     private final UnderWay underWay = new UnderWay();
     private final Reports reports = new Reports(deeds);
+    private final GuardNotices notices = new GuardNotices();
     private final Aftermath aftermath;
     private final Agenda agenda;
     private OptionalLong lease = OptionalLong.empty();
     /// Nothing is to run here any more.
     private boolean ending;
+    private boolean needsNewIncarnation;
     /// When the last process is ended by force; empty: each has the time of its policy.
     private OptionalLong latest = OptionalLong.empty();
 
@@ -51,11 +56,15 @@ public final class Upkeep {
     /// The guard holds the lease of this incarnation; empty: it tears everything down, or cannot be reached, and whatever was here
     /// is gone.
     public void lease(OptionalLong incarnation) {
+        if (incarnation.isEmpty()) {
+            notices.clear();
+        }
         if (!incarnation.equals(lease)) {
             picture.clear();
             agenda.clear();
             reports.clear();
             underWay.clear().forEach(number -> deeds.add(new Deed.GiveUp(number)));
+            needsNewIncarnation = false;
             lease = incarnation;
         }
     }
@@ -115,9 +124,39 @@ public final class Upkeep {
         underWay.end(number).ifPresent(step -> {
             var group = step.owned().group();
             agenda.news(group);
+            if (!(step instanceof Step.Close) && result instanceof Result.Refused(var consequence, _, _)
+                    && consequence == Result.Consequence.OVER) {
+                stoppedByGuard(step.owned(), StopReason.UNKNOWN);
+                return;
+            }
             aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group),
                     Feature.EXTENDED_STOPS.isIn(state), now));
         });
+    }
+
+    /// The guard has stopped the group and closed its epoch. Nothing restarts under that epoch, and no resource has
+    /// failed: it is closed and released, so that the group gets a new one.
+    public void stoppedByGuard(EpochKey key, StopReason reason) {
+        agenda.news(key.group());
+        notices.stopped(key, reason);
+        underWay.clear(key).forEach(number -> deeds.add(new Deed.GiveUp(number)));
+        picture.held(key).ifPresent(held -> {
+            held.busy = false;
+            held.resources.clear();
+        });
+    }
+
+    /// The lease is suspended, or has resumed.
+    ///
+    /// @param millis how long the suspension has lasted
+    public void suspension(LossReason reason, long millis) {
+        notices.suspension(reason, millis);
+    }
+
+    /// Why the guard would stop the group at expiry although its terms allow a suspension; empty: it would not.
+    public void suspensionObstacle(EpochKey key, Optional<StopReason> obstacle) {
+        agenda.news(key.group());
+        notices.obstacle(key, obstacle);
     }
 
     /// The process that the resource's start of that attempt began has ended.
@@ -178,6 +217,12 @@ public final class Upkeep {
         return ending && picture.isEmpty();
     }
 
+    /// Whether the incarnation must end, as of the last round: the guard has stopped a group that the log wants running,
+    /// and below [Feature#SUSPENSION] nothing else gives such a group a new epoch.
+    public boolean needsNewIncarnation() {
+        return needsNewIncarnation;
+    }
+
     /// Whether something of it may be here.
     public boolean has(Subject subject) {
         return subject.resource().flatMap(name -> picture.resource(subject.key(), name)).isPresent();
@@ -224,17 +269,27 @@ public final class Upkeep {
     }
 
     private Orders orders(State state, GroupName group) {
-        var orders = Orders.of(state, self, group);
+        var orders = Orders.of(state, self, group).stopping(notices::isStopped);
         return ending ? orders.withoutRuns() : orders;
     }
 
     private void act(State state, GroupName group, long incarnation, long now) {
         var orders = orders(state, group);
-        picture.forgetClosed(group, orders.groups().stream().map(Orders.GroupOrder::key).toList());
+        var ordered = orders.groups().stream().map(Orders.GroupOrder::key).toList();
+        picture.forgetClosed(group, ordered);
+        notices.retain(group, ordered);
         askWhatIsSpecified(orders, now);
-        for (var step : Reconcile.steps(orders, picture.observed(group), incarnation, now)) {
+        var steps = Reconcile.steps(orders, picture.observed(group), incarnation, now);
+        for (var order : orders.groups()) {
+            if (order.incarnation() == incarnation) {
+                var its = state.group(group).orElseThrow();
+                steps = withTerms(steps, order, state, its);
+                reportObstacle(order, state, its, now);
+            }
+        }
+        for (var step : steps) {
             if (underWay.free(Subject.of(step), now)) {
-                begin(orders, step, now);
+                begin(state, orders, step, now);
             } else {
                 hurry(step);
             }
@@ -242,13 +297,37 @@ public final class Upkeep {
         var observed = picture.observed(group);
         state.group(group).ifPresent(its -> RemovalReports.due(its, self, incarnation, observed).forEach(report -> {
             var subject = Subject.of(new EpochKey(group, report.epoch()), report.resource());
-            if (!reports.telling(subject)) {
+            if (!reports.telling(subject) && !notices.isStopped(subject.key())) {
                 reports.tell(subject, report, now);
             }
         }));
         correct(state, observed, now);
         if (!orders.groups().isEmpty() || !observed.held().isEmpty()) {
             agenda.plan(group, Reconcile.nextLook(orders, observed, now, now + IDLE_MILLIS));
+        }
+    }
+
+    /// Nothing starts until the guard has confirmed the group's present terms, or it might suspend what must be killed.
+    /// Stops and checks do not wait for that.
+    private List<Step> withTerms(List<Step> steps, Orders.GroupOrder order, State state, Group group) {
+        var held = picture.held(order.key());
+        var present = held.map(Picture.Held::present).orElse(List.of());
+        if (!order.run() && (present.isEmpty() || notices.isStopped(order.key()))) {
+            return steps;
+        }
+        var terms = GuardTerms.of(state, group, present);
+        if (held.flatMap(each -> each.terms).filter(terms::equals).isPresent()) {
+            return steps;
+        }
+        var next = new ArrayList<Step>(List.of(new Step.Open(order.key(), order.incarnation(), terms)));
+        steps.stream().filter(step -> !(step instanceof Step.Open || step instanceof Step.Start)).forEach(next::add);
+        return next;
+    }
+
+    private void reportObstacle(Orders.GroupOrder order, State state, Group group, long now) {
+        var subject = Subject.whole(order.key());
+        if (order.run() && Feature.SUSPENSION.isIn(state) && !reports.telling(subject) && underWay.free(subject, now)) {
+            notices.obstacleReport(self, order, group).ifPresent(report -> reports.tell(subject, report, now));
         }
     }
 
@@ -302,11 +381,13 @@ public final class Upkeep {
         return picture.resource(key, name).orElseThrow().checkup.online(now);
     }
 
-    private void begin(Orders orders, Step step, long now) {
+    private void begin(State state, Orders orders, Step step, long now) {
         var key = step.owned();
         switch (step) {
             case Step.Open s -> {
-                picture.hold(key, s.incarnation()).busy = true;
+                var held = picture.hold(key, s.incarnation());
+                held.busy = !held.opened;
+                held.terms = Optional.empty();
                 deeds.add(new Deed.Open(underWay.begin(s), s));
             }
             case Step.Start s -> start(orders, s, now);
@@ -332,13 +413,18 @@ public final class Upkeep {
                 picture.hold(key, s.incarnation()).busy = true;
                 deeds.add(new Deed.Close(underWay.begin(s), s));
             }
-            case Step.Release s -> {
-                var subject = Subject.of(s);
-                if (!reports.telling(subject)) {
-                    reports.tell(subject, new Command.Released(self, s.incarnation(), key.group(), key.epoch(),
-                            reports.takeStopped(key)), now);
-                }
-            }
+            case Step.Release s -> release(state, s, now);
+        }
+    }
+
+    private void release(State state, Step.Release s, long now) {
+        var key = s.owned();
+        var byGuard = notices.stop(key).filter(_ -> Feature.SUSPENSION.isIn(state));
+        if (byGuard.isEmpty() && Orders.of(state, self, key.group()).groups().getFirst().run()) {
+            needsNewIncarnation = true;
+        } else if (!reports.telling(Subject.of(s))) {
+            reports.tell(Subject.of(s), new Command.Released(self, s.incarnation(), key.group(), key.epoch(),
+                    reports.takeStopped(key), byGuard), now);
         }
     }
 

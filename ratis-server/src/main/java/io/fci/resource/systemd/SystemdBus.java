@@ -16,6 +16,7 @@ import org.freedesktop.dbus.exceptions.DBusExecutionException;
 import org.freedesktop.dbus.interfaces.DBusInterface;
 import org.freedesktop.dbus.interfaces.Properties;
 import org.freedesktop.dbus.messages.DBusSignal;
+import org.freedesktop.dbus.types.UInt64;
 
 /// One connection to systemd, as `org.freedesktop.systemd1(5)` describes it. For one thread; signals come on another.
 final class SystemdBus implements AutoCloseable {
@@ -128,6 +129,18 @@ final class SystemdBus implements AutoCloseable {
             }
             String load = properties.Get(UNIT, "LoadState");
             return load.equals("loaded") ? state : load;
+        } catch (DBusException | DBusExecutionException e) {
+            close();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /// systemd shows a missing watchdog as 0 or as infinity, which is -1 as a signed number.
+    boolean hasWatchdog(String unit) throws IOException {
+        try {
+            UInt64 micros = connection.getRemoteObject(SYSTEMD, manager.loadUnit(unit).getPath(), Properties.class,
+                    false).Get(SERVICE, "WatchdogUSec");
+            return micros.longValue() > 0;
         } catch (DBusException | DBusExecutionException e) {
             close();
             throw new IOException(e.getMessage(), e);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -83,7 +84,16 @@ public final class UnitStates implements AutoCloseable {
 
     /// The unit's state in systemd's terms, such as `active`, `failed` or `not-found`.
     public String state(String unit, Duration timeout) throws IOException, InterruptedException {
-        var answer = new FutureTask<>(() -> connected().state(unit));
+        return query(() -> connected().state(unit), timeout);
+    }
+
+    /// Whether the running service has `WatchdogSec=`.
+    public boolean hasWatchdog(String unit) throws IOException, InterruptedException {
+        return query(() -> connected().hasWatchdog(unit), patience);
+    }
+
+    private <T> T query(Callable<T> question, Duration timeout) throws IOException, InterruptedException {
+        var answer = new FutureTask<>(question);
         asking.execute(answer);
         try {
             return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,8 +1,12 @@
 package io.fci.transport.guard;
 
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -50,6 +54,8 @@ public final class FakeHands implements Hands {
     private final Map<Resource, String> memos = new TreeMap<>(Comparator.comparing(Resource::toString));
     private final Map<Resource, Remaining.Main> mains = new HashMap<>();
     private List<String> unanswered = List.of();
+    private final Map<String, GroupTerms> terms = new TreeMap<>();
+    private final List<ToGuard> told = new ArrayList<>();
     private long pids = 1_000;
     private final Map<String, String> lacks = new TreeMap<>();
 
@@ -97,7 +103,7 @@ public final class FakeHands implements Hands {
             guard = Optional.of(uuid);
             holds = held ? adopted : 0;
         }
-        tell(listener -> listener.welcome(uuid, holds, Profile.LAN, true, false, true, List.of(),
+        notifyDaemon(listener -> listener.welcome(uuid, holds, Profile.LAN, true, false, true, List.of(),
                 List.of("n1", "n2", "n3")));
         tellReach();
     }
@@ -107,7 +113,7 @@ public final class FakeHands implements Hands {
         synchronized (this) {
             unattended = true;
         }
-        tell(listener -> listener.disconnected("the test cut it"));
+        notifyDaemon(listener -> listener.disconnected("the test cut it"));
     }
 
     /// The daemon's connection ends, and with it everything that it ran.
@@ -115,7 +121,7 @@ public final class FakeHands implements Hands {
         synchronized (this) {
             end();
         }
-        tell(listener -> listener.disconnected("the test cut it"));
+        notifyDaemon(listener -> listener.disconnected("the test cut it"));
     }
 
     /// A majority acknowledges the adopted incarnation.
@@ -125,12 +131,12 @@ public final class FakeHands implements Hands {
             held = true;
             incarnation = adopted;
         }
-        tell(listener -> listener.leaseHeld(incarnation, Duration.ZERO));
+        notifyDaemon(listener -> listener.leaseHeld(incarnation, Duration.ZERO));
     }
 
     /// The guard is told to end.
     public void shutDown(Duration within) {
-        tell(listener -> listener.shutDown(within));
+        notifyDaemon(listener -> listener.shutDown(within));
     }
 
     @Override
@@ -153,7 +159,7 @@ public final class FakeHands implements Hands {
             incarnation = adopted;
             over = incarnation;
         }
-        tell(listener -> listener.leaseLost(incarnation, why));
+        notifyDaemon(listener -> listener.leaseLost(incarnation, why));
         tellReach();
     }
 
@@ -170,7 +176,7 @@ public final class FakeHands implements Hands {
         synchronized (this) {
             nodes = unanswered;
         }
-        tell(listener -> listener.reach(nodes.size() < 2, nodes));
+        notifyDaemon(listener -> listener.reach(nodes.size() < 2, nodes));
     }
 
     /// Nothing is left.
@@ -181,7 +187,7 @@ public final class FakeHands implements Hands {
             incarnation = adopted;
             done.add("torn down " + incarnation);
         }
-        tell(listener -> listener.tornDown(incarnation, why,
+        notifyDaemon(listener -> listener.tornDown(incarnation, why,
                 List.of(new GuardEvents.Step("processes", java.time.Duration.ofNanos(1_250_000)))));
     }
 
@@ -202,7 +208,7 @@ public final class FakeHands implements Hands {
             whose = Optional.ofNullable(addresses.remove(address));
             epoch = whose.map(r -> open.getOrDefault(r.group(), 0L)).orElse(0L);
         }
-        whose.ifPresent(r -> tell(listener -> listener.addressLost(r.group(), epoch, r.name(), address)));
+        whose.ifPresent(r -> notifyDaemon(listener -> listener.addressLost(r.group(), epoch, r.name(), address)));
     }
 
     /// Processes of this resource end with status 1 as soon as they are started, before their start is answered.
@@ -240,7 +246,7 @@ public final class FakeHands implements Hands {
                     ended -> mains.put(new Resource(group, resource), new Remaining.Main(ended, true, status, 0)));
             epoch = open.getOrDefault(group, 0L);
         }
-        pid.ifPresent(ended -> tell(
+        pid.ifPresent(ended -> notifyDaemon(
                 listener -> listener.exited(group, epoch, resource, ended, status, 0)));
     }
 
@@ -272,7 +278,7 @@ public final class FakeHands implements Hands {
             again = held && unattended;
         }
         if (again) {
-            tell(listener -> listener.leaseHeld(incarnation, Duration.ofMillis(1_500)));
+            notifyDaemon(listener -> listener.leaseHeld(incarnation, Duration.ofMillis(1_500)));
         }
     }
 
@@ -351,6 +357,49 @@ public final class FakeHands implements Hands {
     public void open(GroupClaim claim) throws HandsRefused {
         faults.meet("open");
         makePlace(claim);
+    }
+
+    @Override
+    public void open(GroupClaim claim, GroupTerms newer) throws HandsRefused {
+        open(claim);
+        synchronized (this) {
+            terms.put(claim.group(), newer);
+        }
+    }
+
+    /// Those of the group's last `open`.
+    public synchronized Optional<GroupTerms> terms(String group) {
+        return Optional.ofNullable(terms.get(group));
+    }
+
+    @Override
+    public synchronized void tell(ToGuard message) {
+        told.add(message);
+    }
+
+    /// The messages that have no method of their own, in order.
+    public synchronized List<ToGuard> told() {
+        return List.copyOf(told);
+    }
+
+    /// The guard sends a message that has no method of its own.
+    public void send(ToDaemon message) {
+        notifyDaemon(listener -> listener.received(message));
+    }
+
+    /// The guard kills a group and closes its epoch, and its report is lost.
+    public synchronized GroupClaim stopSilently(String group) {
+        var claim = new GroupClaim(adopted, group, open.remove(group));
+        processes.keySet().removeIf(key -> key.group().equals(group));
+        addresses.values().removeIf(key -> key.group().equals(group));
+        memos.keySet().removeIf(key -> key.group().equals(group));
+        released.put(group, claim.epoch());
+        return claim;
+    }
+
+    /// The guard kills a group, closes its epoch and reports that.
+    public void stop(String group, GroupStopReason reason) {
+        send(new ToDaemon.GroupStopped(stopSilently(group).wire(), reason));
     }
 
     private synchronized void makePlace(GroupClaim claim) throws HandsRefused {
@@ -454,7 +503,7 @@ public final class FakeHands implements Hands {
     @Override
     public void signal(GroupClaim claim, String resource, int signo) throws HandsRefused {
         faults.meet("signal");
-        send(claim, resource, signo).ifPresent(ended -> tell(listener -> listener.exited(claim.group(),
+        send(claim, resource, signo).ifPresent(ended -> notifyDaemon(listener -> listener.exited(claim.group(),
                 claim.epoch(), resource, ended, 0, signo)));
     }
 
@@ -469,7 +518,7 @@ public final class FakeHands implements Hands {
         return stubborn.contains(resource) ? Optional.empty() : Optional.of(processes.remove(key));
     }
 
-    private void tell(Consumer<GuardEvents> news) {
+    private void notifyDaemon(Consumer<GuardEvents> news) {
         Optional<GuardEvents> to;
         synchronized (this) {
             to = events;
@@ -487,7 +536,7 @@ public final class FakeHands implements Hands {
             memos.remove(new Resource(claim.group(), resource));
             took("kill", claim, resource);
         }
-        pid.ifPresent(ended -> tell(listener -> listener.exited(claim.group(), claim.epoch(), resource,
+        pid.ifPresent(ended -> notifyDaemon(listener -> listener.exited(claim.group(), claim.epoch(), resource,
                 ended, 0, 9)));
     }
 

@@ -1,0 +1,71 @@
+package io.fci.core.reconcile;
+
+import io.fci.core.command.Command;
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.reconcile.Orders.GroupOrder;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.LossReason;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.StopReason;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// What the guard has reported about single epochs, until the log has ended them. A report may arrive before the
+/// daemon has taken over the lease, so it is kept apart from the [Picture].
+final class GuardNotices {
+    private final SortedMap<EpochKey, StopReason> stops = new TreeMap<>();
+    private final SortedMap<EpochKey, Optional<StopReason>> obstacles = new TreeMap<>();
+    /// Of the latest suspension, which is the one that any stop follows from.
+    private LossReason suspensionReason = LossReason.UNKNOWN;
+    private long suspendedMillis;
+
+    void suspension(LossReason reason, long millis) {
+        suspensionReason = reason;
+        suspendedMillis = millis;
+    }
+
+    /// A refusal can overtake the guard's report, so a known reason replaces an unknown one.
+    void stopped(EpochKey key, StopReason reason) {
+        stops.merge(key, reason, (known, next) -> known == StopReason.UNKNOWN ? next : known);
+    }
+
+    boolean isStopped(EpochKey key) {
+        return stops.containsKey(key);
+    }
+
+    Optional<Command.GuardStop> stop(EpochKey key) {
+        return Optional.ofNullable(stops.get(key))
+                .map(reason -> reason == StopReason.UNKNOWN || reason == StopReason.HANDED_OVER
+                        ? new Command.GuardStop(reason, LossReason.UNKNOWN, 0)
+                        : new Command.GuardStop(reason, suspensionReason, suspendedMillis));
+    }
+
+    void obstacle(EpochKey key, Optional<StopReason> obstacle) {
+        obstacles.put(key, obstacle);
+    }
+
+    /// Empty if the log agrees with the guard.
+    Optional<Command> obstacleReport(NodeName self, GroupOrder order, Group group) {
+        return Optional.ofNullable(obstacles.get(order.key()))
+                .filter(obstacle -> !obstacle.equals(group.epochState().obstacle()))
+                .map(obstacle -> new Command.ReportSuspensionObstacle(self, order.incarnation(), order.group(),
+                        order.epoch(), obstacle));
+    }
+
+    /// Forgets the group's other epochs.
+    void retain(GroupName group, List<EpochKey> ordered) {
+        var first = new EpochKey(group, Long.MIN_VALUE);
+        var last = new EpochKey(group, Long.MAX_VALUE);
+        stops.subMap(first, last).keySet().retainAll(ordered);
+        obstacles.subMap(first, last).keySet().retainAll(ordered);
+    }
+
+    void clear() {
+        stops.clear();
+        obstacles.clear();
+        suspension(LossReason.UNKNOWN, 0);
+    }
+}

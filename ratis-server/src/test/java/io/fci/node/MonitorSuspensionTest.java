@@ -1,0 +1,133 @@
+package io.fci.node;
+
+import static io.fci.server.Station.N1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.consensus.NotDecided.NotDone;
+import io.fci.core.command.Command;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.HealthCheck;
+import io.fci.core.state.LossReason;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
+import io.fci.core.state.StopReason;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
+import io.fci.server.Station;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// A daemon whose guard suspends the lease, or stops a group.
+class MonitorSuspensionTest {
+    @Test
+    void theGuardGetsTheGroupsTerms() {
+        try (var station = new Station()) {
+            station.up().create().awaitOnline();
+            assertThat(station.hands.terms("orders").orElseThrow().stopOrder())
+                    .extracting(GroupTerms.StopStep::resource).containsExactly("web", "ip");
+        }
+    }
+
+    @Test
+    void aGroupThatTheGuardStoppedStartsUnderANewEpochWithoutAFailure() {
+        try (var station = new Station()) {
+            station.up().create().awaitOnline();
+            long epoch = station.owner().epoch();
+            station.hands.send(new ToDaemon.Suspended(station.incarnation(), LeaseLossReason.NO_QUORUM, "why", 0));
+            station.hands.stop("orders", GroupStopReason.LIMIT_EXCEEDED);
+
+            station.await("a new epoch", () -> station.group().owner().filter(o -> o.epoch() > epoch).isPresent());
+            station.awaitOnline();
+            assertThat(station.hands.runs("orders", "web")).isTrue();
+            assertThat(decided(station, Command.Released.class)).extracting(Command.Released::byGuard).containsExactly(
+                    Optional.of(new Command.GuardStop(StopReason.LIMIT_EXCEEDED, LossReason.NO_QUORUM, 0)));
+            assertThat(failures(station)).isEmpty();
+        }
+    }
+
+    @Test
+    void aCheckThatFailsBeforeTheGuardsReportArrivesIsNoFailure() throws Exception {
+        try (var station = new Station()) {
+            station.up();
+            try (var service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+                var port = new HealthCheck.Port(service.getLocalPort(), Optional.of("127.0.0.1"));
+                create(station, new ResourceKind.Process(List.of("/bin/web"), Sorted.empty(), Optional.empty(),
+                        Optional.empty(), 15), new HealthCheck(new HealthCheck.Tcp(port), 1_000, 30_000, 1, 0));
+                station.passUntil("online", () -> station.hands.kept("orders").contains("web")
+                        && !decided(station, Command.ReportResource.class).isEmpty());
+                station.awaitOnline();
+                station.hands.stopSilently("orders");
+            }
+            station.passUntil("a release", 200, () -> !decided(station, Command.Released.class).isEmpty());
+            long epoch = decided(station, Command.Released.class).getFirst().epoch();
+            assertThat(failures(station)).noneMatch(report -> report.epoch() == epoch);
+        }
+    }
+
+    @Test
+    void aLogThatCannotReleaseARunningGroupGetsANewIncarnation() {
+        try (var station = new Station(State.EMPTY.atLevel(3))) {
+            station.up().create().awaitOnline();
+            station.hands.stop("orders", GroupStopReason.KILLED_BY_LAUNCHER);
+            station.await("the end of the incarnation",
+                    () -> station.hands.told().stream().anyMatch(ToGuard.GiveUp.class::isInstance));
+            assertThat(station.journal.proposed()).noneMatch(Command.Released.class::isInstance);
+        }
+    }
+
+    @Test
+    void aSuspensionIsProposedUnchangedUntilTheLogHasIt() {
+        try (var station = new Station()) {
+            station.up();
+            station.journal.failWith(Optional.of(new NotDone("no leader")));
+            station.hands.send(new ToDaemon.Resumed(station.incarnation(), LeaseLossReason.MACHINE_PAUSED, "why", 900, 2));
+            station.await("a retry",
+                    () -> station.journal.proposed().stream().filter(Command.ReportSuspension.class::isInstance)
+                            .count() > 1);
+            station.journal.failWith(Optional.empty());
+            station.await("the report", () -> !decided(station, Command.ReportSuspension.class).isEmpty());
+            assertThat(station.journal.proposed()).filteredOn(Command.ReportSuspension.class::isInstance)
+                    .containsOnly(new Command.ReportSuspension(N1, station.incarnation(), station.clock.wallMillis(),
+                            LossReason.MACHINE_PAUSED, 900, 2));
+        }
+    }
+
+    @Test
+    void aUnitWithAWatchdogIsReported() {
+        try (var station = new Station();
+                var _ = new WatchdogUnitReporter(N1, station.journal, "web.service"::equals,
+                        Throwable::printStackTrace)) {
+            create(station.up(), new ResourceKind.SystemdUnit("web.service"));
+            station.await("the report", () -> !station.group().epochState().watchdogUnits().isEmpty());
+            assertThat(station.group().epochState().watchdogUnits()).containsExactly(new ResourceName("web"));
+        }
+    }
+
+    private static void create(Station station, ResourceKind kind, HealthCheck... checks) {
+        var web = new ResourceSpec(new ResourceName("web"), List.of(), ResourcePolicy.DEFAULT, kind, List.of(checks));
+        station.decide(new Command.CreateGroup(new GroupName("orders"),
+                new GroupSpec(List.of(), List.of(N1), GroupSpec.FailoverPolicy.DEFAULT, List.of(web), ""),
+                Sorted.empty(), Group.Desired.ONLINE));
+    }
+
+    private static List<Command.ReportResource> failures(Station station) {
+        return decided(station, Command.ReportResource.class).stream()
+                .filter(report -> report.report() instanceof Command.Report.Failed).toList();
+    }
+
+    private static <T> List<T> decided(Station station, Class<T> type) {
+        return station.journal.decided().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+}
