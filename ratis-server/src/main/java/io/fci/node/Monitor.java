@@ -200,7 +200,7 @@ public final class Monitor implements AutoCloseable {
 
     /// This node is about to end. Whatever is stopped from now on is ended by force then, at the latest.
     ///
-    /// @param millis of the clock that never stands still
+    /// @param millis of this clock
     public void endsAt(long millis) {
         shuttingDown = true;
         inputs.add(new Input.EndsAt(millis));
@@ -367,7 +367,7 @@ public final class Monitor implements AutoCloseable {
                 refusal.ifPresent(why -> LOG.info("Resource report rejected: subject={} reason={}", subject, why));
                 upkeep.answered(subject, decided, refusal.isPresent(), now());
             }
-            case Input.EndsAt(var millis) -> upkeep.endsAt(millis - clock.pausedNanos() / 1_000_000);
+            case Input.EndsAt(var millis) -> upkeep.endsAt(millis);
             case Input.StopAll() -> upkeep.stopAll();
         }
     }

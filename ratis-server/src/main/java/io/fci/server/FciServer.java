@@ -186,7 +186,7 @@ public final class FciServer implements AutoCloseable {
                             followers.concerns(), rivals.concerns(), shared.journal().concerns()).flatMap(List::stream)
                             .toList(),
                     () -> new Conditions(monitor.overlooked(), shared.networks().isolated()));
-            var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, clock));
+            var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, timers));
             shared.journal().onDiskStall(
                     new LivenessWiring(config.node(), news, shared.guard(), shared.journal(), life, losses, clock));
             leading.tell(losses::leading);

@@ -7,6 +7,7 @@ import io.fci.cluster.liveness.Losses;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
@@ -128,16 +129,16 @@ final class GuardNews implements GuardEvents {
     }
 
     @Override
-    public void tornDown(long incarnation, String why, List<Step> steps) {
+    public void tornDown(long incarnation, LeaseLossReason reason, String why, List<Step> steps) {
         LOG.warn("The guard stopped all groups: incarnation={} reason={} steps={}", incarnation, why,
                 steps.stream().map(s -> s.what() + " " + s.took().toNanos() / 1_000 + " us")
                         .collect(Collectors.joining(", ")));
         concerned().monitor().leaseLost();
-        concerned().losses().tornDown(incarnation, why);
+        concerned().losses().tornDown(incarnation, LivenessWiring.reason(reason), why);
         concerned().life()
                 .tornDown(new Teardown(incarnation, why, steps.stream()
                         .map(step -> new Teardown.Step(step.what(), step.took().toNanos() / 1_000))
-                        .toList()));
+                        .toList(), LivenessWiring.reason(reason)));
     }
 
     @Override
@@ -185,8 +186,8 @@ final class GuardNews implements GuardEvents {
     }
 
     @Override
-    public void dead(String node, long incarnation) {
-        concerned().losses().dead(node, incarnation);
+    public void dead(String node, long incarnation, LeaseLossReason reason) {
+        concerned().losses().dead(node, incarnation, LivenessWiring.reason(reason));
     }
 
     @Override

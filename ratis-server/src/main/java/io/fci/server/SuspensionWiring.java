@@ -1,6 +1,5 @@
 package io.fci.server;
 
-import io.fci.core.state.LossReason;
 import io.fci.core.state.StopReason;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.ToDaemon;
@@ -19,12 +18,12 @@ final class SuspensionWiring {
     static void connect(GuardNews news, Monitor monitor, SuspensionReporter reporter) {
         news.on(ToDaemon.Suspended.class, m -> {
             LOG.warn("Lease suspended: incarnation={} reason={} detail={}", m.incarnation(), m.reason(), m.why());
-            monitor.suspension(LossReason.valueOf(m.reason().name()), m.elapsedMillis());
+            monitor.suspension(LivenessWiring.reason(m.reason()), m.elapsedMillis());
         });
         news.on(ToDaemon.Resumed.class, m -> {
             LOG.warn("Lease resumed: incarnation={} reason={} suspended_ms={} frozen_groups={}", m.incarnation(),
                     m.reason(), m.millis(), m.frozen());
-            var reason = LossReason.valueOf(m.reason().name());
+            var reason = LivenessWiring.reason(m.reason());
             monitor.suspension(reason, m.millis());
             reporter.resumed(m.incarnation(), reason, m.millis(), m.frozen());
         });

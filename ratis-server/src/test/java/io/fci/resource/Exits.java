@@ -1,6 +1,7 @@
 package io.fci.resource;
 
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.transport.guard.GuardEvents;
 import io.fci.transport.guard.Remaining;
@@ -29,7 +30,7 @@ record Exits(Ending ending) implements GuardEvents {
     public void leaseLost(long k, String why) {}
 
     @Override
-    public void tornDown(long k, String why, List<Step> steps) {}
+    public void tornDown(long k, LeaseLossReason reason, String why, List<Step> steps) {}
 
     @Override
     public void reach(boolean majority, List<String> unanswered) {}
@@ -50,7 +51,7 @@ record Exits(Ending ending) implements GuardEvents {
     public void heard(String acceptor, String node, long k) {}
 
     @Override
-    public void dead(String node, long k) {}
+    public void dead(String node, long k, LeaseLossReason reason) {}
 
     @Override
     public void quiet(Duration quiet) {}

@@ -1,6 +1,7 @@
 package io.fci.transport.guard;
 
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
@@ -28,7 +29,7 @@ public interface GuardEvents {
     void leaseLost(long incarnation, String why);
 
     /// Everything of this incarnation is gone, verified: GuardUp may be proposed again for the same guard.
-    void tornDown(long incarnation, String why, List<Step> steps);
+    void tornDown(long incarnation, LeaseLossReason reason, String why, List<Step> steps);
 
     /// Whether a majority answers the guard, which holds no lease, on the lease plane, and who does not. Told once it is known
     /// after [#welcome] and [#leaseLost], and when it changes; means nothing while a lease is held.
@@ -59,7 +60,7 @@ public interface GuardEvents {
     void heard(String acceptor, String node, long incarnation);
 
     /// Evidence: the node's own guard says that everything of that incarnation is gone.
-    void dead(String node, long incarnation);
+    void dead(String node, long incarnation, LeaseLossReason reason);
 
     /// Told with the rhythm of the guard's signs of life, also when there is no connection: how long it has said nothing;
     /// zero: it speaks, or was never heard. Comes on a thread of its own, which must not be blocked either.

@@ -533,7 +533,7 @@ public final class GuardLink implements Hands, AutoCloseable {
             }
             case ToDaemon.LeaseHeld m -> events.leaseHeld(m.incarnation(), Duration.ofMillis(m.unattendedMillis()));
             case ToDaemon.LeaseLost m -> events.leaseLost(m.incarnation(), m.why());
-            case ToDaemon.TornDown m -> events.tornDown(m.incarnation(), m.why(), m.steps().stream()
+            case ToDaemon.TornDown m -> events.tornDown(m.incarnation(), m.reason(), m.why(), m.steps().stream()
                     .map(step -> new GuardEvents.Step(step.what(), Duration.ofNanos(step.micros() * 1_000))).toList());
             case ToDaemon.Silent m ->
                 events.silent(m.acceptor(), m.acceptorIncarnation(), m.node(), m.incarnation(),
@@ -543,7 +543,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                         Duration.ofMillis(m.ageMillis()));
             case ToDaemon.Heard m -> events.heard(m.acceptor(), m.node(), m.incarnation());
             case ToDaemon.Overdue m -> events.overdue(m.node());
-            case ToDaemon.Dead m -> events.dead(m.node(), m.incarnation());
+            case ToDaemon.Dead m -> events.dead(m.node(), m.incarnation(), m.reason());
             case ToDaemon.Exited m ->
                 events.exited(m.group(), m.epoch(), m.resource(), m.pid(), m.status(), m.signal());
             case ToDaemon.HandedOver m -> events.handedOver(m.group(), m.epoch(), m.resource());

@@ -3,6 +3,7 @@ package io.fci.transport.guard;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardRoster;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import io.fci.guard.protocol.ToDaemon;
@@ -187,7 +188,7 @@ public final class FakeHands implements Hands {
             incarnation = adopted;
             done.add("torn down " + incarnation);
         }
-        notifyDaemon(listener -> listener.tornDown(incarnation, why,
+        notifyDaemon(listener -> listener.tornDown(incarnation, LeaseLossReason.UNKNOWN, why,
                 List.of(new GuardEvents.Step("processes", java.time.Duration.ofNanos(1_250_000)))));
     }
 

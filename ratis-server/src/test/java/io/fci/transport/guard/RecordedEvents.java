@@ -1,6 +1,7 @@
 package io.fci.transport.guard;
 
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class RecordedEvents implements GuardEvents {
     }
 
     @Override
-    public void tornDown(long incarnation, String why, List<Step> steps) {
+    public void tornDown(long incarnation, LeaseLossReason reason, String why, List<Step> steps) {
         events.add("torn down " + incarnation + " " + steps);
     }
 
@@ -95,7 +96,7 @@ final class RecordedEvents implements GuardEvents {
     }
 
     @Override
-    public void dead(String node, long incarnation) {
+    public void dead(String node, long incarnation, LeaseLossReason reason) {
         events.add("dead " + node + " " + incarnation);
     }
 
