@@ -1,7 +1,6 @@
 package io.fci;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -11,6 +10,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
@@ -207,6 +208,12 @@ class ArchitectureTest {
                 .because("a package that cannot be understood without another one is a part of it").check(CLASSES);
     }
 
+    /// By name, because the guard's classes are not imported and so have no enclosing class here.
+    private static DescribedPredicate<JavaClass> isOrIsNestedIn(Class<?>... types) {
+        var names = Stream.of(types).map(Class::getName).toList();
+        return DescribedPredicate.describe("one of " + names, type -> names.contains(type.getName().split("\\$")[0]));
+    }
+
     @Test
     void onlyTheHandsTalkToTheGuard() {
         noClasses()
@@ -218,11 +225,10 @@ class ArchitectureTest {
                         .and(not(equivalentTo(KeyException.class)))
                         .and(not(equivalentTo(Steering.class))) // Pure arithmetic.
                         .and(not(equivalentTo(LeaseHealth.class)))
-                        .and(not(belongToAnyOf(GuardRoster.class, Standing.class, LeasePlaneStatus.class))) // Plain values.
+                        .and(not(isOrIsNestedIn(GuardRoster.class, Standing.class, LeasePlaneStatus.class))) // Plain values.
                         // Messages are values too: only the link can encode and send one.
-                        .and(not(belongToAnyOf(ToDaemon.class, ToGuard.class, HandsRequest.class, HandsAnswer.class,
+                        .and(not(isOrIsNestedIn(ToDaemon.class, ToGuard.class, HandsRequest.class, HandsAnswer.class,
                                 Claim.class, GroupTerms.class, LeaseLossReason.class, GroupStopReason.class)))
-                        .and(not(equivalentTo(GuardRoster.Member.class)))
                         .and(not(equivalentTo(LeaseHealth.Peer.class))))
                 .because("an effect on the machine that does not go through the hands is not checked against the lease;"
                         + " the exceptions are values without an effect")

@@ -64,7 +64,7 @@ class UpkeepSuspensionTest {
     @Test
     void aMountDoesNotStartUntilTheGuardHasConfirmedTheStricterTerms() {
         online("app");
-        perform("update sql preferred a resources app disk=mount");
+        perform("update sql preferred a resources app disk=mount!");
         var refused = only(Deed.Open.class, settle(Deed.Open.class::isInstance));
         assertThat(refused.step().terms().suspendLimitMillis()).isZero();
 
@@ -79,7 +79,7 @@ class UpkeepSuspensionTest {
 
     @Test
     void termsStayStrictUntilARemovedMountHasStopped() {
-        online("app disk=mount");
+        online("app disk=mount!");
         perform("update sql preferred a resources app disrupt");
         var deeds = settle(Deed.Stop.class::isInstance);
         assertThat(terms(deeds)).allMatch(terms -> terms.suspendLimitMillis() == 0);

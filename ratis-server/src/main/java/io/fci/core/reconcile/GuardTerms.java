@@ -9,7 +9,7 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.SuspensionTerms;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// What the owner's guard must know to suspend or stop a group without asking the daemon.
@@ -50,7 +50,8 @@ public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> sto
         if (dependencies.cycle().isPresent()) {
             return specs.stream();
         }
-        var byName = specs.stream().collect(Collectors.toMap(ResourceSpec::name, spec -> spec));
+        var byName = new TreeMap<ResourceName, ResourceSpec>();
+        specs.forEach(spec -> byName.put(spec.name(), spec));
         return dependencies.startOrder().reversed().stream().map(byName::get);
     }
 
