@@ -138,7 +138,7 @@ class ContainmentIT {
     @Test
     void aServiceRequestedFromSystemdFailsTheResourceAndNamesTheRemedy() {
         fails(PROCESS, "exec systemd-run --wait -p Restart=always sleep 7300", "systemd-run --scope");
-        fails(ONE_SHOT, "/usr/bin/systemd-run -q -p Type=exec --unit named sleep 7301", "runs named.service outside");
+        fails(ONE_SHOT, "/usr/bin/systemd-run -q -p Type=exec --unit named sleep 7301", "asked for named.service");
         fails(UNIT, "systemctl start --wait other", "make it a systemd_unit");
     }
 
@@ -151,11 +151,32 @@ class ContainmentIT {
                 printf '[Service]\\nExecStart=/bin/sleep 7302\\n' >> late.service
                 systemctl daemon-reload
                 """);
-        create(PROCESS, "mkdir /run/asked && systemctl start --no-block late; exec sleep infinity");
-        eventually("the reason is shown", LIMIT, () -> run("fci history g"),
-                history -> history.contains("runs late.service outside"));
-        deleteLeavesNothing();
-        fails(PROCESS, "systemd-run --no-block --unit named sleep 7303; exec sleep infinity", "runs named.service");
+        fails(PROCESS, "systemctl start --no-block late; exec sleep infinity", "asked for late.service");
+        fails(PROCESS, "systemd-run --no-block --unit named sleep 7303; exec sleep infinity", "asked for named");
+    }
+
+    @Test
+    void aUnitThatSomebodyElseStartsAtTheSameTimeSurvivesTheResourceAndACrashOfFci() {
+        // The resource's own request fails, because it is not root.
+        create(PROCESS + " --user app", "while :; do systemctl start --no-ask-password other; sleep 0.2; done");
+        machines.owner("n1", "g");
+        await("it has asked", "fci logs g | grep 'Failed to start other'");
+        run("systemctl start other");
+        await("the resource has failed", "fci history g | grep 'asked for other.service'");
+        var pid = lines("systemctl show -p MainPID other");
+        for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
+            var guard = run("cat /run/fci/guard.pid").strip();
+            machines.on("n1", crash);
+            await("there is a new guard", "grep -vx " + guard + " /run/fci/guard.pid");
+            machines.awaitNodes();
+        }
+        run("fci delete g --force");
+        assertThat(lines("systemctl show -p MainPID other; systemctl stop other")).isEqualTo(pid)
+                .doesNotContain("MainPID=0");
+    }
+
+    private void await(String what, String command) {
+        eventually(what, LIMIT, () -> machines.on("n1", command), ran -> ran.code() == 0);
     }
 
     @Test
@@ -168,17 +189,32 @@ class ContainmentIT {
     private void fails(String options, String script, String reason) {
         create(options, script);
         eventually("the reason is shown", LIMIT, () -> run("fci history g"), history -> history.contains(reason));
+        stopAsAdvised();
+    }
+
+    /// FCI leaves the service alone and waits for it.
+    private void stopAsAdvised() {
+        var advice = eventually("the remedy is shown", LIMIT,
+                () -> lines("fci history g | grep -o 'systemctl stop [^ ]*service'"), found -> !found.isEmpty());
+        assertThat(lines(SERVICES)).hasSize(1);
+        run("fci offline g --no-wait && " + advice.getFirst());
         deleteLeavesNothing();
-        assertThat(lines("systemctl list-units --all --no-legend --state=activating,failed 'run-*.service' 'named*'"
-                + " 'other*'")).isEmpty();
     }
 
     @Test
-    void aResourceWithAStopCommandMayUseSystemdButLeavesNothing() {
+    void aResourceWithAStopCommandMayUseSystemdAndWaitsForWhatThatCommandLeaves() {
         run("printf '#!/bin/sh\\nsystemd-run --scope setsid -f sleep 7400' > /srv/stop; chmod +x /srv/stop");
-        create(ONE_SHOT + " --stop-command /srv/stop", "systemctl start --wait other &");
-        awaitServices(0, 1);
-        deleteLeavesNothing();
+        create(ONE_SHOT + " --stop-command /srv/stop", "systemctl start other");
+        machines.owner("n1", "g");
+        run("fci offline g --no-wait");
+        stopAsAdvised();
+    }
+
+    @Test
+    void aTimerDegradesTheCluster() {
+        create(PROCESS, "systemd-run --on-active=1h --unit later sleep 7700; exec sleep infinity");
+        await("the status names it", "fci status | grep 'through a systemd timer'");
+        run("systemctl stop later.timer");
     }
 
     @Test
@@ -231,23 +267,5 @@ class ContainmentIT {
         create("--unit tested.service", "");
         eventually("the history has the true status", LIMIT, () -> run("fci history g"),
                 text -> text.contains("ExecStartPre=/bin/sh exited with status 3"));
-    }
-
-    @Test
-    void requestedServicesAndTimersAreStoppedAfterACrashOfFci() {
-        var active = "systemctl list-units --plain --no-legend --state=active,activating other.service later.timer";
-        for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
-            // Only the first start requests anything, so whatever is active afterwards is a leftover.
-            run("rm -rf /run/requested");
-            create(ONE_SHOT + " --stop-command /bin/true", "mkdir /run/requested || exit 0\n"
-                    + "systemd-run --on-active=1h --unit later sleep 7700; systemctl start --wait other &");
-            awaitServices(0, 1);
-            eventually("both are recorded", LIMIT, () -> lines("ls /run/fci/delegated"), units -> units.size() == 2);
-            machines.on("n1", crash);
-            eventually("both are stopped", LIMIT, () -> run(active), String::isBlank);
-            machines.awaitNodes();
-            machines.owner("n1", "g");
-            deleteLeavesNothing();
-        }
     }
 }

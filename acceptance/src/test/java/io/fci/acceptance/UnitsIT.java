@@ -197,24 +197,28 @@ class UnitsIT {
         assertThat(run("n1", "fci history slow")).doesNotContain("failed");
         var cgroup = eventually("su has started its command", LIMIT,
                 () -> machines.on("n1", "cat /proc/$(pgrep -u nobody -x sleep)/cgroup"), ran -> ran.code() == 0);
-        assertThat(cgroup.out()).contains("/fci.slice/recovering@");
+        assertThat(cgroup.out()).containsPattern("/fci.slice/fci-slow.\\d+.slice/recovering@");
 
         run("n1", "fci offline slow");
 
         assertThat(machines.on("n1", "pgrep -u nobody -x sleep").out()).isEmpty();
         told("slow", "by force");
+        eventually("the group's slice is removed", LIMIT,
+                () -> run("n1", "systemctl list-units --no-legend 'fci-slow.*'; cat /proc/1/mountinfo"),
+                text -> !text.contains("fci-slow."));
     }
 
+    /// The drop-ins are those of an earlier release, which ran units directly in `fci.slice`.
     @Test
     void clearContinuesPastAUnitThatSystemdDoesNotReport() {
         run("n2", """
                 set -e
+                systemctl start fci.slice
+                /usr/lib/fci/bin/fci-unit clear
                 for unit in idle@a idle@b; do
                   mkdir /run/systemd/system/$unit.service.d
                   printf '[Service]\\nSlice=fci.slice\\n' > /run/systemd/system/$unit.service.d/zzz-fci.conf
                 done
-                systemctl start fci.slice
-                echo 0 > /sys/fs/cgroup/fci.slice/cgroup.freeze
                 systemctl start idle@a idle@b
                 mkdir /tmp/bin
                 printf '#!/bin/sh\\ncase $* in *idle@a*) exit 1;; esac\\nexec /bin/systemctl "$@"' > /tmp/bin/systemctl
@@ -259,7 +263,7 @@ class UnitsIT {
         machines.on("n1", "fci clear web").orFail();
         var first = machines.owner("n1", "web");
         var killed = process(first);
-        assertThat(killed).contains("/fci.slice/nginx.service");
+        assertThat(killed).containsPattern("/fci.slice/fci-web.\\d+.slice/nginx.service");
         answers();
         machines.on(first, "systemctl reload nginx").orFail();
         assertThat(process(first)).isEqualTo(killed);
@@ -274,7 +278,7 @@ class UnitsIT {
         machines.on("n1", "fci move web " + second).orFail();
         assertThat(process(first)).isEmpty();
         var moved = process(second);
-        assertThat(moved).contains("/fci.slice/nginx.service");
+        assertThat(moved).containsPattern("/fci.slice/fci-web.\\d+.slice/nginx.service");
 
         // Its launcher ends it.
         machines.on(second, "kill -KILL $(cat /run/fci/guard.pid); while test -d /proc/"
@@ -302,7 +306,7 @@ class UnitsIT {
                 "cat > /tmp/orders.yaml <<END\n" + ResourcesPage.example("systemd_unit").replace("fci.test", zone)
                         + "END\nfci create -f /tmp/orders.yaml --no-wait")
                 .orFail();
-        assertThat(process(machines.owner("n1", "orders"))).contains("/fci.slice/nginx.service");
+        assertThat(process(machines.owner("n1", "orders"))).containsPattern("/fci-orders.\\d+.slice/nginx.service");
     }
 
     /// The node has found the unit idle before, and asks again only after a signal or on a new connection.

@@ -90,6 +90,8 @@ class ConformanceIT {
         machines.install();
         machines.cluster();
         operator = new Operator(machines);
+        // A partitioned owner keeps its suspended groups for this long.
+        operator.fci("settings set suspend_limit=5s").orFail();
         cleanup.addFirst(() -> OUTCOMES.ifAnyFailed(operator::printDiagnostics));
         observer = new Observer(machines, FOOTPRINTS);
         cleanup.addFirst(observer::close);
@@ -270,28 +272,28 @@ class ConformanceIT {
 
     @Test
     @Order(31)
-    void workThatIsHandedToSystemdFailsTheResourceOrIsReported() {
+    void workThatIsHandedToSystemdIsNotKilledAndKeepsItsGroupFromMoving() {
         var source = gather();
         var target = DebianMachines.other(source);
         machines.on(target, childrenCommand("manager")).orFail();
         repairs.addAll(List.of(() -> machines.on(target, "rm -f /run/conformance/*; systemctl stop '*-child.service'")
                 .orFail(), () -> operator.fci("resume " + source).orFail(), () -> clearFailures(PROGRAMS)));
         operator.fci("drain --no-wait --parallel 10 " + source + " --to " + target).orFail();
-        awaitEach(List.of(PROCESS, UNIT), (type, deadline) -> {
-            deadline.await("it fails with the remedy", operator::failures, failures -> failures.stream()
-                    .anyMatch(text -> text.contains(type.group() + "-child") && text.contains("--scope")));
-            awaitRunningWithout(target, type, deadline);
-            assertThat(observer.presentOn(target, type.footprints())).isEmpty();
-        });
-        // A resource with a stop action may keep the service, but not beyond its own end.
-        awaitEach(List.of(ONE_SHOT, OCF), (type, deadline) -> {
-            deadline.await("the service runs", () -> observer.presentOn(target, type.children("manager")),
-                    present -> !present.isEmpty());
+        awaitEach(List.of(PROCESS, UNIT), (type, deadline) -> deadline.await("it fails with the remedy",
+                operator::failures, failures -> failures.stream()
+                        .anyMatch(text -> text.contains(type.group() + "-child") && text.contains("--scope"))));
+        // A resource with a stop action may keep the service, but its stop action here does not stop it.
+        operator.awaitOnline(List.of(ONE_SHOT.group(), OCF.group()));
+        each(List.of(ONE_SHOT, OCF), type -> {
             assertThat(operator.fci("status " + type.group()).out()).contains(NOT_COVERED);
+            operator.fci("move --no-wait " + type.group()).orFail();
         });
-        operator.awaitOnline(GROUPS);
-        partition(target);
-        awaitEach(PROGRAMS, (type, deadline) -> awaitGone(target, type.footprints(), deadline));
+        awaitEach(PROGRAMS, (type, deadline) -> {
+            deadline.await("the group waits", () -> operator.fci("history " + type.group()).out(),
+                    history -> history.contains("systemctl stop " + type.group() + "-child.service"));
+            assertThat(observer.nodesWith(type.children("manager").getFirst())).containsExactly(target);
+            assertThat(observer.nodesWith(type.footprint())).isEmpty();
+        });
     }
 
     @Test

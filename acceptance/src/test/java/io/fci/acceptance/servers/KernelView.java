@@ -6,7 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One sample of what the kernel knows about a machine. It is read from the host, so it needs no working program on
@@ -14,14 +15,18 @@ import java.util.stream.Stream;
 public final class KernelView {
     private final DebianMachines machines;
     private final String node;
-    private final List<String> commandLines;
+    private final boolean withFrozen;
+    private final Map<Path, String> commandLines;
 
-    KernelView(DebianMachines machines, String node) {
+    /// @param withFrozen whether the processes of a suspended group count
+    KernelView(DebianMachines machines, String node, boolean withFrozen) {
+        this.withFrozen = withFrozen;
         this.machines = machines;
         this.node = node;
         commandLines = machines.root(node).stream().flatMap(root -> entries(root.resolve("proc")))
                 .filter(entry -> Character.isDigit(entry.getFileName().toString().charAt(0)))
-                .map(process -> read(process.resolve("cmdline")).replace('\0', ' ')).toList();
+                .collect(Collectors.toMap(process -> process,
+                        process -> read(process.resolve("cmdline")).replace('\0', ' ')));
     }
 
     String node() {
@@ -31,7 +36,20 @@ public final class KernelView {
     /// Whether a process has a command line that begins with these words.
     boolean runs(String words) {
         var prefix = words + " ";
-        return commandLines.stream().anyMatch(line -> line.startsWith(prefix));
+        return commandLines.entrySet().stream()
+                .anyMatch(each -> each.getValue().startsWith(prefix) && (withFrozen || mayRun(each.getKey())));
+    }
+
+    /// The kernel names the cgroup as the host sees it, and the machine's own mount begins at the machine's cgroup.
+    private boolean mayRun(Path process) {
+        var machine = "/fci-debian-" + node + "/";
+        var cgroup = read(process.resolve("cgroup")).lines().filter(line -> line.startsWith("0::")).findFirst();
+        if (cgroup.isEmpty() || !cgroup.get().contains(machine)) {
+            return cgroup.isPresent();
+        }
+        var path = cgroup.get().substring(cgroup.get().indexOf(machine) + machine.length());
+        var events = read(process.getParent().resolveSibling("sys/fs/cgroup").resolve(path).resolve("cgroup.events"));
+        return events.contains("populated 1") && events.contains("frozen 0");
     }
 
     /// Whether a file system is open on the disk, even after a lazy unmount.

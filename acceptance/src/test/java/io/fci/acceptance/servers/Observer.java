@@ -31,7 +31,7 @@ public final class Observer implements AutoCloseable {
         poller = new Poller(PAUSE, this::sample);
     }
 
-    /// The machines that have it now.
+    /// The machines that have it now. A frozen process does not count.
     public List<String> nodesWith(Footprint footprint) {
         return nodesWith(footprint, views());
     }
@@ -40,9 +40,9 @@ public final class Observer implements AutoCloseable {
         return views.stream().filter(footprint.isPresent()).map(KernelView::node).toList();
     }
 
-    /// The names of those footprints that the machine has now.
+    /// The names of those footprints that the machine has now, frozen processes included.
     List<String> presentOn(String node, List<Footprint> footprints) {
-        var view = new KernelView(machines, node);
+        var view = new KernelView(machines, node, true);
         return footprints.stream().filter(each -> each.isPresent().test(view)).map(Footprint::name).toList();
     }
 
@@ -69,7 +69,7 @@ public final class Observer implements AutoCloseable {
     }
 
     private List<KernelView> views() {
-        return machines.nodes().stream().map(node -> new KernelView(machines, node)).toList();
+        return machines.nodes().stream().map(node -> new KernelView(machines, node, false)).toList();
     }
 
     @Override
