@@ -103,14 +103,14 @@ class SuspendedUnitsIT {
         eventually("the successor runs", LIMIT, this::writes, all -> !all.getLast().equals(owner));
 
         var slice = run("systemctl show -p Slice --value db").strip();
-        for (var command : List.of("thaw db", "thaw " + slice, "thaw fci.slice", "daemon-reload", "daemon-reexec",
-                "stop --no-block db")) {
+        run("systemctl stop --no-block db");
+        await("systemd is stopping the unit", "systemctl show -p ActiveState db | grep deactivating");
+        for (var command : List.of("thaw db", "thaw " + slice, "thaw fci.slice", "daemon-reload", "daemon-reexec")) {
             // systemd waits in vain for a thaw to take effect.
             machines.on(owner, "timeout 2 systemctl " + command);
             assertThat(run("test -d /proc/" + pid + " && cat " + SLICE + "/db.service/cgroup.events")).as(command)
                     .contains("frozen 1");
         }
-        await("systemd is stopping the unit", "systemctl show -p ActiveState db | grep deactivating");
         machines.reboot(owner);
 
         assertThat(writes().stream().dropWhile(owner::equals).distinct()).as("writers after the takeover").hasSize(1);

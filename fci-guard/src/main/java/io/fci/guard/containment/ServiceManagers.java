@@ -96,8 +96,13 @@ final class ServiceManagers {
         return containerOf(unit).map(id -> "docker stop " + id.substring(0, 12)).orElse("systemctl stop " + unit);
     }
 
+    /// @param slice empty, and really thawed
     void stopSlice(String slice) throws IOException {
-        run("systemctl", "stop", "--", slice).orFail();
+        if (!run("systemctl", "stop", "--", slice).succeeded()) {
+            // After somebody's "systemctl thaw" during a suspension, systemd 257 may take it for frozen for good.
+            run("systemctl", "thaw", "--", slice).orFail();
+            run("systemctl", "stop", "--", slice).orFail();
+        }
     }
 
     private Result run(String... command) throws IOException {

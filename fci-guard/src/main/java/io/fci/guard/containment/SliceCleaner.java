@@ -91,6 +91,8 @@ final class SliceCleaner {
         while (slices.isMasked(slice)) {
             StorageCalls.unmount(Path.of("/proc/self"), slice.resolve("cgroup.freeze"));
         }
+        // No unit is assigned to it any more, so nothing can run there.
+        Cgroups.setFrozen(slice, false);
         managers.stopSlice(Cgroups.name(slice));
         // systemd removes only the cgroup of a slice that it knows.
         Files.deleteIfExists(slice);
