@@ -5,8 +5,8 @@ import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
 import java.util.Optional;
 
-/// An epoch that is open on this node, or is being opened. The executor lists it before it checks the lease for the
-/// first time, so the lease thread finds every group that can have a process.
+/// An epoch that is open on this node. The executor lists it before it authorises any start, so the lease thread finds
+/// every group that can have a process.
 ///
 /// @param obstacle why this machine cannot suspend the group, whatever its terms allow
 public record OpenGroup(Claim claim, GroupTerms terms, Optional<GroupStopReason> obstacle) {
