@@ -42,6 +42,8 @@ import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.GetNodeRequest;
 import io.fci.v1.GetNodeResponse;
+import io.fci.v1.GetSettingsRequest;
+import io.fci.v1.GetSettingsResponse;
 import io.fci.v1.Group;
 import io.fci.v1.GroupServiceGrpc;
 import io.fci.v1.GroupStatus;
@@ -94,6 +96,7 @@ import io.fci.v1.SetLockRequest;
 import io.fci.v1.SetLockResponse;
 import io.fci.v1.SetMaintenanceRequest;
 import io.fci.v1.SetMaintenanceResponse;
+import io.fci.v1.SettingsServiceGrpc;
 import io.fci.v1.Step;
 import io.fci.v1.Stop;
 import io.fci.v1.Suggestion;
@@ -105,6 +108,8 @@ import io.fci.v1.UpdateGroupRequest;
 import io.fci.v1.UpdateGroupResponse;
 import io.fci.v1.UpdateNodeRequest;
 import io.fci.v1.UpdateNodeResponse;
+import io.fci.v1.UpdateSettingsRequest;
+import io.fci.v1.UpdateSettingsResponse;
 import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.fci.v1.WatchRequest;
@@ -180,6 +185,7 @@ public final class FakeCluster implements AutoCloseable {
                 .addService(new Watches())
                 .addService(new Events())
                 .addService(new Holds())
+                .addService(new ClusterSettings())
                 .addService(new Tokens())
                 .addService(new Outputs())
                 .addService(new Resources())
@@ -608,6 +614,20 @@ public final class FakeCluster implements AutoCloseable {
                             .setTime(Timestamp.newBuilder().setSeconds(1_800_000_007L))
                             .setSeverity(Event.Severity.SEVERITY_ERROR).setMessage("node n1 is lost"))
                     .build());
+        }
+    }
+
+    private final class ClusterSettings extends SettingsServiceGrpc.SettingsServiceImplBase {
+        @Override
+        public void getSettings(GetSettingsRequest request, StreamObserver<GetSettingsResponse> caller) {
+            var response = GetSettingsResponse.newBuilder().setHeader(HEADER);
+            response.getSettingsBuilder().getSuspendLimitBuilder().setSeconds(30);
+            answer(request, false, caller, response.build());
+        }
+
+        @Override
+        public void updateSettings(UpdateSettingsRequest request, StreamObserver<UpdateSettingsResponse> caller) {
+            answer(request, false, caller, UpdateSettingsResponse.newBuilder().setHeader(HEADER).build());
         }
     }
 

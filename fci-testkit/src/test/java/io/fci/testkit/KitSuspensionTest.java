@@ -3,13 +3,12 @@ package io.fci.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fci.cli.Fci;
-import io.fci.cli.output.Terminal;
+import com.google.protobuf.util.Durations;
 import io.fci.client.FciClient;
 import io.fci.client.PreconditionException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.fci.v1.Settings;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -63,40 +62,21 @@ class KitSuspensionTest {
     }
 
     @Test
-    void theCommandsChangeWhatAnExpiryDoes(TestCluster cluster) {
+    void aGroupThatWouldBeKilledCannotBeSuspended(TestCluster cluster, FciClient fci) {
         Service.online(cluster);
-        assertThat(fci(cluster, 0, "settings")).containsPattern("suspend_limit +30s");
-        assertThat(fci(cluster, 0, "status orders")).contains("is suspended for up to 30s");
-
-        fci(cluster, 0, "settings set suspend_limit=0");
-        assertThat(fci(cluster, 0, "settings -o json")).contains("\"suspendLimit\": \"0s\"");
-        assertThat(fci(cluster, 0, "status orders")).contains("is killed: the cluster's suspend_limit is 0");
-        assertThat(fci(cluster, 0, "validate --check cluster.suspend-limit"))
-                .contains("fci settings set suspend_limit=30s");
-        assertThatThrownBy(() -> cluster.suspend("n1")).hasMessageContaining("would kill group 'orders'");
-
-        fci(cluster, 0, "create web --process /bin/cat --suspend-limit 1500ms");
-        assertThat(fci(cluster, 0, "status web")).contains("is suspended for up to 1500ms");
-        assertThat(fci(cluster, 0, "export web")).containsPattern("suspend_limit: .?1(500ms|.500s|.5s)");
-    }
-
-    @Test
-    void aWrongSettingChangesNothing(TestCluster cluster, FciClient fci) {
-        assertThat(fci(cluster, 2, "settings set limit=1s")).contains("the settings are suspend_limit");
-        assertThat(fci(cluster, 2, "settings set suspend_limit")).contains("one value");
-        assertThat(fci(cluster, 2, "settings set suspend_limit=1s suspend_limit=2s")).contains("one value");
-        assertThat(fci(cluster, 2, "settings set suspend_limit=soon")).contains("not a duration");
-        assertThat(fci(cluster, 2, "settings set suspend_limit=11m")).contains("give 0s to 600s");
-        assertThat(fci(cluster, 2, "settings -o json set suspend_limit=1s")).contains("after 'set'");
-        assertThat(fci(cluster, 0, "settings set suspend_limit=1s --dry-run")).contains("Nothing was changed");
         assertThat(fci.async().settings().get().join().getSuspendLimit().getSeconds()).isEqualTo(30);
-    }
+        fci.settings().update(Settings.newBuilder().setSuspendLimit(Durations.ZERO).build());
+        assertThatThrownBy(() -> cluster.suspend("n1")).hasMessageContaining("would kill group 'orders'");
+        assertThat(fci.nodes().validate(List.of("cluster.suspend-limit")).getResultsList()).singleElement()
+                .satisfies(result -> assertThat(result.getRemedy()).contains("fci settings set suspend_limit=30s"));
 
-    private static String fci(TestCluster cluster, int expectedExit, String arguments) {
-        var output = new StringWriter();
-        var terminal = new Terminal(new PrintWriter(output), new PrintWriter(output), false);
-        int exit = Fci.execute(terminal, (arguments + " --plaintext --endpoint " + cluster.endpoint("n1")).split(" "));
-        assertThat(exit).as("%s", output).isEqualTo(expectedExit);
-        return output.toString();
+        var group = fci.groups().get("orders").toBuilder();
+        group.getSpecBuilder().setSuspendLimit(Durations.fromSeconds(5));
+        group = fci.groups().update(group.build()).group().toBuilder();
+        cluster.suspend("n1");
+        cluster.resume("n1");
+
+        group.getSpecBuilder().clearSuspendLimit();
+        assertThat(fci.groups().update(group.build()).group().getSpec().hasSuspendLimit()).isFalse();
     }
 }

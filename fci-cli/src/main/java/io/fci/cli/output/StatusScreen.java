@@ -6,6 +6,7 @@ import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.ResponseHeader;
+import io.fci.v1.SafetyPolicy;
 import io.fci.v1.Suspension;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,14 +52,20 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                 group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
                         + ShortNames.of(name)
                         + ": a partitioned owner runs its stop action after the lease has expired"));
-                lines.add("  if its node is lost, another one takes over "
-                        + Takeovers.words(group.getSpec().getSafety().getTakeover()));
+                lines.add("  if its node is lost, another one takes over " + takeover(group));
                 if (group.getStatus().hasSuspension()) {
                     lines.addAll(suspension(group.getStatus().getSuspension()));
                 }
             }
         }
         return lines;
+    }
+
+    private static String takeover(Group group) {
+        var earlier = group.getStatus().getEarlierTakeover();
+        return earlier == SafetyPolicy.Takeover.TAKEOVER_UNSPECIFIED
+                ? Takeovers.words(group.getSpec().getSafety().getTakeover())
+                : Takeovers.words(earlier) + "; the weaker policy applies from its next start";
     }
 
     private static List<String> suspension(Suspension suspension) {

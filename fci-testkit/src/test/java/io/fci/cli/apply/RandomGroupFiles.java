@@ -35,7 +35,7 @@ final class RandomGroupFiles {
                 + optional("failover: {period: 360m}", "failover: {max_failovers: 0, period: 90s}")
                 + optional("failback: {mode: MODE_NEVER}", "failback: {stable_for: 0s}")
                 + optional("safety: {takeover: TAKEOVER_MANUAL}", "safety: {}")
-                + optional("suspend_limit: 0s", "suspendLimit: 1.5m")
+                + optional("suspend_limit: 0s", "suspendLimit: 2m")
                 + "placement: {" + optional("possible_nodes: [n1]", "possibleNodes: [nodes/n2]", "possible_nodes: [n3]")
                 + "requires: [" + optional("{group: {name: base, anywhere: true}}")
                 + optional("{http: {port: 80}, passes: 2}", "{unit_active: haproxy}", "{link: eth1, interval: 0.5s}")

@@ -160,6 +160,7 @@ public final class GroupWriter {
                     .setBlocksStart(finding.blocksStart());
         }
         ProbeResults.hold(state, group).map(Wording::of).ifPresent(message::setProbeWait);
+        group.epochState().takeover().map(SpecWriter::write).ifPresent(message::setEarlierTakeover);
         for (var resource : group.spec().resources()) {
             if (resource.kind() instanceof ResourceKind.Program program && program.needsStopAction()) {
                 message.addNotCoveredByLease(ApiNames.of(group.name(), resource.name()));
