@@ -121,7 +121,7 @@ class ArchitectureTest {
                     "failure detection follows from the state and from heartbeats"),
             new Arrow("core.preflight", "core.state core.command core.placement",
                     "checks are scheduled from the state"),
-            new Arrow("core.validate", "core.state core.placement core.wording",
+            new Arrow("core.validate", "core.state core.status core.placement core.wording",
                     "validation judges by the same functions as decisions"),
             new Arrow("core.reconcile", "core.state core.command", "a node follows the state and reports results"),
             new Arrow("core.membership", "core.state core.command core.placement", "a plan follows from the state"),

@@ -130,8 +130,19 @@ class UpkeepSuspensionTest {
         online("app");
         restartDaemon();
         end(only(Deed.Open.class, settle(Deed.Open.class::isInstance)), RELEASED);
+        now += 200;
         end(only(Deed.Close.class, settle(Deed.Close.class::isInstance)), RELEASED);
         assertReleased(new Command.GuardStop(StopReason.UNKNOWN, LossReason.UNKNOWN, 0));
+    }
+
+    @Test
+    void aReportThatFollowsTheRefusalGivesTheReason() {
+        perform("group sql preferred a resources app");
+        end(only(Deed.Start.class, settle(Deed.Start.class::isInstance)), RELEASED);
+        assertThat(settle()).isEmpty();
+        upkeep.stoppedByGuard(key(), StopReason.HANDED_OVER);
+        end(only(Deed.Close.class, settle(Deed.Close.class::isInstance)), Result.done());
+        assertReleased(new Command.GuardStop(StopReason.HANDED_OVER, LossReason.UNKNOWN, 0));
     }
 
     @Test

@@ -30,6 +30,9 @@ public final class Upkeep {
     /// Force is tried again for so long before the whole node is given up for a resource that does not stop.
     private static final long FENCE_AFTER_MILLIS = 30_000;
 
+    /// The guard's report, which names the reason and ends this wait, may follow its first refusal of the epoch.
+    private static final long REASON_WAIT_MILLIS = 200;
+
     private final NodeName self;
     private final List<Deed> deeds = new ArrayList<>();
     private final Picture picture = new Picture();
@@ -127,6 +130,7 @@ public final class Upkeep {
             if (!(step instanceof Step.Close) && result instanceof Result.Refused(var consequence, _, _)
                     && consequence == Result.Consequence.OVER) {
                 stoppedByGuard(step.owned(), StopReason.UNKNOWN);
+                underWay.rest(Subject.whole(step.owned()), now + REASON_WAIT_MILLIS);
                 return;
             }
             aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group),
