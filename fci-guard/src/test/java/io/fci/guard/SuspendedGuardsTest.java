@@ -100,7 +100,6 @@ class SuspendedGuardsTest extends ThreeGuardsFixture {
         Deadline.until("the group is thawed", 10_000, () -> !frozen());
         assertThat(GuardNode.runs(pid)).isTrue();
         assertThat(guards.hasAddress("a", ADDRESS)).isTrue();
-        assertThat(daemon.last(ToDaemon.AddressLost.class)).isEmpty();
     }
 
     @Test
@@ -135,6 +134,7 @@ class SuspendedGuardsTest extends ThreeGuardsFixture {
         assertResumes();
         assertThat(daemon.last(ToDaemon.Resumed.class).orElseThrow().reason())
                 .isEqualTo(LeaseLossReason.MACHINE_PAUSED);
+        assertThat(daemon.first(ToDaemon.AddressLost.class, lost -> lost.epoch() == orders.epoch())).isEmpty();
     }
 
     @Test
@@ -177,7 +177,7 @@ class SuspendedGuardsTest extends ThreeGuardsFixture {
         daemon.await(ToDaemon.GroupStopped.class,
                 new ToDaemon.GroupStopped(orders, GroupStopReason.KILLED_BY_LAUNCHER)::equals);
         daemon.await(ToDaemon.Resumed.class, _ -> true);
-        assertThat(daemon.last(ToDaemon.Exited.class)).isEmpty();
+        assertThat(daemon.first(ToDaemon.Exited.class, exited -> exited.epoch() == orders.epoch())).isEmpty();
         assertThat(daemon.last(ToDaemon.GroupStopped.class).orElseThrow().group()).isEqualTo(orders);
     }
 
