@@ -8,11 +8,13 @@ import io.fci.acceptance.Measured;
 import io.fci.acceptance.Places;
 import io.fci.acceptance.Plan;
 import io.fci.acceptance.Shell;
+import io.fci.acceptance.Stall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -161,17 +163,18 @@ class PostgresIT {
     }
 
     @Test
-    void whoLosesItsLeaseUnmountsAndNobodyMountsBeforeItIsOff() {
+    void aSuspendedOwnerUnmountsAtItsLimitAndNobodyMountsBeforeItIsOff() {
         database.create(true);
         var before = lab.online(Database.GROUP);
         power.answers(false);
         try {
             long cut = System.nanoTime();
             lab.partition(before.owner());
-            disk.awaitRelease(before.owner());
+            awaitWaitingForFencing(before.owner());
+            assertSuspendedWithItsMount(before.owner());
+            eventually("the limit ends the group", LIMIT, () -> disk.isMounted(before.owner()), mounted -> !mounted);
             Measured.millis("cut off, until the file system is unmounted", (System.nanoTime() - cut) / 1e6);
-            eventually("it is said what it waits for", LIMIT, () -> lab.fci("status").orFail().out(),
-                    said -> said.contains(before.owner() + " may still run it and must be fenced"));
+            awaitWaitingForFencing(before.owner());
             assertThat(mounts.firstAfter(cut)).isEmpty();
         } finally {
             power.answers(true);
@@ -180,6 +183,73 @@ class PostgresIT {
                 .filter(group -> group.online() && group.epoch() > before.epoch()).isPresent()).group(Database.GROUP)
                 .orElseThrow().owner()).isNotEqualTo(before.owner());
         assertThat(mounts.twice()).isEmpty();
+    }
+
+    /// A new daemon must not report a suspended node as empty, because that would end the wait for fencing.
+    @Test
+    void aDaemonThatRestartsWhileSuspendedKeepsTheSuccessorWaiting() {
+        database.create(true);
+        var before = lab.online(Database.GROUP);
+        power.answers(false);
+        try {
+            long cut = System.nanoTime();
+            lab.partition(before.owner());
+            awaitWaitingForFencing(before.owner());
+            restartDaemon(before.owner());
+            assertSuspendedWithItsMount(before.owner());
+            awaitWaitingForFencing(before.owner());
+            assertThat(mounts.firstAfter(cut)).isEmpty();
+            // Only the daemon gets through, so it is the first to learn of the loss, and its reports end the wait.
+            lab.onNode(before.owner(), "nft", "add table inet leases; add chain inet leases in"
+                    + " { type filter hook input priority -300; udp dport 7402 drop; }").orFail();
+            lab.heal(before.owner());
+            disk.awaitRelease(before.owner());
+            lab.onNode(before.owner(), "nft", "delete table inet leases").orFail();
+            lab.await("it is online again, without fencing", LIMIT, seen -> seen.group(Database.GROUP)
+                    .filter(group -> group.online() && group.epoch() > before.epoch()).isPresent());
+        } finally {
+            lab.plan.nodes().forEach(power::back);
+            power.answers(true);
+        }
+        assertThat(mounts.twice()).isEmpty();
+    }
+
+    @Test
+    void aDaemonThatRestartsDuringACommonPauseKillsNothing() {
+        database.create(true);
+        var before = lab.online(Database.GROUP);
+        long postmaster = Places.ofGroup(before.owner(), Database.GROUP).stream()
+                .filter(pid -> Places.commandLine(pid).contains("-D")).findFirst().orElseThrow();
+        try (var _ = Stall.network(lab.plan, lab.plan.nodes(), LIMIT).start()) {
+            eventually("it is suspended", LIMIT, () -> Places.runs(before.owner(), Database.GROUP), runs -> !runs);
+            restartDaemon(before.owner());
+            assertSuspendedWithItsMount(before.owner());
+        }
+        eventually("it answers", LIMIT, database::rows, Optional::isPresent);
+        assertThat(lab.online(Database.GROUP)).isEqualTo(before);
+        assertThat(Places.ofGroup(before.owner(), Database.GROUP)).contains(postmaster);
+    }
+
+    /// Returns when the new daemon serves, which it does only after it has met its guard.
+    private void restartDaemon(String node) {
+        var old = Places.ofDaemon(node);
+        old.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+        eventually("the old daemon is gone", LIMIT, () -> Places.ofDaemon(node),
+                now -> now.stream().noneMatch(old::contains));
+        eventually("a new daemon serves", LIMIT, () -> lab.onNode(node, "curl", "-sf", "--noproxy", "*",
+                "http://" + lab.plan.address(node) + ":7403/livez").code(), code -> code == 0);
+    }
+
+    private void assertSuspendedWithItsMount(String node) {
+        assertThat(Places.ofGroup(node, Database.GROUP)).as("its processes").isNotEmpty();
+        assertThat(Places.runs(node, Database.GROUP)).as("they run").isFalse();
+        assertThat(disk.isMounted(node)).as("its file system is mounted").isTrue();
+    }
+
+    private void awaitWaitingForFencing(String node) {
+        var others = lab.plan.address(lab.plan.others(node).getFirst()) + ":7400";
+        eventually("it is said what it waits for", LIMIT, () -> lab.fci("status", "--endpoint", others).out(),
+                said -> said.contains(node + " may still run it and must be fenced"));
     }
 
     @Test
