@@ -139,6 +139,23 @@ class DaemonRestartIT {
         }
     }
 
+    @Test
+    void whenNoDaemonStaysAGroupThatNoOtherNodeCanTakeKeepsRunning() {
+        var node = lab.plan.others(orders.online().owner()).getFirst();
+        var pinned = Instance.create(lab, "pinned", 51, "--possible", node);
+        var before = pinned.answers();
+        whileNoDaemonStays(node, () -> {
+            lab.await(node + " reports its trouble", WHOLE, s -> s.node(node).unattended().equals("DAEMON_FAILED"));
+            // As long again as the guard waited for a daemon.
+            long later = BootTime.now() + Duration.ofSeconds(10).toNanos();
+            eventually("it keeps running", WHOLE, () -> pinned.diary().latest().orElseThrow().last(),
+                    last -> last > later);
+        });
+        lab.await("three nodes up", WHOLE, s -> s.nodes().stream().allMatch(Seen.Node::up));
+        assertThat(pinned.answers()).as("the same process in the same epoch").isEqualTo(before);
+        lab.fci("delete", "pinned", "--force").orFail();
+    }
+
     /// None of them lives for long enough to take over.
     @Test
     void whenNoDaemonStaysTheGroupGoesElsewhere() {
@@ -156,7 +173,10 @@ class DaemonRestartIT {
             assertThat(sampler.end().violations()).as("moments at which two nodes had the address").isEmpty();
         }
         assertThat(lab.fci("get", "operations", "-o", "json").orFail().out())
-                .as("the reason is the node's own word and not silence").contains("its guard stopped everything");
+                .as("the reason is the node's own word and not silence")
+                .contains(before.owner() + " had no working daemon");
+        assertThat(orders.diary().lives()).filteredOn(process -> process.epoch() == before.epoch()).last()
+                .matches(Diary.Life::asked, "was asked to stop");
         assertThat(orders.diary().since(before.epoch()).overlaps()).as("processes of two owners alive at one time")
                 .isEmpty();
     }

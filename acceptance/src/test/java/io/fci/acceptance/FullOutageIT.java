@@ -75,8 +75,11 @@ class FullOutageIT {
     /// The third machine is up by the log until enough nodes are there to say that it is not.
     @Test
     void theLastOneHasItsGroupAgainWithTheFirstThatReturns() {
-        var left = Instance.create(lab, "left", 90);
+        var left = Instance.create(lab, "left", 90, "--suspend-limit", "0s");
         var before = left.online();
+        var kept = Instance.create(lab, "kept", 91, "--suspend-limit", "2m", "--preferred", before.owner());
+        var suspended = kept.answers();
+        assertThat(suspended.node()).isEqualTo(before.owner());
         var others = lab.plan.nodes().stream().filter(node -> !node.equals(before.owner())).toList();
         each("kill", others);
         Eventually.eventually("it runs nowhere", WHOLE,
@@ -88,6 +91,7 @@ class FullOutageIT {
         long away = (System.nanoTime() - gone) / 1_000_000;
         lab.start(others.getLast());
         left.onlineAfter(before.epoch(), WHOLE);
+        assertThat(kept.answers()).as("the same process in the same epoch").isEqualTo(suspended);
 
         var history = lab.fci("history", "left").orFail().out();
         assertThat(history).doesNotContain("starts on " + others.getFirst());

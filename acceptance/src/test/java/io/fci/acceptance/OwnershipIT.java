@@ -50,8 +50,9 @@ class OwnershipIT {
             Measured.millis("owner cut off, last to first answer", calls.next().gapMillis());
             var after = orders.onlineAfter(before.epoch(), FAILOVER);
             assertThat(after.owner()).isNotEqualTo(before.owner());
-            eventually("the processes of the old owner are gone", FAILOVER, () -> Places.ofGroups(before.owner()),
-                    List::isEmpty);
+            assertThat(Places.ofGroups(before.owner())).as("suspended until the node learns of the takeover")
+                    .isNotEmpty();
+            assertThat(Places.runs(before.owner(), "orders")).as("the old owner's processes run").isFalse();
             lab.heal(before.owner());
             lab.await(before.owner() + " is up again", WHOLE, s -> s.node(before.owner()).up());
             assertThat(orders.online()).as("a node that is back changes nothing").isEqualTo(after);
@@ -129,10 +130,10 @@ class OwnershipIT {
         }
     }
 
-    /// Nothing of the guard can act, so others must: the launcher ends the processes, the kernel's gate makes the address
+    /// Nothing of the guard can act, so others must: the launcher freezes the processes, the kernel's gate makes the address
     /// mute before anybody else may take it, and the kernel's timer takes it off the interface up to two seconds later.
     @Test
-    void aFrozenGuardsProcessesEndBeforeAnotherNodeStartsAndItsAddressIsMuteUntilItGoes() {
+    void aFrozenGuardsProcessesStopBeforeAnotherNodeStartsAndItsAddressIsMuteUntilItGoes() {
         var before = orders.online();
         try (var sampler = Sampler.watching(orders); var calls = orders.calls()) {
             calls.next();
@@ -141,12 +142,13 @@ class OwnershipIT {
             Measured.millis("guard frozen, last to first answer", calls.next().gapMillis());
             var after = orders.onlineAfter(before.epoch(), FAILOVER);
             assertThat(after.owner()).isNotEqualTo(before.owner());
-            assertThat(Places.ofGroups(before.owner())).as("processes of the node whose guard still stands still")
-                    .isEmpty();
+            assertThat(Places.runs(before.owner(), "orders")).as("processes run on the node whose guard stands still")
+                    .isFalse();
             eventually("the kernel took the address from the frozen guard", FAILOVER,
                     () -> addressesOn(before.owner()), there -> !there.contains(" " + orders.address() + "/"));
             lab.resume(before.owner());
             lab.await("three nodes up", WHOLE, s -> s.nodes().stream().allMatch(Seen.Node::up));
+            assertThat(Places.ofGroups(before.owner())).as("processes of the ended incarnation").isEmpty();
             assertThat(orders.online()).as("a guard that woke up changes nothing").isEqualTo(after);
             assertThat(calls.end()).as("answers after the first one of the new owner").hasSize(1)
                     .allSatisfy(change -> assertThat(change.caller()).isEmpty());

@@ -9,9 +9,11 @@ import java.util.Optional;
 ///
 /// @param leader empty while nobody leads
 public record Seen(String leader, List<Node> nodes, List<Group> groups) {
-    public record Node(String name, String state, long incarnation, List<String> concerns) {
+    /// @param unattended why the node has no working daemon; empty while it has one
+    public record Node(String name, String state, long incarnation, List<String> concerns, String unattended) {
+        /// Whether it holds its lease and has a working daemon.
         public boolean up() {
-            return state.equals("STATE_UP");
+            return state.equals("STATE_UP") && unattended.isEmpty();
         }
     }
 
@@ -37,7 +39,8 @@ public record Seen(String leader, List<Node> nodes, List<Group> groups) {
         for (var element : json.getAsJsonArray("nodes")) {
             var status = element.getAsJsonObject().getAsJsonObject("status");
             nodes.add(new Node(text(element.getAsJsonObject(), "name"), text(status, "state"),
-                    Long.parseLong("0" + text(status, "incarnation")), texts(status, "concerns")));
+                    Long.parseLong("0" + text(status, "incarnation")), texts(status, "concerns"),
+                    text(status.getAsJsonObject("unattended"), "reason")));
         }
         var groups = new ArrayList<Group>();
         json.getAsJsonArray("groups").forEach(element -> groups.add(Group.of(element.getAsJsonObject())));

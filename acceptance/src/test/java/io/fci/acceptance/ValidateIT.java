@@ -84,6 +84,7 @@ class ValidateIT {
         }
         var passes = List.of("pass cluster.quorum cluster", "pass cluster.tolerance cluster",
                 "pass cluster.versions cluster", "pass cluster.feature-level cluster", "pass cluster.settings cluster",
+                "pass cluster.suspend-limit cluster",
                 "pass node.real-time n2", "pass node.certificates n3", "pass node.dns n1", "pass network.api n1 -> n2",
                 "pass network.raft n3 -> n2", "pass network.lease n2 -> n1", "pass network.mtu n2 -> n3",
                 "pass network.latency n3 -> n1", "pass clock.offset n1 -> n3", "pass fencing.device n1 -> n2/switch",
@@ -109,6 +110,7 @@ class ValidateIT {
         lab.fci("create", "sql", "--process", "/bin/sleep 1000", "--possible", "n1,n2", "--preferred", "n1",
                 "--takeover", "lease-and-fence").orFail();
         lab.fci("drain", "n2").orFail();
+        lab.fci("settings", "set", "suspend_limit=0s").orFail();
         shell("chrt", "--other", "--pid", "0", pid("n1", "fci-launcher"));
         nft("n2", "add table ip faults; add chain ip faults in { type filter hook input priority 0; };"
                 + " add rule ip faults in udp dport 53 drop");
@@ -121,7 +123,7 @@ class ValidateIT {
                     "pass network.lease n1 -> n3", "failure network.mtu n3 -> n2", "pass network.mtu n2 -> n3",
                     "failure node.certificates n2", "failure node.dns n2", "warning node.real-time n1",
                     "failure fencing.device n1 -> n3/switch", "pass fencing.device n1 -> n2/switch",
-                    "failure fencing.policy sql", "failure group.standby sql");
+                    "failure fencing.policy sql", "failure group.standby sql", "warning cluster.suspend-limit cluster");
             assertThat(report.answer().code()).isEqualTo(9);
             var mtu = report.result("network.mtu", "n3 -> n2");
             assertThat(mtu.get("value").getAsInt()).isEqualTo(1_400);
@@ -217,6 +219,8 @@ class ValidateIT {
         } finally {
             lab.resume("n2");
         }
+        var stalled = finds(List.of("--check", "node.stalls"), "warning node.stalls n2");
+        assertThat(text(stalled.result("node.stalls", "n2"), "remedy")).contains("profile");
     }
 
     /// Without TLS the probes send other bytes, and a connection survives a black hole until a message is large.
