@@ -43,6 +43,12 @@ public interface Addresses extends HostAddresses {
     /// @return false if a route had been lost and was restored
     boolean setRoutes(Target target, RouteSet routes, Authorizer authorizer) throws IOException, RefusedException;
 
+    /// Makes the address the source of other programs' routes again, which lost it when a suspension removed it.
+    void restoreSourceRoutes(InetAddress address, Authorizer authorizer) throws IOException, RefusedException;
+
+    /// The address begins a new ownership, so routes that lost it under an earlier one stay as they are.
+    void forgetSourceRoutes(InetAddress address);
+
     /// Reports each address that has routes whenever the routing tables change.
     void onRouteChange(Consumer<InetAddress> listener);
 

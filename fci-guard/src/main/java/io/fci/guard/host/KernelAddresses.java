@@ -134,6 +134,16 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
+    public void restoreSourceRoutes(InetAddress address, Authorizer authorizer) throws IOException, RefusedException {
+        routes.restoreSource(address, authorizer);
+    }
+
+    @Override
+    public void forgetSourceRoutes(InetAddress address) {
+        routes.forgetSource(address);
+    }
+
+    @Override
     public void onRouteChange(Consumer<InetAddress> listener) {
         groupRoutes.onChange(listener);
     }
@@ -184,6 +194,7 @@ final class KernelAddresses implements Addresses {
         routes.release(address::equals);
         take(address);
         routes.removed(address::equals);
+        routes.forgetSource(address);
         files.remove(address);
         foreign.remove(address);
         gate.ifPresent(tables -> tables.uncover(address));

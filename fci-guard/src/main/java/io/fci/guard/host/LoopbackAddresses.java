@@ -64,6 +64,16 @@ final class LoopbackAddresses implements Addresses {
     }
 
     @Override
+    public void restoreSourceRoutes(InetAddress address, Authorizer authorizer) {
+        // No route has lost it.
+    }
+
+    @Override
+    public void forgetSourceRoutes(InetAddress address) {
+        // No route has lost it.
+    }
+
+    @Override
     public void onRouteChange(Consumer<InetAddress> listener) {
         // No address has routes.
     }

@@ -48,6 +48,8 @@ final class RouteKeeper {
     private final ReentrantLock lock = new ReentrantLock();
     /// Group addresses that were added to an interface without an IPv4 address of its own, with its index.
     private final Map<InetAddress, Integer> unnumbered = new ConcurrentHashMap<>();
+    /// The routes that have lost their source, by their replacement. A resumption gives it back.
+    private final Map<Route, Dependent> rewritten = new ConcurrentHashMap<>();
     private final AtomicBoolean outdated = new AtomicBoolean(true);
     private volatile List<Dependent> dependents = List.of();
     private volatile boolean large;
@@ -110,7 +112,10 @@ final class RouteKeeper {
             refresh();
             dependents.stream().filter(each -> leaving.test(each.address()))
                     .filter(each -> !each.replacement().equals(each.entry().route()))
-                    .forEach(each -> install(Optional.of(each.entry()), each.replacement()));
+                    .forEach(each -> {
+                        remember(each);
+                        install(Optional.of(each.entry()), each.replacement());
+                    });
         } finally {
             lock.unlock();
         }
@@ -122,6 +127,39 @@ final class RouteKeeper {
             release(_ -> false);
         }
         unnumbered.keySet().removeIf(gone);
+    }
+
+    private void remember(Dependent dependent) {
+        if (!dependent.replacement().equals(dependent.entry().route()) && rewritten.size() < MAX_ROUTES) {
+            rewritten.put(dependent.replacement(), dependent);
+        }
+    }
+
+    /// After a suspension has added the address again. A route that was changed or deleted meanwhile stays so.
+    void restoreSource(InetAddress address, Authorizer authorizer) throws IOException, RefusedException {
+        var originals = new HashMap<Route, Route>();
+        rewritten.forEach((replacement, dependent) -> {
+            if (dependent.address().equals(address)) {
+                originals.put(replacement, dependent.entry().route());
+            }
+        });
+        if (originals.isEmpty()) {
+            return;
+        }
+        lock.lock();
+        try {
+            for (var entry : tables.list(originals::containsKey, MAX_ROUTES).matches()) {
+                authorizer.perform(() -> tables.replace(entry, originals.get(entry.route())));
+            }
+            forgetSource(address);
+        } finally {
+            outdated.set(true);
+            lock.unlock();
+        }
+    }
+
+    void forgetSource(InetAddress address) {
+        rewritten.values().removeIf(each -> each.address().equals(address));
     }
 
     private void watch() {
@@ -174,13 +212,14 @@ final class RouteKeeper {
                 .map(address -> new Dependent(entry, address, replacement(entry.route(), address, own))).stream())
                 .toList();
         // After the listing: a route that it lacks was deleted on purpose only if its address is still here now.
-        restore(orphans());
+        var orphans = orphans();
+        orphans.forEach(this::remember);
+        restore(orphans.stream().map(Dependent::replacement).toList());
         dependents = found;
     }
 
-    private List<Route> orphans() {
-        return dependents.stream().filter(each -> instances(each.address()).isEmpty()).map(Dependent::replacement)
-                .toList();
+    private List<Dependent> orphans() {
+        return dependents.stream().filter(each -> instances(each.address()).isEmpty()).toList();
     }
 
     /// The group address without which the kernel would delete the route.

@@ -101,10 +101,14 @@ public final class AddressControl {
     public void restoreRoutes(OpenEpoch open, InetAddress address, Authorizer authorizer)
             throws IOException, RefusedException {
         var assigned = open.addresses().get(address);
-        if (assigned != null && assigned.tunnelRoute().isPresent()) {
+        if (assigned == null) {
+            return;
+        }
+        addresses.restoreSourceRoutes(address, authorizer);
+        if (assigned.tunnelRoute().isPresent()) {
             authorizer.perform(assigned.tunnelRoute().get());
         }
-        if (assigned != null && assigned.routes().isPresent()) {
+        if (assigned.routes().isPresent()) {
             addRoutes(open, assigned, assigned.routes().get(), authorizer);
         }
     }
@@ -137,6 +141,7 @@ public final class AddressControl {
             Authorizer authorizer) throws IOException, RefusedException {
         synchronized (addresses) {
             steps.addAddress(open, resource, address, target, lifetimeSeconds, authorizer);
+            addresses.forgetSourceRoutes(address);
         }
     }
 

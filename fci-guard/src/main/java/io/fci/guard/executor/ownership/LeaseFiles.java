@@ -30,6 +30,7 @@ public final class LeaseFiles {
     private final LeaseGrant lease;
     private final Log log;
     private final boolean left;
+    private final Thread writer;
     private final Map<GroupEpoch, Entry> entries = new ConcurrentHashMap<>();
     /// The [LeaseGrant.State#term] in which a suspended lease's addresses were last restored.
     private volatile long restoredTerm = -1;
@@ -39,6 +40,8 @@ public final class LeaseFiles {
         final Path path;
         final LeaseFile file;
         final long incarnation;
+        /// Set without the lock, by the lease thread.
+        volatile boolean killed;
         private boolean ended;
         private long deadline = Long.MAX_VALUE;
 
@@ -50,7 +53,7 @@ public final class LeaseFiles {
 
         synchronized void refresh(Conversion conversion) {
             var state = lease.state();
-            if (state.incarnation() != incarnation) {
+            if (killed || state.incarnation() != incarnation) {
                 end();
             } else if (!ended && (state.deadlineNanos() < deadline || !state.suspended()
                     || state.term() == restoredTerm)) {
@@ -94,7 +97,7 @@ public final class LeaseFiles {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        var writer = Thread.ofPlatform().daemon().name("lease files").start(this::run);
+        this.writer = Thread.ofPlatform().daemon().name("lease files").start(this::run);
         lease.onChange(() -> LockSupport.unpark(writer));
     }
 
@@ -127,6 +130,15 @@ public final class LeaseFiles {
         var entry = new Entry(path, LeaseFile.create(path, of.epoch()), incarnation);
         if (entries.putIfAbsent(of, entry) == null) {
             entry.refresh(new Conversion());
+        }
+    }
+
+    /// Lets the writer set the deadline to 0, before the kill is verified. Does not block.
+    public void killed(GroupEpoch of) {
+        var entry = entries.get(of);
+        if (entry != null) {
+            entry.killed = true;
+            LockSupport.unpark(writer);
         }
     }
 

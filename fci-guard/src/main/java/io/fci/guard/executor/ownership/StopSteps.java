@@ -197,12 +197,15 @@ public final class StopSteps {
     }
 
     private boolean isEmpty(GroupEpoch of) throws IOException {
+        if (freezers.isPresent()) {
+            return freezers.get().isEmpty(of);
+        }
         for (var resource : places.resources(of)) {
             if (places.running(of, resource)) {
                 return false;
             }
         }
-        return freezers.isEmpty() || freezers.get().isEmpty(of);
+        return true;
     }
 
     void removeCgroups(GroupEpoch of) throws IOException {

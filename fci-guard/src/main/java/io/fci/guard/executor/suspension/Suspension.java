@@ -102,6 +102,7 @@ public final class Suspension {
             }
             case MachineEffect.KillGroup(var group, var reason) -> {
                 groupStops.kill(group, reason);
+                parts.leaseFiles().killed(OpenEpoch.id(group));
                 stopWorker.wake();
             }
             case MachineEffect.HandOver(var group) -> {
