@@ -60,11 +60,14 @@
               <targetClasses><param>${mutate.classes}</param></targetClasses>
               <!-- A mutant may skip any check, so list only tests that stay within a fake machine or a temporary directory. -->
               <targetTests>
+                <param>io.fci.guard.executor.LeaseWithdrawalTest</param>
                 <param>io.fci.guard.executor.PendingStartsTest</param>
+                <param>io.fci.guard.executor.SuspensionTest</param>
                 <param>io.fci.guard.executor.TeardownWorkerTest</param>
                 <param>io.fci.guard.executor.address.AddressStopTest</param>
                 <param>io.fci.guard.executor.address.AnnouncementsTest</param>
                 <param>io.fci.guard.executor.ownership.CleanupScheduleTest</param>
+                <param>io.fci.guard.executor.ownership.LeaseGrantTest</param>
                 <param>io.fci.guard.executor.ownership.SecretValuesTest</param>
                 <param>io.fci.guard.executor.probe.NeedsTest</param>
                 <param>io.fci.guard.executor.process.OldOutputTest</param>

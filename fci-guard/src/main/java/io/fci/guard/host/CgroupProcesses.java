@@ -87,11 +87,6 @@ final class CgroupProcesses extends PlaceTree {
     }
 
     @Override
-    public void allowUnits() throws RefusedException {
-        requireUnits();
-    }
-
-    @Override
     public boolean followsSessions() {
         // Only the machine's own service uses the second marker.
         return units.isPresent();

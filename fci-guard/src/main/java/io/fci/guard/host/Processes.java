@@ -30,9 +30,6 @@ public interface Processes extends Places {
     /// Refused where nobody could end units of the service manager.
     void requireUnits() throws RefusedException;
 
-    /// Units of the service manager are about to be started for a group: from [#killAll] on none runs. Refuses where nobody could end them.
-    void allowUnits() throws IOException, RefusedException;
-
     /// Whether the kernel has killed one of its processes because there was no memory for it.
     boolean lackedMemory(GroupEpoch of, String resource) throws IOException;
 

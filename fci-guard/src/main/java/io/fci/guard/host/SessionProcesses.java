@@ -31,11 +31,6 @@ final class SessionProcesses extends PlaceTree {
     }
 
     @Override
-    public void allowUnits() throws RefusedException {
-        throw UnitSlices.none();
-    }
-
-    @Override
     public void killAll() {
         try {
             kill(root());

@@ -87,11 +87,15 @@ final class ExecutorFixture {
         skip(Math.max(0, lease.state().deadlineNanos() - lease.now()));
     }
 
+    void hold() {
+        executor.apply(new MachineEffect.HoldRequests(lease.now()));
+        suspension++;
+    }
+
     /// The effects of an expiry, in the lease thread's order.
     void suspend(Claim... groups) {
         lease.until(incarnation, lease.now());
-        executor.apply(new MachineEffect.HoldRequests(lease.now()));
-        suspension++;
+        hold();
         for (var group : groups) {
             executor.apply(new MachineEffect.Freeze(group));
         }

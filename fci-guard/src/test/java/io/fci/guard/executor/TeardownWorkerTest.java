@@ -108,9 +108,6 @@ class TeardownWorkerTest {
         public void requireUnits() {}
 
         @Override
-        public void allowUnits() {}
-
-        @Override
         public void killAll() {
             kills++;
             escaping = Math.max(0, escaping - 1);

@@ -8,7 +8,7 @@ import java.io.IOException;
 public enum LeaseExemption implements Authorizer {
     /// A recorded stop command, after the processes of its group were killed.
     STOP_ACTION,
-    /// A program that checks whether a resource is active outside FCI's control.
+    /// A program that checks a prerequisite, or whether a resource is active outside FCI's control.
     PROBE;
 
     @Override

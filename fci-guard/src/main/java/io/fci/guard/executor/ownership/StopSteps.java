@@ -5,6 +5,7 @@ import io.fci.guard.host.Freezers;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.HostAddresses;
 import io.fci.guard.host.Places;
+import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.protocol.HandsReason;
 import java.io.IOException;
@@ -43,7 +44,8 @@ public final class StopSteps {
     /// Whether the resource has neither a process nor an address.
     public StopResult verify(OpenEpoch open, String resource) throws IOException {
         if (isRunning(open, resource)) {
-            return new NotStopped("resource '" + resource + "' still has processes");
+            return new NotStopped("resource '" + resource + "' "
+                    + awaitedService(open, resource).orElse("still has processes"));
         }
         for (var address : open.addresses().keySet()) {
             if (open.hasAddress(resource, address) && addresses.has(address)) {
@@ -51,6 +53,11 @@ public final class StopSteps {
             }
         }
         return StopResult.STOPPED;
+    }
+
+    /// Why a killed resource still counts as running, if a service manager runs something on its behalf.
+    public Optional<String> awaitedService(OpenEpoch open, String resource) {
+        return places instanceof Processes processes ? processes.awaitedService(open.id(), resource) : Optional.empty();
     }
 
     private static NotStopped stillPresent(InetAddress address) {

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.probe;
 
+import io.fci.guard.executor.ownership.LeaseExemption;
 import io.fci.guard.executor.process.EnvironmentFiles;
 import io.fci.guard.executor.process.Lookout;
 import io.fci.guard.executor.process.ProcessControl;
@@ -67,10 +68,11 @@ public record Needs(Processes processes, Addresses addresses, Reaper reaper, Loo
     }
 
     /// How the program ends that a start asks, too.
-    private int find(String device) throws IOException {
+    private int find(String device) throws IOException, RefusedException {
         var ended = new CompletableFuture<Child.Ending>();
-        reaper.watch(new Launch(List.of(FINDFS, device), List.of(), Optional.of(Path.of("/dev/null")),
-                Optional.empty()).start(), ended::complete);
+        var launch = new Launch(List.of(FINDFS, device), List.of(), Optional.of(Path.of("/dev/null")),
+                Optional.empty());
+        reaper.watch(LeaseExemption.PROBE.call(() -> launch.start()), ended::complete);
         return ended.join().status();
     }
 }

@@ -216,9 +216,11 @@ public final class ProcessControl {
         }
     }
 
-    private static RefusedException notKilled(GroupEpoch of, String resource) {
-        return new RefusedException(HandsReason.NOT_STOPPED, "processes of resource '" + resource + "' of " + of
-                + " are still running 5 s after they were killed", Map.of("what", resource));
+    private RefusedException notKilled(GroupEpoch of, String resource) {
+        var message = processes.awaitedService(of, resource).map(text -> "resource '" + resource + "' " + text)
+                .orElse("processes of resource '" + resource + "' of " + of
+                        + " are still running 5 s after they were killed");
+        return new RefusedException(HandsReason.NOT_STOPPED, message, Map.of("what", resource));
     }
 
     public boolean lackedMemory(GroupEpoch of, String resource) {

@@ -73,7 +73,9 @@ final class GracefulStop {
             phase = Phase.KILLING;
             endNanos = now() + KILL_NANOS;
         }
-        return phase == Phase.KILLING && (stops.discard(open, step.resource()).isStopped() || now() >= endNanos);
+        // No kill stops a service that a manager runs for the resource, so the group must not be released before it.
+        return phase == Phase.KILLING && (stops.discard(open, step.resource()).isStopped()
+                || now() >= endNanos && stops.awaitedService(open, step.resource()).isEmpty());
     }
 
     /// @return false if the lease was interrupted, so that it has to be repeated

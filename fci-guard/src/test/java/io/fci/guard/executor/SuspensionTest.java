@@ -1,0 +1,580 @@
+package io.fci.guard.executor;
+
+import static io.fci.guard.executor.ExecutorFixture.SECOND;
+import static io.fci.guard.executor.ExecutorFixture.program;
+import static io.fci.guard.executor.ExecutorFixture.refusal;
+import static io.fci.guard.executor.ExecutorFixture.shell;
+import static io.fci.guard.executor.ExecutorFixture.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.host.Addresses;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.lease.MachineEffect;
+import io.fci.guard.lease.MachineEvent;
+import io.fci.guard.lease.OpenGroup;
+import io.fci.guard.linux.SteeredClock;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.Kept;
+import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.RouteSet;
+import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The executor's side of the suspension rules, on a fake machine.
+@Tag("thorough")
+class SuspensionTest {
+    private static final Claim ORDERS = new Claim(1, "orders", 7);
+    private static final Claim OTHER = new Claim(1, "other", 8);
+    private static final GroupEpoch ORDERS_ID = OpenEpoch.id(ORDERS);
+    private static final GroupTerms LEASE = new GroupTerms(30_000, false, List.of());
+    private static final GroupTerms FENCED = new GroupTerms(2_005, true, List.of());
+    private static final InetAddress VIP = InetAddress.ofLiteral("192.0.2.50");
+    private static final InetAddress OTHER_VIP = InetAddress.ofLiteral("192.0.2.51");
+    private static final HandsAnswer DONE = new HandsAnswer.Done();
+    private static final GroupStopReason LIMIT = GroupStopReason.LIMIT_EXCEEDED;
+
+    @TempDir
+    Path run;
+
+    private final FakeMachine machine = new FakeMachine();
+    private ExecutorFixture guard;
+
+    @BeforeEach
+    void openGroups() throws IOException {
+        start(false, true, false);
+        guard.succeed(new HandsRequest.Open(OTHER, LEASE));
+        guard.succeed(address(ORDERS, VIP));
+        guard.succeed(address(OTHER, OTHER_VIP));
+    }
+
+    private void start(boolean reboots, boolean launcher, boolean watchdog) throws IOException {
+        guard = new ExecutorFixture(machine, Files.createTempDirectory(run, "guard"), reboots, launcher, watchdog);
+        guard.acquire();
+        guard.succeed(new HandsRequest.Open(ORDERS, LEASE));
+    }
+
+    @AfterEach
+    void tearDown() throws Exception {
+        machine.hung.clear();
+        machine.failing.clear();
+        machine.afterCall = _ -> {};
+        guard.tearDown();
+    }
+
+    private static HandsRequest address(Claim group, InetAddress address) {
+        return new HandsRequest.AddAddress(group, "ip", address, 24, Optional.empty(), false, 0, 10);
+    }
+
+    private void suspend() throws Exception {
+        guard.suspend(ORDERS, OTHER);
+        until("the addresses are gone", machine.present::isEmpty);
+    }
+
+    private void kill(Claim group) {
+        guard.executor.apply(new MachineEffect.KillGroup(group, LIMIT));
+    }
+
+    /// A resource whose start has completed, with a stop command.
+    private void mount(Claim group, String resource, String stopScript) {
+        guard.succeed(program(group, resource,
+                new HandsRequest.Completed(List.of("/bin/sh", "-c", stopScript), 60_000), "/bin/true"));
+        guard.succeed(new HandsRequest.Listen(group, resource, 60_000));
+    }
+
+    private String awaitFile(String name) {
+        return "until [ -e " + run.resolve(name) + " ]; do sleep 0.02; done";
+    }
+
+    private boolean isStopped(Claim group) {
+        return guard.events.stream()
+                .anyMatch(event -> event instanceof MachineEvent.Stopped stopped && stopped.group().equals(group));
+    }
+
+    // ---- addresses: rules 3, 6 and 13
+
+    @Test
+    void theGateClosesFirstAndOpensAfterAddressesRoutesAndLeaseFiles() throws Exception {
+        guard.succeed(new HandsRequest.SetRoutes(ORDERS, "ip", new RouteSet(VIP, List.of(), true, List.of())));
+        var deadline = guard.mapLeaseFile(ORDERS);
+        machine.calls.clear();
+        suspend();
+        assertThat(machine.calls).containsSubsequence("gate.close", "gate.awaitApplied", "addresses.removeMarked")
+                .doesNotContain("addresses.endConnections", "gate.forgetAddresses");
+        until("the lease file has expired", () -> deadline.getAsLong() < SteeredClock.now());
+        assertThat(deadline.getAsLong()).isPositive();
+
+        var validAt = new ConcurrentHashMap<String, Boolean>();
+        machine.afterCall = call -> validAt.put(call, deadline.getAsLong() > SteeredClock.now());
+        machine.calls.clear();
+        guard.restore();
+        assertThat(machine.present).containsExactlyInAnyOrder(VIP, OTHER_VIP);
+        assertThat(machine.calls).containsSubsequence("addresses.add", "addresses.add", "route.add", "gate.openUntil",
+                "gate.awaitApplied").doesNotContain("addresses.announce", "freezers.thaw");
+        assertThat(validAt).containsEntry("route.add", false).containsEntry("gate.openUntil", true);
+
+        guard.release(ORDERS, OTHER);
+        until("both are announced", () -> machine.count("addresses.announce") >= 2);
+        assertThat(machine.frozen).isEmpty();
+    }
+
+    @Test
+    void theRestorationWaitsForTheLauncherAndAnotherExpiryCancelsIt() throws Exception {
+        suspend();
+        machine.nodeFrozen = true;
+        guard.renew();
+        guard.executor.apply(new MachineEffect.Restore(1));
+        guard.await(new MachineEvent.NodeFreezer(true));
+        guard.expire();
+        guard.renew();
+        machine.nodeFrozen = false;
+        guard.await(new MachineEvent.NodeFreezer(false));
+        assertThat(machine.present).isEmpty();
+        assertThat(guard.events).doesNotContain(new MachineEvent.Restored(1));
+        guard.restore();
+        assertThat(machine.present).hasSize(2);
+    }
+
+    @Test
+    void anExpiryInTheMiddleOfTheRestorationStopsIt() throws Exception {
+        suspend();
+        machine.calls.clear();
+        machine.afterCall = call -> {
+            if (call.equals("addresses.add")) {
+                guard.expire();
+                guard.executor.apply(new MachineEffect.RemoveAddresses());
+            }
+        };
+        guard.renew();
+        guard.executor.apply(new MachineEffect.Restore(1));
+        until("the second removal", () -> machine.count("addresses.add") > 0 && machine.present.isEmpty());
+        assertThat(machine.count("addresses.add")).isEqualTo(1);
+        assertThat(machine.calls).doesNotContain("gate.openUntil");
+    }
+
+    @Test
+    void aRemovalBySuspensionConfirmsNothingAndIsNoLoss() throws Exception {
+        suspend();
+        machine.news.add(new Addresses.News(List.of(VIP), Set.of(FakeMachine.LINK.linkIndex()), Set.of(), true));
+        var close = guard.send(new HandsRequest.Close(ORDERS));
+        var check = guard.send(new HandsRequest.CheckAddress(ORDERS, "ip", VIP));
+        var remove = guard.send(new HandsRequest.RemoveAddress(OTHER, "ip", OTHER_VIP, false));
+        guard.awaitHeld(3);
+        // The watch takes the second only after it has dealt with the first.
+        machine.news.add(new Addresses.News(List.of(), Set.of(), Set.of(), false));
+        until("the watch has read the news", machine.news::isEmpty);
+        guard.restore();
+        assertThat(List.of(close, check, remove)).noneMatch(CompletableFuture::isDone);
+        guard.release(ORDERS, OTHER);
+        assertThat(refusal(close.join())).isEqualTo(HandsReason.NOT_STOPPED);
+        assertThat(check.join()).isEqualTo(new HandsAnswer.Checked(true));
+        assertThat(remove.join()).isEqualTo(DONE);
+        assertThat(machine.present).containsExactly(VIP);
+        assertThat(guard.toDaemon).doesNotContain(new ToDaemon.AddressLost("orders", 7, "ip", VIP));
+    }
+
+    @Test
+    void aCheckThatSawTheAddressMissingDuringAWholeSuspensionIsRepeated() throws Exception {
+        var resumed = new CompletableFuture<Void>();
+        var reading = new CompletableFuture<Void>();
+        var removed = new CompletableFuture<Void>();
+        machine.afterCall = call -> {
+            if (Thread.currentThread().getName().startsWith("request-")) {
+                reading.complete(null);
+                (call.equals("addresses.cutOff") ? removed : resumed).join();
+            }
+        };
+        var check = guard.send(new HandsRequest.CheckAddress(ORDERS, "ip", VIP));
+        reading.join();
+        suspend();
+        long reads = machine.count("addresses.has");
+        removed.complete(null);
+        until("it has read", () -> machine.count("addresses.has") > reads);
+        guard.resume(ORDERS, OTHER);
+        resumed.complete(null);
+        assertThat(check.join()).isEqualTo(new HandsAnswer.Checked(true));
+    }
+
+    @Test
+    void anAddressThatCannotBeRestoredIsReportedAfterTheResumption() throws Exception {
+        suspend();
+        machine.failing.add("addresses.add");
+        guard.resume(ORDERS, OTHER);
+        until("the report", () -> guard.toDaemon.contains(new ToDaemon.AddressLost("orders", 7, "ip", VIP)));
+    }
+
+    @Test
+    void anAddressThatCannotBeRemovedFencesTheNode() throws Exception {
+        machine.failing.add("addresses.removeMarked");
+        guard.suspend(ORDERS, OTHER);
+        until("the fence", () -> {
+            guard.skip(SECOND);
+            return guard.fenced.isDone();
+        });
+        assertThat(guard.fenced.join()).contains("addresses.removeMarked failed");
+    }
+
+    // ---- held requests and timers: rule 15
+
+    @Test
+    void heldRequestsAreBoundedAndRefusedWhenTheIncarnationEnds() throws Exception {
+        guard.expire();
+        var held = IntStream.range(0, RequestQueue.MAX_WAITING)
+                .mapToObj(_ -> guard.send(new HandsRequest.Hide(ORDERS, "ip", ""))).toList();
+        guard.awaitHeld(held.size());
+        assertThat(refusal(guard.send(new HandsRequest.Hide(ORDERS, "ip", "")).join())).isEqualTo(HandsReason.BUSY);
+        guard.lease.withdraw();
+        assertThat(held).allMatch(answer -> refusal(answer.join()) == HandsReason.NOT_CURRENT);
+    }
+
+    @Test
+    void aNewDaemonTakesOverAfterTheSuspensionAndTheOldOnesRequestsNeverRun() throws Exception {
+        guard.executor.keep(new ToGuard.Keep(ORDERS, "ip", Optional.of("online")));
+        machine.foreign.add(ORDERS_ID);
+        machine.foreignListener.accept(ORDERS_ID);
+        var obstacle = new ToDaemon.SuspensionObstacle(ORDERS, Optional.of(GroupStopReason.FOREIGN_CGROUP));
+        until("the obstacle is reported", () -> guard.toDaemon.contains(obstacle));
+        guard.suspend(OTHER);
+        var oldIsCurrent = new AtomicBoolean(true);
+        var old = guard.send(shell(ORDERS, "web", "exec sleep 1000"), oldIsCurrent::get);
+        guard.awaitHeld(1);
+        oldIsCurrent.set(false);
+        guard.toDaemon.clear();
+        var takeover = guard.send(new HandsRequest.TakeOver(1, 0));
+        assertThat(refusal(old.join())).isEqualTo(HandsReason.SUPERSEDED);
+        guard.awaitHeld(1);
+        guard.resume(OTHER);
+        assertThat(takeover.join()).isEqualTo(new HandsAnswer.TakenOver(List.of(ORDERS, OTHER),
+                List.of(new Kept(ORDERS, "ip", "online", Optional.empty())), false));
+        assertThat(machine.present).as("only what was online").containsExactly(VIP);
+        until("the new daemon learns the obstacle", () -> guard.toDaemon.contains(obstacle));
+    }
+
+    @Test
+    void timeLimitsDoNotCountAnExpiryThatTheLeaseThreadHasNotNoticed() throws Exception {
+        guard.succeed(program(ORDERS, "web", new HandsRequest.Notified(0), "/bin/sleep", "1000"));
+        var readings = new AtomicInteger();
+        machine.afterCall = call -> {
+            if (call.equals("processes.examining")) {
+                machine.afterCall = _ -> {};
+                guard.onClock = () -> {
+                    // When the limit is set, which is right after the launch.
+                    if (StackWalker.getInstance().walk(frames -> frames.anyMatch(it -> it.getMethodName().equals("timeout")))) {
+                        guard.onClock = () -> {
+                            if (Thread.currentThread().getName().startsWith("later")) {
+                                readings.incrementAndGet();
+                            }
+                        };
+                        guard.lease.until(1, guard.lease.now());
+                    }
+                };
+            }
+        };
+        var check = guard.send(new HandsRequest.Examine(shell(ORDERS, "web", awaitFile("well")), 20));
+        until("the timer has fired several times", () -> readings.get() > 5);
+        assertThat(machine.calls).doesNotContain("processes.endExamination");
+        Files.createFile(run.resolve("well"));
+        assertThat(check.join()).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
+    }
+
+    @Test
+    void aWatchdogDoesNotCountASuspension() throws Exception {
+        guard.succeed(program(ORDERS, "web", new HandsRequest.Notified(600_000), "/usr/bin/python3", "-c", """
+                import os, socket, time
+                socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b'READY=1', os.environ['NOTIFY_SOCKET'])
+                time.sleep(1000)"""));
+        var listen = new HandsRequest.Listen(ORDERS, "web", 60_000);
+        assertThat(((HandsAnswer.Said) guard.succeed(listen)).well()).isTrue();
+        suspend();
+        guard.skip(601 * SECOND);
+        guard.resume(ORDERS, OTHER);
+        assertThat(((HandsAnswer.Said) guard.succeed(listen)).well()).isTrue();
+        guard.skip(601 * SECOND);
+        assertThat(((HandsAnswer.Said) guard.succeed(listen)).well()).isFalse();
+    }
+
+    // ---- freezes: rules 1, 4, 5 and 14
+
+    @Test
+    void aHungGroupDelaysNoOtherVerification() throws Exception {
+        machine.hung.add(ORDERS_ID);
+        suspend();
+        until("the other one is verified", () -> guard.isVerified(OTHER));
+        until("systemd's children are killed repeatedly", () -> machine.count("freezers.killSpawnedWhileFrozen") > 4);
+        assertThat(guard.isVerified(ORDERS)).isFalse();
+        machine.hung.clear();
+        until("it is verified", () -> guard.isVerified(ORDERS));
+    }
+
+    @Test
+    void ioUringIsUnsafeOnlyWithoutFencing() throws Exception {
+        guard.succeed(new HandsRequest.Open(OTHER, FENCED));
+        machine.withIoUring.addAll(List.of(ORDERS_ID, OpenEpoch.id(OTHER)));
+        suspend();
+        guard.await(new MachineEvent.FreezeUnsafe(1, ORDERS, GroupStopReason.IO_URING));
+        until("the fenced one is verified", () -> guard.isVerified(OTHER));
+        assertThat(guard.isVerified(ORDERS)).isFalse();
+        until("the scan finds it too", () -> !Files.exists(guard.file("suspendable", ORDERS)));
+        assertThat(guard.executor.groups().list()).extracting(OpenGroup::obstacle)
+                .containsExactly(Optional.of(GroupStopReason.IO_URING), Optional.empty());
+    }
+
+    @Test
+    void aFrozenGroupThatGainsAForeignCgroupMustBeKilled() throws Exception {
+        suspend();
+        until("it is verified", () -> guard.isVerified(ORDERS));
+        machine.foreign.add(ORDERS_ID);
+        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.FOREIGN_CGROUP));
+    }
+
+    @Test
+    void aFreezerThatCannotBeWrittenKillsItsGroup() throws Exception {
+        machine.failing.add("freezers.freeze");
+        guard.suspend(ORDERS);
+        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.FREEZE_FAILED));
+    }
+
+    @Test
+    void theLauncherKnowsTheTermsBeforeOpenIsAnswered() {
+        var file = guard.file("suspendable", ORDERS);
+        assertThat(file).hasContent("3000 lease");
+        guard.succeed(new HandsRequest.Open(ORDERS, FENCED));
+        assertThat(file).hasContent("201 fenced");
+        assertThat(guard.executor.groups().list()).contains(new OpenGroup(ORDERS, FENCED, Optional.empty()));
+        guard.succeed(new HandsRequest.Open(ORDERS));
+        assertThat(file).doesNotExist();
+        guard.succeed(new HandsRequest.Kill(OTHER, "ip"));
+        guard.succeed(new HandsRequest.Close(OTHER));
+        assertThat(guard.file("suspendable", OTHER)).doesNotExist();
+    }
+
+    @Test
+    void aNodeWithAWatchdogOrWithoutLauncherOrFreezersSuspendsNothing() throws Exception {
+        assertThat(guard.executor.groups().supportsSuspension()).isTrue();
+        assertObstacle(true, true, GroupStopReason.WATCHDOG);
+        assertObstacle(false, false, GroupStopReason.NO_FREEZER);
+        machine.hasFreezers = false;
+        assertObstacle(true, false, GroupStopReason.NO_FREEZER);
+    }
+
+    private void assertObstacle(boolean launcher, boolean watchdog, GroupStopReason reason) throws Exception {
+        guard.tearDown();
+        start(false, launcher, watchdog);
+        assertThat(guard.executor.groups().supportsSuspension()).isFalse();
+        assertThat(guard.executor.groups().list()).containsExactly(new OpenGroup(ORDERS, LEASE, Optional.of(reason)));
+        assertThat(guard.toDaemon).containsExactly(new ToDaemon.SuspensionObstacle(ORDERS, Optional.of(reason)));
+        assertThat(guard.file("suspendable", ORDERS)).doesNotExist();
+    }
+
+    // ---- kills: rules 3, 8 and 9
+
+    @Test
+    void aKilledGroupIsStoppedOnlyAfterItsStopActionsAndItsEpochStaysClosed() throws Exception {
+        guard.succeed(shell(ORDERS, "web", "exec sleep 1000"));
+        mount(ORDERS, "disk", "[ ! -e $FCI_LEASE_FILE ] && touch " + run.resolve("begun") + " && " + awaitFile("done"));
+        mount(OTHER, "disk", "true");
+        var deadline = guard.mapLeaseFile(ORDERS);
+        suspend();
+        kill(ORDERS);
+        until("the stop action runs", () -> Files.exists(run.resolve("begun")));
+        assertThat(deadline.getAsLong()).isZero();
+        guard.resume(ORDERS, OTHER);
+        assertThat(machine.present).containsExactly(OTHER_VIP);
+        assertThat(machine.frozen).containsExactly(ORDERS_ID);
+
+        var start = guard.send(shell(ORDERS, "web", "true"));
+        var close = guard.send(new HandsRequest.Close(ORDERS));
+        guard.awaitHeld(2);
+        kill(OTHER);
+        guard.await(new MachineEvent.Stopped(OTHER, LIMIT));
+        assertThat(isStopped(ORDERS)).isFalse();
+        assertThat(guard.executor.groups().list()).extracting(OpenGroup::claim).containsExactly(ORDERS);
+
+        Files.createFile(run.resolve("done"));
+        guard.await(new MachineEvent.Stopped(ORDERS, LIMIT));
+        assertThat(refusal(start.join())).isEqualTo(HandsReason.RELEASED);
+        assertThat(close.join()).isEqualTo(DONE);
+        assertThat(refusal(guard.send(new HandsRequest.Open(ORDERS)).join())).isEqualTo(HandsReason.RELEASED);
+        assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
+        assertThat(guard.file("suspendable", ORDERS)).doesNotExist();
+        assertThat(machine.cgroups).isEmpty();
+        guard.succeed(new HandsRequest.Open(new Claim(1, "orders", 9)));
+    }
+
+    @Test
+    void aKillThatIsNotVerifiedInTimeFencesTheNode() throws Exception {
+        var deadline = guard.mapLeaseFile(ORDERS);
+        machine.hung.add(ORDERS_ID);
+        kill(ORDERS);
+        until("the lease file says 0", () -> deadline.getAsLong() == 0);
+        assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).startsWith("group 'orders' epoch 7 was not stopped within");
+        assertThat(isStopped(ORDERS)).isFalse();
+    }
+
+    @Test
+    void underAFencedPolicyAHungGroupBlocksOnlyItself() throws Exception {
+        guard.succeed(new HandsRequest.Open(ORDERS, FENCED));
+        machine.hung.add(ORDERS_ID);
+        kill(ORDERS);
+        kill(OTHER);
+        guard.await(new MachineEvent.Stopped(OTHER, LIMIT));
+        skipUntil(this::isBlocked);
+        assertThat(guard.fenced).isNotDone();
+        assertThat(isStopped(ORDERS)).isFalse();
+        machine.hung.clear();
+        skipUntil(() -> isStopped(ORDERS));
+    }
+
+    @Test
+    void aStopActionThatFailsBlocksItsGroupAndRebootsANodeThatIsConfiguredTo() throws Exception {
+        guard.tearDown();
+        start(true, true, false);
+        guard.succeed(program(ORDERS, "disk",
+                new HandsRequest.Completed(List.of("/usr/bin/test", "-e", run.resolve("done").toString()), 1_000),
+                "/bin/true"));
+        kill(ORDERS);
+        assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).contains("resource 'disk' is not cleaned up");
+        assertThat(isStopped(ORDERS)).isFalse();
+        Files.createFile(run.resolve("done"));
+        skipUntil(() -> isStopped(ORDERS));
+    }
+
+    private boolean isBlocked() {
+        return guard.logged.stream().anyMatch(entry -> entry.toString().contains("Cannot stop a group"));
+    }
+
+    /// The order for an unknown group wakes the worker.
+    private void skipUntil(BooleanSupplier holds) throws Exception {
+        until("enough time has passed", () -> {
+            guard.skip(SECOND / 50);
+            guard.executor.apply(new MachineEffect.HandOver(new Claim(1, "unknown", 1)));
+            return holds.getAsBoolean();
+        });
+    }
+
+    @Test
+    void theTeardownOvertakesTheStopOfAGroupAndJoinsItsCommand() throws Exception {
+        mount(ORDERS, "disk", "echo >> " + run.resolve("runs") + "; " + awaitFile("done"));
+        kill(ORDERS);
+        until("the stop action runs", () -> Files.exists(run.resolve("runs")));
+        guard.lease.withdraw();
+        var report = new CompletableFuture<TeardownWorker.Report>();
+        new TeardownWorker(machine, guard.executor, report::complete, guard.fenced::complete)
+                .begin(new TeardownWorker.Loss(1, LeaseLossReason.NO_QUORUM, "a test", 0, 60 * SECOND));
+        until("the teardown has come to the stop actions", () -> !Files.exists(guard.file("leases", OTHER)));
+        assertThat(report).isNotDone();
+        Files.createFile(run.resolve("done"));
+        report.get(1, TimeUnit.MINUTES);
+        assertThat(Files.readAllLines(run.resolve("runs"))).hasSize(1);
+        assertThat(isStopped(ORDERS)).isFalse();
+        assertThat(guard.executor.groups().list()).isEmpty();
+    }
+
+    @Test
+    void nothingStartsOrIsRestoredForAGroupThatTheLauncherHasKilled() throws Exception {
+        Files.createFile(guard.file("killed", OTHER));
+        var start = guard.send(shell(OTHER, "web", "true"));
+        guard.await(new MachineEvent.MustKill(OTHER, GroupStopReason.KILLED_BY_LAUNCHER));
+        guard.awaitHeld(1);
+        suspend();
+        Files.createFile(guard.file("killed", ORDERS));
+        guard.resume(ORDERS, OTHER);
+        assertThat(machine.present).isEmpty();
+        assertThat(machine.calls).doesNotContain("processes.joining", "freezers.thaw");
+        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.KILLED_BY_LAUNCHER));
+
+        guard.executor.apply(new MachineEffect.KillGroup(OTHER, GroupStopReason.KILLED_BY_LAUNCHER));
+        assertThat(refusal(start.join())).isEqualTo(HandsReason.RELEASED);
+        guard.await(new MachineEvent.Stopped(OTHER, GroupStopReason.KILLED_BY_LAUNCHER));
+        assertThat(guard.file("killed", OTHER)).doesNotExist();
+        var stale = Files.createFile(guard.file("killed", OTHER));
+        until("a late record is deleted", () -> !Files.exists(stale));
+    }
+
+    @Test
+    void anExitThatTheLauncherCausedIsNoFailureOfTheResource() throws Exception {
+        var started = (HandsAnswer.Spawned) guard.succeed(shell(ORDERS, "web", "exec sleep 1000"));
+        Files.createFile(guard.file("killed", ORDERS));
+        ProcessHandle.of(started.pid()).orElseThrow().destroyForcibly();
+        until("the exit is noticed", () -> !guard.executor.hasMainProcess());
+        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.KILLED_BY_LAUNCHER));
+        assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
+    }
+
+    // ---- handover
+
+    private void service(String resource, String onTerm) throws Exception {
+        var ready = run.resolve(resource + ".ready");
+        guard.succeed(shell(ORDERS, resource,
+                "trap '" + onTerm + "' TERM; touch " + ready + "; while :; do sleep 0.02; done"));
+        until("it has set its handler", () -> Files.exists(ready));
+    }
+
+    @Test
+    void aHandoverStopsInOrderAndKillsWhatOutlastsItsTimeout() throws Exception {
+        var order = run.resolve("order");
+        guard.succeed(new HandsRequest.Open(ORDERS, new GroupTerms(30_000, false,
+                List.of(new GroupTerms.StopStep("stubborn", 15, 50), new GroupTerms.StopStep("web", 15, 60_000),
+                        new GroupTerms.StopStep("disk", 0, 60_000), new GroupTerms.StopStep("ip", 0, 0)))));
+        mount(ORDERS, "disk", "[ -e $FCI_LEASE_FILE ] && echo disk >> " + order);
+        service("web", "echo term >> " + order + "; " + awaitFile("flushed") + "; echo web >> " + order + "; exit");
+        service("stubborn", "");
+        guard.executor.apply(new MachineEffect.HandOver(ORDERS));
+        until("the service has its signal", () -> Files.exists(order));
+        guard.executor.apply(new MachineEffect.HandOver(ORDERS));
+        var request = guard.send(new HandsRequest.Kill(ORDERS, "web"));
+        guard.awaitHeld(1);
+
+        suspend();
+        guard.skip(600 * SECOND);
+        guard.resume(ORDERS, OTHER);
+        assertThat(machine.present).contains(VIP);
+        Files.createFile(run.resolve("flushed"));
+        guard.await(new MachineEvent.Stopped(ORDERS, GroupStopReason.HANDED_OVER));
+        assertThat(Files.readAllLines(order)).containsExactly("term", "web", "disk");
+        assertThat(refusal(request.join())).isEqualTo(HandsReason.RELEASED);
+        assertThat(machine.present).containsExactly(OTHER_VIP);
+        assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
+    }
+
+    @Test
+    void aHandoverSendsNoSignalWithoutALease() throws Exception {
+        guard.succeed(new HandsRequest.Open(ORDERS,
+                new GroupTerms(30_000, false, List.of(new GroupTerms.StopStep("web", 15, 60_000)))));
+        service("web", "touch " + run.resolve("term") + "; exit");
+        guard.expire();
+        guard.executor.apply(new MachineEffect.HandOver(ORDERS));
+        var unopened = new Claim(1, "unopened", 3);
+        guard.executor.apply(new MachineEffect.HandOver(unopened));
+        guard.await(new MachineEvent.Stopped(unopened, GroupStopReason.HANDED_OVER));
+        kill(ORDERS);
+        guard.await(new MachineEvent.Stopped(ORDERS, LIMIT));
+        assertThat(run.resolve("term")).doesNotExist();
+        guard.renew();
+        assertThat(refusal(guard.send(new HandsRequest.Open(unopened)).join())).isEqualTo(HandsReason.RELEASED);
+    }
+}
