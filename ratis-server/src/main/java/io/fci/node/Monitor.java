@@ -65,8 +65,6 @@ public final class Monitor implements AutoCloseable {
     /// millisecond for each so many resources.
     private static final int GATHERED = 20;
     private static final long MOST_GATHER_MILLIS = 100;
-    private static final Set<HandsRefused.Reason> GROUP_NOT_ACTIVE = Set.of(HandsRefused.Reason.NO_LEASE,
-            HandsRefused.Reason.NOT_CURRENT, HandsRefused.Reason.RELEASED);
 
     private final Journal journal;
     private final Hands hands;
@@ -493,25 +491,12 @@ public final class Monitor implements AutoCloseable {
             }
             var answer = agent.ask(asks.get());
             if (!answer.passed()) {
-                requireLease(claim);
+                LeaseConfirmation.requireValid(hands, claim);
             }
             return new Result.Answered(answer.passed(), answer.words());
         } catch (AgentFailed e) {
-            requireLease(claim);
+            LeaseConfirmation.beforeFailure(hands, claim, e);
             throw e;
-        }
-    }
-
-    /// A check can notice that the guard has suspended or killed the group before the guard's report arrives.
-    private void requireLease(GroupClaim claim) throws HandsRefused {
-        try {
-            hands.left(claim);
-        } catch (HandsRefused e) {
-            if (GROUP_NOT_ACTIVE.contains(e.reason())) {
-                throw e;
-            }
-            LOG.debug("Could not confirm the lease after a failed check: group={} error={}", claim.group(),
-                    e.getMessage());
         }
     }
 

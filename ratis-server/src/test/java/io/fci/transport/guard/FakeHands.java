@@ -11,8 +11,10 @@ import io.fci.guard.protocol.ToGuard;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +59,7 @@ public final class FakeHands implements Hands {
     private List<String> unanswered = List.of();
     private final Map<String, GroupTerms> terms = new TreeMap<>();
     private final List<ToGuard> told = new ArrayList<>();
+    private final Deque<Duration> leftAnswers = new ArrayDeque<>();
     private long pids = 1_000;
     private final Map<String, String> lacks = new TreeMap<>();
 
@@ -351,7 +354,19 @@ public final class FakeHands implements Hands {
         if (open.getOrDefault(claim.group(), 0L) != claim.epoch()) {
             throw refused(Reason.NOT_RUNNING, "epoch " + claim.epoch() + " is not open");
         }
-        return Duration.ofNanos(Profile.LAN.leaseNanos());
+        var left = leftAnswers.isEmpty() ? Duration.ofNanos(Profile.LAN.leaseNanos()) : leftAnswers.remove();
+        if (left.isZero()) {
+            throw refused(Reason.NO_LEASE, "the lease of " + adopted + " has expired");
+        }
+        return left;
+    }
+
+    /// What the next calls of [#left] find; 0: the lease has expired.
+    public synchronized void leaseLeftMillis(long... millis) {
+        leftAnswers.clear();
+        for (long each : millis) {
+            leftAnswers.add(Duration.ofMillis(each));
+        }
     }
 
     @Override
