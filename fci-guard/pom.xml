@@ -8,6 +8,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- These tests run while the protobuf classes are compiled, for which all other modules wait. -->
     <test.moduleForks>2</test.moduleForks>
+    <mutate.class>*</mutate.class>
   </properties>
   <!-- Nothing at run time but the JDK: what keeps a node's lease must not depend on anybody's release. -->
   <dependencies>
@@ -32,14 +33,13 @@
   <profiles>
     <profile>
       <id>mutate-lease</id>
-      <properties><mutate.classes>io.fci.guard.lease.*</mutate.classes></properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
             <configuration>
-              <targetClasses><param>${mutate.classes}</param></targetClasses>
+              <targetClasses><param>io.fci.guard.lease*.${mutate.class}</param><param>io.fci.guard.lease*.${mutate.class}$*</param></targetClasses>
               <targetTests><param>io.fci.guard.lease.*</param></targetTests>
               <excludedGroups><param>long</param></excludedGroups>
               <jvmArgs><arg>--enable-native-access=ALL-UNNAMED</arg><arg>-Djqwik.tries.default=${test.tries}</arg></jvmArgs>
@@ -50,14 +50,13 @@
     </profile>
     <profile>
       <id>mutate-executor</id>
-      <properties><mutate.classes>io.fci.guard.executor.*</mutate.classes></properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
             <configuration>
-              <targetClasses><param>${mutate.classes}</param></targetClasses>
+              <targetClasses><param>io.fci.guard.executor*.${mutate.class}</param><param>io.fci.guard.executor*.${mutate.class}$*</param></targetClasses>
               <!-- A mutant may skip any check, so list only tests that stay within a fake machine or a temporary directory. -->
               <targetTests>
                 <param>io.fci.guard.executor.LeaseWithdrawalTest</param>
