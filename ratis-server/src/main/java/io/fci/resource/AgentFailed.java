@@ -14,7 +14,7 @@ public final class AgentFailed extends Exception {
     }
 
     /// @param reason for programs
-    AgentFailed(String message, Optional<HandsRefused.Reason> reason) {
+    public AgentFailed(String message, Optional<HandsRefused.Reason> reason) {
         super(message);
         this.reason = reason;
     }
