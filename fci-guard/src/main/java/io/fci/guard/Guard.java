@@ -160,7 +160,7 @@ public final class Guard {
         lock.release();
     }
 
-    /// No event may be lost. Each try waits a second for room, and the launcher replaces a guard whose lease thread hangs.
+    /// No event may be lost. The launcher bounds this wait: it replaces a guard whose lease thread hangs.
     private static void deliver(LeaseLoop lease, MachineEvent event) {
         while (!lease.tell(new LeaseOrder.FromMachine(event))) {
             LockSupport.parkNanos(1_000_000);

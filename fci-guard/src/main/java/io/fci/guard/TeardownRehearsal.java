@@ -124,9 +124,9 @@ final class TeardownRehearsal {
         }
     }
 
-    /// What a takeover asks of the executor, in the name of a group that no cluster can have: the first time costs a cold virtual
-    /// machine 30 ms, for which the clients of the first group would wait. Before there is a lease thread, which alone grants
-    /// the lease after that.
+    /// The requests of a takeover, for a group that no cluster can have: the first run costs a cold virtual machine
+    /// 30 ms, for which the clients of the first group would wait. Runs before the lease thread exists, which alone
+    /// grants the lease afterwards.
     static void takeover(GuardExecutor executor, LeaseGrant lease) throws IOException {
         try {
             for (int epoch = 1; epoch <= TAKEOVERS; epoch++) {
@@ -161,7 +161,8 @@ final class TeardownRehearsal {
             executor.apply(new MachineEffect.Thaw(claim));
         }
         executor.apply(new MachineEffect.KillGroup(claim, GroupStopReason.NOT_SUSPENDABLE));
-        await("the kill self-test did not finish", () -> events.stream().anyMatch(MachineEvent.Stopped.class::isInstance));
+        await("the kill self-test did not finish",
+                () -> events.stream().anyMatch(MachineEvent.Stopped.class::isInstance));
     }
 
     private static void ask(GuardExecutor executor, HandsRequest.Claimed request) throws IOException {

@@ -58,7 +58,8 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
             });
             case HandsRequest.OpenTunnel r ->
                 call.start(r.resource(), (open, auth, reply) -> starts.openTunnel(open, r, auth, reply));
-            case HandsRequest.AddAddress r -> call.start(r.resource(), done((open, auth) -> addresses.add(open, r, auth)));
+            case HandsRequest.AddAddress r ->
+                call.start(r.resource(), done((open, auth) -> addresses.add(open, r, auth)));
             case HandsRequest.Signal r -> {
                 daemonChange.stopRequested(r.claim(), r.resource());
                 call.run(done((open, auth) -> steps.signal(open, r.resource(), r.signo(), auth)));
@@ -126,8 +127,8 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
 
         private void submit(Optional<PendingStarts.Start> start, RequestQueue.Attempt attempt,
                 Consumer<HandsAnswer> reply) {
-            requests.queue().submit(claim.toString(), () -> requests.authority().forRequest(claim, from, start), attempt,
-                    reply);
+            requests.queue().submit(claim.toString(), () -> requests.authority().forRequest(claim, from, start),
+                    attempt, reply);
         }
 
         private RequestQueue.Attempt within(Work work) {

@@ -143,7 +143,7 @@ public final class GuardExecutor {
         watch.start();
     }
 
-    /// The lease in whole seconds, which is the kernel's unit, plus one: a coarse limit behind the guard's own deadline.
+    /// The lease in whole seconds, the kernel's unit, plus one: a coarse limit behind the guard's own deadline.
     public static int lifetimeSeconds(Profile profile) {
         return Math.toIntExact(Math.ceilDiv(profile.leaseNanos(), 1_000_000_000L)) + 1;
     }

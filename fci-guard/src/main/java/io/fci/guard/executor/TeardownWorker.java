@@ -77,7 +77,8 @@ public final class TeardownWorker {
                     done.accept(new Report(loss.incarnation(), loss.reason(), loss.why(), List.copyOf(steps)));
                 }
                 case StopResult.NotStopped(var reason) -> failed.accept("incarnation " + loss.incarnation() + " ("
-                        + loss.why() + ") was not torn down within " + loss.boundNanos() / 1_000_000 + " ms: " + reason);
+                        + loss.why() + ") was not torn down within " + loss.boundNanos() / 1_000_000 + " ms: "
+                        + reason);
             }
         }
     }

@@ -5,8 +5,8 @@ import java.io.IOException;
 /// The kernel's own hold on group addresses: without a word from the guard it lets nothing in or out under them. The guard
 /// may be frozen, late or gone; the gate closes at the time it was last told, by the kernel's timer.
 public interface Gate {
-    /// The lease was renewed until this moment of the boot clock: open until shortly before. Called by the lease thread,
-    /// and at the end of a suspension by the worker that restores the addresses; never blocks.
+    /// The lease was renewed until this moment of the boot clock: open until shortly before. Called by the lease
+    /// thread, and at the end of a suspension by the worker that restores the addresses; never blocks.
     void openUntil(long deadlineNanos);
 
     /// The lease is over: closed as soon as may be. Called by the lease thread; never blocks.

@@ -61,7 +61,8 @@ final class GroupRoutes {
     }
 
     /// See [Addresses#setRoutes].
-    synchronized boolean set(Target target, RouteSet wanted, Authorizer authorizer) throws IOException, RefusedException {
+    synchronized boolean set(Target target, RouteSet wanted, Authorizer authorizer)
+            throws IOException, RefusedException {
         boolean first = !yielded.containsKey(wanted.address());
         try {
             var routes = plan(target, wanted);
@@ -128,7 +129,8 @@ final class GroupRoutes {
     }
 
     /// A new IPv6 address is no valid source until a kernel worker has run, even without duplicate address detection.
-    private boolean add(InetAddress address, Route route, Authorizer authorizer) throws IOException, RefusedException {
+    private boolean add(InetAddress address, Route route, Authorizer authorizer)
+            throws IOException, RefusedException {
         long begin = BootClock.now();
         while (true) {
             try {

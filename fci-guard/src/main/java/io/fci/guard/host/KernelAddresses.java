@@ -129,12 +129,14 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
-    public boolean setRoutes(Target target, RouteSet wanted, Authorizer authorizer) throws IOException, RefusedException {
+    public boolean setRoutes(Target target, RouteSet wanted, Authorizer authorizer)
+            throws IOException, RefusedException {
         return groupRoutes.set(target, wanted, authorizer);
     }
 
     @Override
-    public void restoreSourceRoutes(InetAddress address, Authorizer authorizer) throws IOException, RefusedException {
+    public void restoreSourceRoutes(InetAddress address, Authorizer authorizer)
+            throws IOException, RefusedException {
         routes.restoreSource(address, authorizer);
     }
 
@@ -159,7 +161,8 @@ final class KernelAddresses implements Addresses {
     }
 
     /// Some machines learn nothing from announcements. Routers are among those that are known, where clients are beyond them.
-    private void introduce(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException {
+    private void introduce(InetAddress address, List<Peer> peers, Authorizer authorizer)
+            throws IOException, RefusedException {
         var own = Stream.concat(here.own().stream(), Stream.ofNullable(foreign.get(address))).toList();
         for (var local : here.of(address)) {
             var link = netlink.link(local.linkIndex()).filter(Link::speaksArp);
@@ -175,7 +178,8 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
-    public void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException {
+    public void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer)
+            throws IOException, RefusedException {
         introduce(address, peers, authorizer);
         StaleConnections.tickle(address, peers.stream().filter(peer -> peer.port() > 0).toList(), authorizer);
     }

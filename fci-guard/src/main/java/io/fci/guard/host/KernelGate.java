@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 /// on. Whatever happens to this thread, the kernel closes the gate at the deadline that it was given last.
 ///
 /// A renewal only prolongs what is still open (see [GateRenewal] and, where that does not work, [GateRules#renew]). So a guard that
-/// is frozen in the middle of one, and thaws after its lease, opens nothing. To open a closed gate happens once in an incarnation
-/// and after each suspension, and is checked against the clock afterwards.
+/// is frozen in the middle of one, and thaws after its lease, opens nothing. A closed gate is opened once in
+/// an incarnation and after each suspension, and that is checked against the clock afterwards.
 final class KernelGate implements Gate {
     /// A renewal that took longer than this gave its time away: the timeout counts from its end.
     private static final long LATE_NANOS = 8_000_000;

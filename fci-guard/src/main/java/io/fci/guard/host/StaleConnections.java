@@ -33,7 +33,8 @@ final class StaleConnections {
 
     /// On the machine that the address comes to: each client answers what it is sent, and the kernel, which knows no such connection, resets
     /// it.
-    static void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException {
+    static void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer)
+            throws IOException, RefusedException {
         if (peers.isEmpty()) {
             return;
         }

@@ -49,10 +49,12 @@ class KernelSuspensionTest {
             // A JVM that starts without an IPv6 address does without IPv6.
             Shell.run("unshare", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh",
                     ProcessHandle.current().info().command().orElseThrow(), "-XX:TieredStopAtLevel=1",
-                    "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), InNamespace.class.getName(), top.toString(), run.toString());
+                    "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
+                    InNamespace.class.getName(), top.toString(), run.toString());
         } finally {
             Files.writeString(top.resolve("cgroup.kill"), "1");
-            until("the cgroups are empty", () -> Files.readString(top.resolve("cgroup.events")).contains("populated 0"));
+            until("the cgroups are empty",
+                    () -> Files.readString(top.resolve("cgroup.events")).contains("populated 0"));
             Shell.run("find", top.toString(), "-depth", "-type", "d", "-delete");
         }
     }
@@ -109,7 +111,8 @@ class KernelSuspensionTest {
         private InNamespace(Path top, Path run) throws IOException {
             this.top = top;
             this.run = run;
-            machine = KernelMachine.in(top.resolve("node"), Optional.empty(), run, ExecutorFixture.LEASE_NANOS, _ -> {});
+            machine = KernelMachine.in(top.resolve("node"), Optional.empty(), run, ExecutorFixture.LEASE_NANOS,
+                    _ -> {});
             guard = new ExecutorFixture(machine, run, false, true, false);
         }
 
@@ -137,10 +140,13 @@ class KernelSuspensionTest {
                 assertEchoes(four, six);
                 ioUringIsKilledWhileAnotherGroupResumes();
                 assertEchoes(four, six);
+                assertThat(guard.logged).isEmpty();
+                linkDownBeforeTheSuspension();
+                assertThat(routes()).isEqualTo(routes);
+                assertEchoes(four, six);
             }
             assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
             killedWithoutAThaw(pid);
-            assertThat(guard.logged).isEmpty();
         }
 
         private long startOrders() throws Exception {
@@ -158,7 +164,8 @@ class KernelSuspensionTest {
         }
 
         private void addAddress(Claim group, String resource, InetAddress address, int prefix) {
-            guard.succeed(new HandsRequest.AddAddress(group, resource, address, prefix, Optional.of("eth0"), false, 0, 10));
+            guard.succeed(new HandsRequest.AddAddress(group, resource, address, prefix, Optional.of("eth0"), false, 0,
+                    10));
         }
 
         private void setRoute(String resource, InetAddress address, String to, int prefix, String gateway) {
@@ -218,6 +225,17 @@ class KernelSuspensionTest {
             assertThat(top.resolve("node/other.8")).doesNotExist();
             assertThat(machine.addresses().marked()).contains(VIP4).doesNotContain(OTHER_VIP);
             assertThat(refusal(guard.send(new HandsRequest.Open(OTHER)).join())).isEqualTo(HandsReason.RELEASED);
+        }
+
+        /// The kernel deletes the IPv6 addresses and all routes of a link that is set down.
+        private void linkDownBeforeTheSuspension() throws Exception {
+            ip("link set eth0 down");
+            until("it is reported", () -> guard.toDaemon.contains(new ToDaemon.AddressLost("orders", 7, "six", VIP6)));
+            suspend(ORDERS);
+            ip("link set eth0 up", "address add fd77::11/64 dev eth0 nodad");
+            guard.resume(ORDERS);
+            // The kernel deleted this one, and it is not FCI's to add.
+            ip("route replace 10.8.0.0/24 via 10.77.0.1 src 10.77.0.50");
         }
 
         /// Rule 8: a signal that waits for the thaw never reaches its handler.

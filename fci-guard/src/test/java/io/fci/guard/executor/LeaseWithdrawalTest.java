@@ -57,7 +57,8 @@ class LeaseWithdrawalTest {
     }
 
     /// @param before the requests that prepare the machine
-    private record Case(String name, Function<Claim, List<HandsRequest>> before, Function<Claim, HandsRequest> request) {
+    private record Case(String name, Function<Claim, List<HandsRequest>> before,
+            Function<Claim, HandsRequest> request) {
         Case(String name, Function<Claim, HandsRequest> request) {
             this(name, claim -> List.of(new HandsRequest.Open(claim)), request);
         }
@@ -152,7 +153,9 @@ class LeaseWithdrawalTest {
     }
 
     private static Stream<Class<?>> types(Class<?> type) {
-        return type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(each -> types(each)) : Stream.of(type);
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(each -> types(each))
+                : Stream.of(type);
     }
 
     @TestFactory
@@ -164,11 +167,17 @@ class LeaseWithdrawalTest {
             var steps = List.copyOf(undisturbed.steps);
             assertThat(steps).contains(AUTHORIZATION);
             guard.tearDown();
+            boolean hasGroup = each.example() instanceof HandsRequest.Claimed && !each.name().equals("Open");
             for (var interruption : Interruption.values()) {
-                boolean hasGroup = each.example() instanceof HandsRequest.Claimed && !each.name().equals("Open");
-                for (int step = 0; step < steps.size() && (hasGroup || interruption != Interruption.GROUP_KILLED); step++) {
-                    new Run(each, interruption, step).verify(expected);
-                    guard.tearDown();
+                if (interruption == Interruption.GROUP_KILLED && !hasGroup) {
+                    continue;
+                }
+                for (int step = 0; step < steps.size(); step++) {
+                    try {
+                        new Run(each, interruption, step).verify(expected);
+                    } finally {
+                        guard.tearDown();
+                    }
                 }
             }
         }));
@@ -229,7 +238,8 @@ class LeaseWithdrawalTest {
 
         void verify(HandsAnswer expected) throws Exception {
             boolean waits = interruption == Interruption.EXPIRED || interruption == Interruption.SUSPENDED;
-            until("the request is answered or held", () -> answer.isDone() || waits && guard.executor.heldRequests() == 1);
+            until("the request is answered or held",
+                    () -> answer.isDone() || waits && guard.executor.heldRequests() == 1);
             var seen = List.copyOf(steps);
             if (seen.size() <= at) {
                 return; // A loop that waits for an exit has taken fewer rounds than in the undisturbed run.
@@ -238,7 +248,8 @@ class LeaseWithdrawalTest {
             assertThat(seen.subList(at + 1, seen.size())).as(description).noneMatch(CHANGES::contains);
             if (wasBeforeTheLastChange(seen)) {
                 switch (interruption) {
-                    case WITHDRAWN -> assertThat(refusal(answer.join())).as(description).isEqualTo(HandsReason.NOT_CURRENT);
+                    case WITHDRAWN ->
+                        assertThat(refusal(answer.join())).as(description).isEqualTo(HandsReason.NOT_CURRENT);
                     case EXPIRED, SUSPENDED -> assertThat(answer).as(description).isNotDone();
                     case GROUP_KILLED -> verifyReleased(description);
                 }
@@ -279,7 +290,8 @@ class LeaseWithdrawalTest {
             assertThat(MACHINE.calls).doesNotContain("addresses.announce");
             if (interruption == Interruption.EXPIRED || interruption == Interruption.SUSPENDED) {
                 assertThat(guard.executor.terminateMainProcesses()).isFalse();
-                assertThat(refusal(guard.send(new HandsRequest.Left(run.claim)).join())).isEqualTo(HandsReason.NO_LEASE);
+                assertThat(refusal(guard.send(new HandsRequest.Left(run.claim)).join()))
+                        .isEqualTo(HandsReason.NO_LEASE);
                 awaitKeeper();
                 long kept = MACHINE.count("addresses.keep");
                 awaitKeeper();

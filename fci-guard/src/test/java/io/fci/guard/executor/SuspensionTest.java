@@ -283,7 +283,8 @@ class SuspensionTest {
                 machine.afterCall = _ -> {};
                 guard.onClock = () -> {
                     // When the limit is set, which is right after the launch.
-                    if (StackWalker.getInstance().walk(frames -> frames.anyMatch(it -> it.getMethodName().equals("timeout")))) {
+                    if (StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(it -> it.getMethodName().equals("timeout")))) {
                         guard.onClock = () -> {
                             if (Thread.currentThread().getName().startsWith("later")) {
                                 readings.incrementAndGet();

@@ -194,7 +194,8 @@ class TeardownWorkerTest {
         loopback.addresses().add(new Addresses.Target(1, "lo"), address, 1);
         var machine = new Stubborn(loopback.addresses(), 2);
         var steps = new ArrayList<TeardownStep>();
-        assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, steps)).isEqualTo(StopResult.STOPPED);
+        assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, steps))
+                .isEqualTo(StopResult.STOPPED);
         assertThat(machine.kills).isEqualTo(3);
         assertThat(loopback.addresses().marked()).isEmpty();
         assertThat(steps.getLast().what()).isEqualTo("verify");
@@ -235,9 +236,8 @@ class TeardownWorkerTest {
         for (var fence : List.of(new Safeguards(fenced::complete, false, true, false),
                 new Safeguards(fenced::complete, true, true, false))) {
             machine.hangs = true;
-            var executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home.resolve("run"),
-                    new LeaseFiles(home, lease, _ -> {}), _ -> {}, fence,
-                    _ -> {});
+            var executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home,
+                    home.resolve("run"), new LeaseFiles(home, lease, _ -> {}), _ -> {}, fence, _ -> {});
             assertThat(ask(executor, new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
             assertThat(refusal(ask(executor, new HandsRequest.Close(ORDERS)))).isEqualTo(HandsReason.NOT_STOPPED);
             assertThat(refusal(ask(executor, new HandsRequest.Kill(ORDERS, "web")))).isEqualTo(HandsReason.NOT_STOPPED);
@@ -250,7 +250,8 @@ class TeardownWorkerTest {
                         "group 'orders' epoch 7 is not stopped: resource 'web' still has processes");
             }
             machine.hangs = false;
-            assertThat(refusal(ask(executor, new HandsRequest.Fence(ORDERS, "web")))).isEqualTo(HandsReason.NOT_RUNNING);
+            assertThat(refusal(ask(executor, new HandsRequest.Fence(ORDERS, "web"))))
+                    .isEqualTo(HandsReason.NOT_RUNNING);
             assertThat(ask(executor, new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
         }
     }

@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -73,8 +72,7 @@ public final class AddressControl {
             throw removed(routes.address());
         }
         // Recorded first: a suspension may remove the routes as soon as they are added.
-        open.addresses().computeIfPresent(routes.address(),
-                (_, old) -> new OpenEpoch.Address(old.resource(), old.target(), Optional.of(routes), old.tunnelRoute()));
+        open.addresses().computeIfPresent(routes.address(), (_, old) -> old.withRoutes(routes));
         return addRoutes(open, put, routes, authorizer);
     }
 

@@ -11,7 +11,6 @@ import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Makes IPv6 tunnels. What needs rights is done here and is quick; the packets are carried by a process that has none and
 /// is the main process of the resource, so the guard never touches one, and the tunnel ends when that process is killed.
@@ -38,9 +37,7 @@ public final class TunnelControl {
                 try {
                     Authorizer.Step route = () -> ends.route(request.address(), request.how(),
                             request.router().isPresent());
-                    open.addresses().computeIfPresent(request.address(),
-                            (_, old) -> new OpenEpoch.Address(old.resource(), old.target(), old.routes(),
-                                    Optional.of(route)));
+                    open.addresses().computeIfPresent(request.address(), (_, old) -> old.withTunnelRoute(route));
                     authorizer.perform(route);
                     return processes.carry(open, request.resource(), arguments(request), ends.descriptors(),
                             authorizer);

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 /// A small file for each open epoch of a group, from which its processes read whether they may still act, without asking
 /// anybody: `<run>/leases/<group>.<epoch>`, readable by every user. `docs/lease-file.md` is for them.
 ///
-/// The lease thread only tells [LeaseGrant]; a thread of its own puts that into the files, since a run directory may lie on
-/// a disk that is busy. Late it is harmless: an old deadline is an earlier one.
+/// The lease thread only updates the [LeaseGrant]. Another thread copies that into the files, because the run directory
+/// may be on a busy disk. A late extension is harmless: the old deadline is an earlier one.
 ///
 /// A deadline of 0 is final, so a suspension never writes it. The deadline of a suspended lease can move earlier, but
 /// moves later only after [#restore].

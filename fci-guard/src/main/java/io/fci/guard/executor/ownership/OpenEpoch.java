@@ -23,7 +23,15 @@ public final class OpenEpoch {
     ///
     /// @param tunnelRoute adds the route of the tunnel that the address is on
     public record Address(String resource, HostAddresses.Target target, Optional<RouteSet> routes,
-            Optional<Authorizer.Step> tunnelRoute) {}
+            Optional<Authorizer.Step> tunnelRoute) {
+        public Address withRoutes(RouteSet next) {
+            return new Address(resource, target, Optional.of(next), tunnelRoute);
+        }
+
+        public Address withTunnelRoute(Authorizer.Step next) {
+            return new Address(resource, target, routes, Optional.of(next));
+        }
+    }
 
     private final Claim claim;
     private final GroupEpoch id;

@@ -100,8 +100,8 @@ public final class ProcessControl {
         }
     }
 
-    /// Waits for a start that may be past its last authorization. A stop command that ran first would remove the cleanup record
-    /// of a program that has yet to act. A kill need not wait: it removes the cgroup that the program must join.
+    /// Waits for a start that may be past its last authorization. A stop command that ran first would remove the
+    /// cleanup record of a program that has yet to act. A kill need not wait: it removes the program's cgroup.
     public void awaitLaunch(GroupEpoch of, String resource) throws RefusedException {
         long end = BootClock.now() + KILL_NANOS;
         while (resource.equals(launching.get(of))) {

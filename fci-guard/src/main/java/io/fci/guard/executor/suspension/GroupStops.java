@@ -236,7 +236,8 @@ public final class GroupStops {
                 schedule.add(records.of(of));
                 stop.enter(Phase.AWAIT_STOP_ACTIONS);
             }
-            case AWAIT_STOP_ACTIONS -> schedule.takeResult(of.group()).ifPresent(result -> stopActionsEnded(stop, result));
+            case AWAIT_STOP_ACTIONS ->
+                schedule.takeResult(of.group()).ifPresent(result -> stopActionsEnded(stop, result));
             case CLOSE -> close(stop, begun);
         }
     }

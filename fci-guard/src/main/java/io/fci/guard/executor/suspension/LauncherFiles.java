@@ -33,7 +33,8 @@ public final class LauncherFiles {
 
     /// The limit is rounded up: the launcher only steps in for a guard that is late.
     synchronized void allowSuspension(GroupEpoch of, GroupTerms terms) throws IOException {
-        Files.writeString(next, Math.ceilDiv(terms.suspendLimitMillis(), 10) + (terms.fenced() ? " fenced\n" : " lease\n"));
+        long hundredths = Math.ceilDiv(terms.suspendLimitMillis(), 10);
+        Files.writeString(next, hundredths + (terms.fenced() ? " fenced\n" : " lease\n"));
         Files.move(next, suspendable.resolve(name(of)), StandardCopyOption.ATOMIC_MOVE);
     }
 

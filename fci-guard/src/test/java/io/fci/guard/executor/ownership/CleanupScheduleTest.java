@@ -35,7 +35,8 @@ class CleanupScheduleTest {
         assertThat(schedule.due(TIMEOUT)).containsExactly(disk);
         schedule.finished(disk, StopResult.STOPPED, TIMEOUT);
         assertThat(schedule.isOver()).isTrue();
-        assertThat(((StopResult.NotStopped) schedule.result()).reason()).contains("'r3'", "busy").doesNotContain("'r1'", "'r2'");
+        assertThat(((StopResult.NotStopped) schedule.result()).reason())
+                .contains("'r3'", "busy").doesNotContain("'r1'", "'r2'");
     }
 
     @Test
@@ -46,7 +47,8 @@ class CleanupScheduleTest {
         schedule.finished(other, StopResult.STOPPED, 2 * TIMEOUT);
         schedule.finished(database, StopResult.STOPPED, 2 * TIMEOUT);
         assertThat(schedule.isOver()).as("a late result does not count for the next command").isFalse();
-        assertThat(((StopResult.NotStopped) schedule.result()).reason()).contains("'r3'", "hangs").doesNotContain("'r2'");
+        assertThat(((StopResult.NotStopped) schedule.result()).reason())
+                .contains("'r3'", "hangs").doesNotContain("'r2'");
     }
 
     @Test

@@ -85,7 +85,8 @@ class NeedsTest {
 
     private String start(String program, Optional<String> directory, List<String> files) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
-        executor.perform(new HandsRequest.Open(ORDERS), _ -> executor.perform(new HandsRequest.Spawn(ORDERS, "web", List.of(
+        executor.perform(new HandsRequest.Open(ORDERS),
+                _ -> executor.perform(new HandsRequest.Spawn(ORDERS, "web", List.of(
                 program), Map.of(), Optional.empty(), directory, new HandsRequest.Started(),
                 new HandsRequest.Terms(
                         files, Map.of(), OptionalInt.empty(), 0, 0)),

@@ -80,7 +80,8 @@ class LookoutTest {
     void aCallerGivesUpWhenTheTimeoutExpires() throws Exception {
         var pipe = pipe("pipe");
         var refused = catchThrowableOfType(RefusedException.class,
-                () -> new Lookout(1, 1, 150_000_000, BootClock::now).look(pipe, _ -> Map.of("said", Files.readString(pipe))));
+                () -> new Lookout(1, 1, 150_000_000, BootClock::now)
+                        .look(pipe, _ -> Map.of("said", Files.readString(pipe))));
         assertThat(refused.answer().facts()).containsKey(RefusedException.LACKS);
         Files.writeString(pipe, "back");
     }
