@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// systemd neither thaws a suspended unit nor hangs on it, in each version that Debian offers. The unit `db` appends
 /// the name of its machine to a shared file for as long as it runs.
 @Tag("agents")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class SuspendedUnitsIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String SLICE = "/sys/fs/cgroup/fci.slice/fci-my:db.*.slice";
