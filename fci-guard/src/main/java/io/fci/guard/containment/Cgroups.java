@@ -8,9 +8,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Operations on cgroups that their managers may remove at any moment. A removed cgroup is empty.
 public final class Cgroups {
+    private static final Set<String> FILE_PREFIXES = Set.of("cgroup.", "cpu.", "cpuset.", "hugetlb.", "io.", "irq.",
+            "memory.", "misc.", "pids.", "rdma.");
+
     private Cgroups() {}
 
     /// The top of the hierarchy as this process sees it.
@@ -44,10 +48,22 @@ public final class Cgroups {
     public static List<Path> children(Path cgroup) throws IOException {
         var children = new ArrayList<Path>();
         try {
-            // Most cgroups are leaves; the link count saves a stat of each of their files.
-            if ((int) Files.getAttribute(cgroup, "unix:nlink") != 2) {
-                try (var entries = Files.newDirectoryStream(cgroup, Files::isDirectory)) {
-                    entries.forEach(children::add);
+            // Most cgroups are leaves; the link count saves a listing.
+            int count = (int) Files.getAttribute(cgroup, "unix:nlink") - 2;
+            if (count != 0) {
+                var likelyFiles = new ArrayList<Path>();
+                try (var entries = Files.newDirectoryStream(cgroup)) {
+                    for (var entry : entries) {
+                        if (isNamedLikeFile(name(entry))) {
+                            likelyFiles.add(entry);
+                        } else if (Files.isDirectory(entry)) {
+                            children.add(entry);
+                        }
+                    }
+                }
+                // A stat of each file would take most of the time that the verification of a freeze has.
+                if (children.size() != count) {
+                    likelyFiles.stream().filter(Files::isDirectory).forEach(children::add);
                 }
             }
         } catch (IOException e) {
@@ -56,6 +72,10 @@ public final class Cgroups {
             rethrowUnlessRemoved(cgroup, e.getCause());
         }
         return children;
+    }
+
+    private static boolean isNamedLikeFile(String name) {
+        return FILE_PREFIXES.contains(name.substring(0, name.indexOf('.') + 1));
     }
 
     /// A process outside this pid namespace is listed as 0.

@@ -199,6 +199,16 @@ class FreezersTest {
     }
 
     @Test
+    void aChildThatIsNamedLikeAFileOfTheKernelIsFound() throws Exception {
+        var group = top.resolve("n1/my.7");
+        var children = List.of(group.resolve("db"), group.resolve("memory.8"));
+        for (var child : children) {
+            Files.createDirectory(child);
+        }
+        assertThat(Cgroups.children(group)).containsExactlyInAnyOrderElementsOf(children);
+    }
+
+    @Test
     void aGroupWithoutCgroupsIsFrozenAndEmpty() throws Exception {
         var absent = new GroupEpoch("absent", 1);
         freezers.freeze(absent);
