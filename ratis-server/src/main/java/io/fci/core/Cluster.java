@@ -57,6 +57,7 @@ import io.fci.core.rules.NodeRules;
 import io.fci.core.rules.NotificationRules;
 import io.fci.core.rules.ProbeRules;
 import io.fci.core.rules.QuotaRules;
+import io.fci.core.rules.RecoveryRules;
 import io.fci.core.rules.Refused;
 import io.fci.core.rules.ReleaseRules;
 import io.fci.core.rules.RemovalRules;
@@ -137,6 +138,7 @@ public final class Cluster {
             DrainRules.settle(turn);
             RequirementRules.settle(before, turn, command);
             MembershipRules.settle(turn);
+            RecoveryRules.rememberLoweredLimit(before, turn);
             QuotaRules.enforce(before, turn, command);
             return accepted(before, turn, command);
         } catch (Refused refused) {
@@ -286,7 +288,7 @@ public final class Cluster {
                 accepted.receipt());
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(),
-                state.access(), state.membership(), state.notifications(), state.settings());
+                state.access(), state.membership(), state.notifications(), state.settings(), state.suspensions());
     }
 
     private static State at(State state, long clusterTime) {
@@ -294,7 +296,7 @@ public final class Cluster {
                 ? state
                 : new State(state.clusterId(), state.revision(), clusterTime, state.featureLevel(), state.nodes(),
                         state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                        state.membership(), state.notifications(), state.settings());
+                        state.membership(), state.notifications(), state.settings(), state.suspensions());
     }
 
     /// Why the command may not even be in the log: some node may run a release that could not read it.

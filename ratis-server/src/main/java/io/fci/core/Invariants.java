@@ -2,6 +2,7 @@ package io.fci.core;
 
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Drain;
+import io.fci.core.state.EpochState;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -63,6 +64,7 @@ public final class Invariants {
                 "incarnation " + node.life().last() + " of node " + name + " lies in the future");
         require(broken, node.life() instanceof Life.Never == node.guard().isEmpty(),
                 "node " + name + " has joined without a guard, or has a guard without having joined");
+        require(broken, node.isUp() || node.unattended().isEmpty(), "node " + name + " is unattended but not up");
         node.fencing().job().ifPresent(job -> job(broken, node, job));
         node.guard().ifPresent(guard -> require(broken, guard.incarnation() <= node.life().last(),
                 "guard of node " + name + " remembers more than the node's present life"));
@@ -97,6 +99,10 @@ public final class Invariants {
         require(broken, group.versions().modRevision() <= state.revision(),
                 "group " + name + " changed at a revision that is not reached");
         instance(broken, group);
+        require(broken, group.owner().isPresent() || group.epochState().equals(EpochState.NONE),
+                "group " + name + " has " + group.epochState() + " without an epoch");
+        require(broken, group.owner().isEmpty() || state.clusterTime() >= state.suspensions().startsFrom(),
+                "group " + name + " has an owner while a node of the former cluster may be suspended");
         RequirementInvariants.check(broken, state, group);
         var specified = new TreeSet<>(group.spec().resources().stream().map(ResourceSpec::name).toList());
         require(broken, specified.equals(group.resources().keySet()),

@@ -31,7 +31,8 @@ final class Successions {
         require(broken, before.clusterId().isEmpty() || before.clusterId().equals(after.clusterId()),
                 "the cluster changed its id from " + before.clusterId() + " to " + after.clusterId());
         require(broken, revision > before.revision() || before.nodes().equals(after.nodes())
-                && before.groups().equals(after.groups()) && before.operations().equals(after.operations()),
+                && before.groups().equals(after.groups()) && before.operations().equals(after.operations())
+                && before.settings().equals(after.settings()) && before.suspensions().equals(after.suspensions()),
                 "something changed without a new revision at " + revision);
         before.nodes().forEach((name, node) -> node(broken, after, name, node));
         after.groups().forEach((name, group) -> group(broken, before, after, name, group));
@@ -94,6 +95,8 @@ final class Successions {
             if (is.owner().isPresent() && was.owner().isPresent()
                     && is.owner().get().epoch() == was.owner().get().epoch()) {
                 resources(broken, after, was, is);
+                require(broken, !Feature.SUSPENSION.isIn(before) || is.takeover().compareTo(was.takeover()) >= 0,
+                        "the takeover policy of group " + name + " became weaker within an epoch");
             }
         });
     }

@@ -11,6 +11,8 @@ import io.fci.core.state.Access;
 import io.fci.core.state.AddressReservation;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
+import io.fci.core.state.ClusterSetting;
+import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.EpochState;
@@ -27,9 +29,11 @@ import io.fci.core.state.HealthCheck;
 import io.fci.core.state.HealthReport;
 import io.fci.core.state.Hold;
 import io.fci.core.state.Holds;
+import io.fci.core.state.Interruption;
 import io.fci.core.state.JoinToken;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -60,6 +64,8 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.state.StopReason;
+import io.fci.core.state.SuspensionState;
 import io.fci.core.state.Takeover;
 import io.fci.core.state.Teardown;
 import io.fci.core.state.VoterChange;
@@ -93,7 +99,40 @@ public final class CoreRandom {
                 events(), access(), flag() ? MembershipState.INITIAL : membership(),
                 named(() -> new NotificationTarget(notificationSpec(), natural(),
                         new NotificationTarget.Progress(natural(), maybe(this::text), natural(), natural())),
-                        NotificationTarget::name));
+                        NotificationTarget::name))
+                .withSettings(new ClusterSettings(settings())).withSuspensions(suspensions());
+    }
+
+    private SortedMap<ClusterSetting, Long> settings() {
+        return named(this::natural, _ -> of(ClusterSetting.values()));
+    }
+
+    private SuspensionState suspensions() {
+        return new SuspensionState(
+                some(() -> new Interruption(of(Interruption.Kind.values()), nodeName(), of(LossReason.values()),
+                        natural(), number(), text(), natural())),
+                some(() -> new SuspensionState.ReportId(nodeName(), of(Interruption.Kind.values()), natural())),
+                maybe(() -> new SuspensionState.LoweredLimit(natural(), natural())), natural());
+    }
+
+    private EpochState epochState() {
+        return new EpochState(maybe(() -> of(Takeover.values())), maybe(() -> of(StopReason.values())),
+                new TreeSet<>(some(this::resourceName)));
+    }
+
+    private Command suspensionCommand() {
+        return switch (random.nextInt(7)) {
+            case 0 -> new Command.ChangeSettings(settings());
+            case 1 -> new Command.ReportSuspension(nodeName(), natural(), natural(), of(LossReason.values()), natural(),
+                    number());
+            case 2 -> new Command.ReportDiskStall(nodeName(), natural(), natural(), text());
+            case 3 -> new Command.ReportSuspensionObstacle(nodeName(), natural(), groupName(), natural(),
+                    maybe(() -> of(StopReason.values())));
+            case 4 -> new Command.ReportWatchdogUnits(nodeName(), natural(), groupName(), natural(),
+                    new TreeSet<>(some(this::resourceName)));
+            case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.values()), text());
+            default -> new Command.ReportAttended(nodeName(), natural());
+        };
     }
 
     private NotificationTarget.Spec notificationSpec() {
@@ -192,7 +231,8 @@ public final class CoreRandom {
     }
 
     Command command() {
-        return switch (random.nextInt(39)) {
+        return switch (random.nextInt(42)) {
+            case 39, 40, 41 -> suspensionCommand();
             case 38 -> new Command.ReportRequirements(nodeName(), natural(), groupName(), text(), natural(),
                     named(this::requirementFailure, _ -> number()));
             case 37 -> notificationCommand();
@@ -235,7 +275,8 @@ public final class CoreRandom {
             case 9 -> new Command.NodeLost(nodeName(), natural(), evidence());
             case 10 -> new Command.ReportGuard(nodeName(), text(), maybe(this::text));
             case 11 -> new Command.Released(nodeName(), natural(), groupName(), natural(), some(
-                    () -> new Command.StoppedResource(resourceName(), number(), natural())));
+                    () -> new Command.StoppedResource(resourceName(), number(), natural())),
+                    maybe(() -> new Command.GuardStop(of(StopReason.values()), of(LossReason.values()), natural())));
             case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text), maybe(this::conditions));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding))));
@@ -290,7 +331,7 @@ public final class CoreRandom {
             return new Evidence.Fenced(nodeName(), natural(), some(this::text), natural());
         }
         if (flag()) {
-            return new Evidence.Dead(text(), natural());
+            return new Evidence.Dead(text(), natural(), of(LossReason.values()), flag());
         }
         var acceptors = new TreeMap<NodeName, Long>();
         some(this::nodeName).forEach(n -> acceptors.put(n, natural()));
@@ -302,7 +343,8 @@ public final class CoreRandom {
                 new Node.Lease(life(), moment(), maybe(() -> new Node.Acceptor(text(), natural())),
                         maybe(this::teardown), some(this::natural), maybeNatural(), flag()),
                 new Node.Machine(text(), some(this::text), flag(), flag()),
-                new Node.Health(some(this::text), maybe(this::text), conditions()),
+                new Node.Health(some(this::text), maybe(this::text), conditions(),
+                        maybe(() -> new Node.Unattended(of(LossReason.values()), text()))),
                 flag() ? Fencing.NONE : fencing(),
                 new Node.Administration(flag() ? new PauseState.Open(0, 0) : paused(), maybe(this::hold)));
     }
@@ -328,7 +370,8 @@ public final class CoreRandom {
     }
 
     private Teardown teardown() {
-        return new Teardown(natural(), text(), some(() -> new Teardown.Step(text(), natural())));
+        return new Teardown(natural(), text(), some(() -> new Teardown.Step(text(), natural())),
+                of(LossReason.values()));
     }
 
     private Fencing fencing() {
@@ -363,7 +406,7 @@ public final class CoreRandom {
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
                 new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural(),
-                        some(() -> new AddressReservation(resourceName(), text(), natural())), EpochState.NONE),
+                        some(() -> new AddressReservation(resourceName(), text(), natural())), epochState()),
                 probes(), requirementState());
     }
 
@@ -465,7 +508,7 @@ public final class CoreRandom {
         return new GroupSpec(some(this::nodeName), some(this::nodeName),
                 new GroupSpec.FailoverPolicy(flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural()),
                 some(this::resource), text(), of(Takeover.values()), failback(),
-                new GroupSpec.Apart(some(this::text), flag()), number(), some(this::requirement));
+                new GroupSpec.Apart(some(this::text), flag()), number(), some(this::requirement), maybeNatural());
     }
 
     private GroupRequirement requirement() {
@@ -493,7 +536,8 @@ public final class CoreRandom {
             state = state.withResult(node, number(),
                     new RequirementResult(requirementFailure(), natural(), moment(), flag()));
         }
-        return state.withDeferred(maybe(() -> new RequirementState.DeferredStart(natural(), maybe(this::nodeName))));
+        return state.withDeferred(maybe(() -> new RequirementState.DeferredStart(natural(), maybe(this::nodeName),
+                of(RequirementState.Awaits.values()))));
     }
 
     private AddressRouting routing() {

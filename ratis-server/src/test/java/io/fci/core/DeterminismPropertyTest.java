@@ -114,7 +114,7 @@ class DeterminismPropertyTest {
     private static State at(State state, long clusterTime) {
         return new State(state.clusterId(), state.revision(), clusterTime, state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                state.membership());
+                state.membership(), state.notifications(), state.settings(), state.suspensions());
     }
 
     @Provide

@@ -2,7 +2,9 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
+import io.fci.core.state.Interruption;
 import io.fci.core.wording.Wording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +40,10 @@ class InvariantsPropertyTest {
     void whateverChangesTheStateSaysSoInASentence(@ForAll("histories") History history) {
         for (var moment : history.moments()) {
             boolean changed = moment.after().revision() > moment.before().revision();
-            assertThat(!moment.applied().events().isEmpty()).as(moment::toString).isEqualTo(changed);
+            // An interruption gets its event with those of the other nodes, and an obstacle is only a status.
+            boolean silent = moment.after().suspensions().pending().size() > moment.before().suspensions().pending().size()
+                    || (changed && moment.command() instanceof Command.ReportSuspensionObstacle);
+            assertThat(silent || !moment.applied().events().isEmpty()).as(moment::toString).isEqualTo(changed);
             for (var event : moment.applied().events()) {
                 assertThat(event.revision()).isEqualTo(moment.after().revision());
                 assertThat(Wording.of(event)).isNotBlank().doesNotContain("Optional", "[", "NaN", "null");
@@ -52,6 +57,7 @@ class InvariantsPropertyTest {
         var page = Files.readString(Path.of("../docs/events.md"));
         try (var files = Files.walk(Path.of("src/main/java/io/fci/core/rules"))) {
             var words = files.filter(Files::isRegularFile).flatMap(InvariantsPropertyTest::events).distinct().toList();
+            assertThat(Interruption.Kind.values()).allMatch(kind -> page.contains("`" + kind + "`"));
             assertThat(words).contains("NODE_LOST", "FENCING_DEVICE_OK")
                     .allMatch(word -> page.contains('`' + word + '`'));
         }
@@ -59,7 +65,7 @@ class InvariantsPropertyTest {
 
     private static Stream<String> events(Path source) {
         try {
-            return Pattern.compile("\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER)_[A-Z_]+)\"")
+            return Pattern.compile("\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER|SETTING|STARTS)_[A-Z_]+)\"")
                     .matcher(Files.readString(source)).results().map(found -> found.group(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -89,6 +95,8 @@ class InvariantsPropertyTest {
                 "ReportNetworks accepted", "ReportNetworks refused", "NODE_NETWORK_LOST",
                 "NODE_NETWORK_JOINED", "ReportLacks accepted", "ReportLacks refused", "NODE_LACKS",
                 "NODE_LACKS_NOTHING",
+                "LEASE_SUSPENDED", "LEASE_ENDED", "LOG_DISK_STALLED", "NODE_UNATTENDED", "NODE_ATTENDED",
+                "GROUP_STOPPED_BY_GUARD", "GROUP_START_DEFERRED", "SETTING_CHANGED",
                 "GUARD_QUIET", "GUARD_SPEAKS", "ReportResource accepted", "ReportResource refused", "GROUP_ONLINE",
                 "GROUP_OFFLINE", "GROUP_BLOCKED", "GROUP_FAILED", "GROUP_FAILING_OVER", "GROUP_DELETED",
                 "GROUP_RELEASED", "GROUP_RETRIED", "RESOURCE_RESTARTING", "REQUEST_ID_REUSED", "OWNER_CHANGED",

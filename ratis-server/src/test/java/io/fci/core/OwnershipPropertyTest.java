@@ -61,9 +61,9 @@ class OwnershipPropertyTest {
     private static boolean isProof(State state, Command command, GroupName group, Owned owned) {
         return switch (command) {
             case Command.ChangeSettings _,Command.OfInterruptions _ -> false;
-            case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var _) ->
+            case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var byGuard) ->
                 of.equals(group) && isExactly(owned, node, incarnation, epoch)
-                        && owned.intent() instanceof Ownership.Intent.Stop;
+                        && (owned.intent() instanceof Ownership.Intent.Stop || byGuard.isPresent());
             case Command.GuardUp c -> c.node().equals(owned.node()) && c.previousIncarnation() == owned.incarnation();
             case Command.NodeLost(var node, var incarnation, var evidence) ->
                 node.equals(owned.node()) && incarnation == owned.incarnation() && switch (evidence) {
@@ -138,7 +138,9 @@ class OwnershipPropertyTest {
                 boolean begun = now.isPresent() && !now.map(Owned::epoch).equals(was.owner().map(Owned::epoch));
                 boolean rested = was.ownership() instanceof Ownership.Unowned
                         || was.owner().filter(o -> o.intent() instanceof Ownership.Intent.Run).isPresent();
-                if (begun && rested && was.spec().priority() == 0) {
+                boolean restartedInPlace = moment.command() instanceof Command.Released released
+                        && released.byGuard().isPresent() && now.map(Owned::node).equals(was.owner().map(Owned::node));
+                if (begun && rested && !restartedInPlace && was.spec().priority() == 0) {
                     assertThat(moment.command()).as(moment::toString).isInstanceOfAny(Command.BringOnline.class,
                             Command.MoveGroup.class, Command.ActOnResource.class, Command.UpdateGroup.class);
                 }

@@ -13,6 +13,7 @@ import io.fci.core.state.Networks;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.PauseState;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
@@ -56,6 +57,7 @@ class PlacementPropertyTest {
         boolean tunnels = node.tunnels() || spec.resources().stream()
                 .noneMatch(r -> r.kind() instanceof ResourceKind.Ipv6Tunnel);
         return possible && tunnels && node.life() instanceof Life.Up && node.quiet().isEmpty()
+                && node.unattended().isEmpty()
                 && node.pauseState() instanceof PauseState.Open && inNetwork && group.lacksOf(name).isEmpty()
                 && (spec.apart().soft() || alone(state, group, name));
     }
@@ -127,7 +129,8 @@ class PlacementPropertyTest {
         for (var group : state.groups().values()) {
             var owner = group.owner().map(Ownership.Owned::node);
             boolean stops = owner.isPresent() && state.nodes().values().stream().filter(n -> n.voter() && n.isUp()
-                    && n.quiet().isEmpty() && !owner.get().equals(n.name())).count() < state.majority();
+                    && n.quiet().isEmpty() && n.unattended().isEmpty() && !owner.get().equals(n.name()))
+                    .count() < state.majority();
             if (stops) {
                 assertThat(Placement.standby(state, group)).as("everything stops with %s", owner).isEmpty();
                 continue;
@@ -147,10 +150,16 @@ class PlacementPropertyTest {
     void noGroupWaitsForANodeThatIsThere(@ForAll("states") State state) {
         for (var group : state.groups().values()) {
             if (group.ownership() instanceof Ownership.Unowned(var reason) && reason.isPresent()
-                    && group.spec().priority() > 0) {
+                    && group.spec().priority() > 0 && !awaitsItsOwner(state, group)) {
                 assertThat(Placement.best(state, group.name(), group.spec(), List.of())).as("%s", group).isEmpty();
             }
         }
+    }
+
+    private static boolean awaitsItsOwner(State state, Group group) {
+        return group.deferredStart().filter(start -> start.awaits() == RequirementState.Awaits.OWNER
+                && start.target().equals(group.lastOwner()) && !state.nodes().get(start.target().orElseThrow()).isUp())
+                .isPresent();
     }
 
     /// A node is told to bring online what its networks have, and that is enough for all that is no address.

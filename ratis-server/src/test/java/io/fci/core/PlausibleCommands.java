@@ -5,6 +5,7 @@ import io.fci.core.command.Command.Report;
 import io.fci.core.command.Command.ResumeNode.Back;
 import io.fci.core.command.Evidence;
 import io.fci.core.state.Failback;
+import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -56,6 +57,9 @@ public final class PlausibleCommands {
             return new Command.RemoveNode(removable().get().name());
         }
         boolean anyUp = state.nodes().values().stream().anyMatch(Node::isUp);
+        if (anyUp && Feature.SUSPENSION.isIn(state) && random.nextInt(8) == 0) {
+            return new PlausibleSuspensions(random, state).next();
+        }
         int kind = anyUp || random.nextInt(4) == 0 ? random.nextInt(118) : 12;
         if (kind >= 100) {
             return new PlausibleFencing(random, state).next();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -44,6 +45,7 @@ class RecoveryPropertyTest {
         assertThat(Invariants.broken(after)).isEmpty();
         assertThat(after.revision()).isEqualTo(REVISION);
         assertThat(after.access()).isEqualTo(before.access());
+        assertThat(after.settings()).isEqualTo(before.settings());
         assertThat(after.nodes().values()).noneMatch(Node::isUp).filteredOn(Node::voter)
                 .map(node -> node.name().value()).containsExactlyInAnyOrderElementsOf(members);
         before.nodes().forEach((name, node) -> assertThat(after.nodes().get(name).fencing().devices())
@@ -89,7 +91,11 @@ class RecoveryPropertyTest {
         var random = new Random(seed);
         // The command generator needs two nodes, and may remove all former members.
         for (int i = 0; i < 60 && state.nodes().size() > 1; i++) {
-            var next = apply(state, new PlausibleCommands(random, state).next());
+            // The second half runs after the wait for suspended nodes.
+            var next = i == 30
+                    ? Cluster.apply(state, new Entry(state.suspensions().startsFrom(), NOW,
+                            List.of(Proposal.of(new Command.TimePassed(new TreeSet<>()))))).state()
+                    : apply(state, new PlausibleCommands(random, state).next());
             assertThat(Invariants.broken(next)).isEmpty();
             assertThat(Invariants.broken(state, next)).isEmpty();
             assertThat(next.groups().values()).flatMap(group -> group.owner().stream().map(o -> o.epoch()).toList())

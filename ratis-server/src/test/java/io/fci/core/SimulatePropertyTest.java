@@ -76,7 +76,7 @@ class SimulatePropertyTest {
             }
             var acceptors = new TreeMap<NodeName, Long>();
             state.nodes().values().stream()
-                    .filter(n -> n.voter() && n.isUp() && n.quiet().isEmpty() && !n.equals(node))
+                    .filter(n -> n.voter() && n.isUp() && n.reports() && !n.equals(node))
                     .forEach(n -> acceptors.put(n.name(), n.guard().orElseThrow().incarnation()));
             var real = Cluster.apply(state, new Entry(state.clusterTime(), 0, List.of(Proposal.of(
                     new Command.NodeLost(node.name(), node.life().last(), new Evidence.Attests(acceptors, 0))))));

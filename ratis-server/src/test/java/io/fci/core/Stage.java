@@ -157,7 +157,14 @@ final class Stage {
             case "voters" -> transcript.append(MembershipScript.status(state));
             case "lead" ->
                 lead(new NodeName(line.word()), line.next("without") ? MembershipScript.names(line) : Set.of());
-            default -> submit(request, MembershipScript.parse(state, word, line));
+            case "founded" -> {
+                var founding = Proposal.founding(init(line));
+                submit(founding.request(), founding.command());
+            }
+            case "terms" -> transcript.append(SuspensionScript.terms(state, group(line.word())));
+            case "handovers" -> transcript.append(SuspensionScript.handOvers(state, new NodeName(line.word())));
+            default -> submit(request, SuspensionScript.parse(state, word, line)
+                    .orElseGet(() -> MembershipScript.parse(state, word, line)));
         }
         line.end();
     }
@@ -229,7 +236,7 @@ final class Stage {
                 parts.length == 2 ? Long.parseLong(parts[1]) : last(parts[0]), "");
     }
 
-    private static Command init(Line line) {
+    private static Command.ClusterInit init(Line line) {
         var members = new ArrayList<Command.ClusterInit.Member>();
         for (var word : line.words()) {
             // Without a vote: c!

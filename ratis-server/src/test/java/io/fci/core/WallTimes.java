@@ -25,7 +25,8 @@ final class WallTimes {
         return new State(s.clusterId(), s.revision(), s.clusterTime(), s.featureLevel(),
                 Sorted.mapValues(s.nodes(), WallTimes::erased), Sorted.mapValues(s.groups(), WallTimes::erased),
                 Sorted.mapValues(s.operations(), WallTimes::erased), s.requests(),
-                Sorted.mapValues(s.events(), WallTimes::erased), s.access(), s.membership());
+                Sorted.mapValues(s.events(), WallTimes::erased), s.access(), s.membership())
+                .withSettings(s.settings()).withSuspensions(s.suspensions());
     }
 
     private static Event erased(Event e) {

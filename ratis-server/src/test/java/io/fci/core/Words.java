@@ -255,6 +255,17 @@ final class Words {
                     Optional.empty(), ResourceKind.Process.SIGTERM, List.of(), new Readiness.Notified(0),
                     Provision.usual());
         }
+        if (value.equals("once")) {
+            return new ResourceKind.Process(List.of("/usr/bin/once"), new TreeMap<>(), Optional.empty(),
+                    Optional.empty(), ResourceKind.Process.SIGTERM, List.of(), new Readiness.Completed(),
+                    Provision.usual());
+        }
+        if (value.equals("unit")) {
+            return new ResourceKind.SystemdUnit("postgresql.service");
+        }
+        if (value.equals("readonly")) {
+            return new FileSystem("/dev/sdc1", "/usr/share/site", "ext4", "ro", false, false);
+        }
         if (value.equals("agent")) {
             return new OcfAgent("heartbeat:Dummy", new TreeMap<>(), List.of(), OcfAgent.MONITOR_MILLIS, List.of(),
                     true);

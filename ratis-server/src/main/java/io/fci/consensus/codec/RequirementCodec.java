@@ -122,6 +122,9 @@ final class RequirementCodec {
         state.deferred().ifPresent(start -> {
             var deferred = out.getDeferredBuilder().setSince(start.since());
             start.target().map(NodeName::value).ifPresent(deferred::setTarget);
+            if (start.awaits() != RequirementState.Awaits.REQUIREMENTS) {
+                deferred.setAwaits(start.awaits().name());
+            }
         });
         return out.build();
     }
@@ -150,7 +153,9 @@ final class RequirementCodec {
     private static RequirementState.DeferredStart decode(StateProto.RequirementState.DeferredStart in, At at) {
         at.known(in);
         return new RequirementState.DeferredStart(at.natural("since", in.getSince()),
-                at.optional("target", in.hasTarget(), in.getTarget(), NODE));
+                at.optional("target", in.hasTarget(), in.getTarget(), NODE),
+                at.optional("awaits", in.hasAwaits(), in.getAwaits(), At.text(RequirementState.Awaits::valueOf))
+                        .orElse(RequirementState.Awaits.REQUIREMENTS));
     }
 
     private static SpecProto.RequirementFailure encode(RequirementResult.Failure failure) {

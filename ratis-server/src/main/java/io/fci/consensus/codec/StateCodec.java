@@ -15,6 +15,7 @@ import io.fci.core.state.Moment;
 import io.fci.core.state.Node;
 import io.fci.core.state.Requests;
 import io.fci.core.state.State;
+import io.fci.core.state.SuspensionState;
 import io.fci.proto.journal.StateProto;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -87,6 +88,9 @@ public final class StateCodec {
         if (!state.settings().equals(ClusterSettings.NONE)) {
             out.setSettings(SettingsCodec.encode(state.settings().values()));
         }
+        if (!state.suspensions().equals(SuspensionState.NONE)) {
+            out.setSuspensions(SuspensionStateCodec.encode(state.suspensions()));
+        }
         state.requests().buckets().forEach((number, answers) -> {
             var bucket = StateProto.Bucket.newBuilder().setNumber(number);
             answers.forEach((request, answer) -> bucket.addAnswers(encode(request, answer)));
@@ -125,7 +129,8 @@ public final class StateCodec {
                         .orElse(MembershipState.INITIAL),
                 at.map("notifications", in.getNotificationsList(), (target, _) -> target.getSpec().getName(),
                         NotificationCodec::target))
-                .withSettings(new ClusterSettings(SettingsCodec.decode(in.getSettings(), at.in("settings"))));
+                .withSettings(new ClusterSettings(SettingsCodec.decode(in.getSettings(), at.in("settings"))))
+                .withSuspensions(SuspensionStateCodec.decode(in.getSuspensions(), at.in("suspensions")));
     }
 
     private static StateProto.Node encode(Node node) {

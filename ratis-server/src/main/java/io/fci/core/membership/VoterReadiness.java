@@ -1,5 +1,6 @@
 package io.fci.core.membership;
 
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Life;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
@@ -32,7 +33,7 @@ public record VoterReadiness(State state, Set<NodeName> following) {
             case Life.Down(var _, var reason) -> Optional.of(MessageCode.IS_DOWN.of(reason));
             case Life.Up _ -> node.leaseRevoked()
                     ? Optional.of(MessageCode.LEASE_IS_REVOKED.of())
-                    : node.quiet().map(quiet -> MessageCode.DOES_NOT_REPORT.of(quiet));
+                    : Verdicts.silence(node);
         };
         return why.or(() -> following.contains(name) ? Optional.empty() : Optional.of(MessageCode.NOT_FOLLOWING.of()))
                 .map(words -> MessageCode.NODE_IS.of(name, words));

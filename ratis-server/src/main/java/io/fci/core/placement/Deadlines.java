@@ -4,6 +4,7 @@ import io.fci.core.state.Failback;
 import io.fci.core.state.Group;
 import io.fci.core.state.Hold;
 import io.fci.core.state.Holds;
+import io.fci.core.state.Interruption;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
@@ -20,8 +21,10 @@ public final class Deadlines {
     /// Cluster time in milliseconds at which [io.fci.core.command.Command.TimePassed] has something to do next; empty: never,
     /// as things are.
     public static OptionalLong next(State state) {
-        return LongStream.concat(all(state), state.groups().withUnmetRequirements()
-                .flatMapToLong(group -> StartOrder.deadline(state, group).stream())).min();
+        var starts = state.groups().withUnmetRequirements()
+                .flatMapToLong(group -> StartOrder.deadline(state, group).stream());
+        var events = state.suspensions().pending().stream().mapToLong(Interruption::due);
+        return LongStream.concat(all(state), LongStream.concat(starts, events)).min();
     }
 
     private static LongStream all(State state) {

@@ -25,7 +25,7 @@ public final class Majority {
 
     /// Up, and heard: what does not speak neither acknowledges nor votes.
     public static boolean votes(Node node) {
-        return node.voter() && node.isUp() && node.quiet().isEmpty();
+        return node.voter() && node.isUp() && node.reports();
     }
 
     /// Nodes that are up, each of which everything needs.

@@ -41,7 +41,7 @@ public final class ProbeResults {
         return requests.isEmpty()
                 ? List.of()
                 : probers(state, group).stream().filter(requests::containsKey)
-                        .filter(node -> state.nodes().get(node).quiet().isEmpty()).toList();
+                        .filter(node -> state.nodes().get(node).reports()).toList();
     }
 
     /// Empty for a group that should be offline: no node probes it, so its findings would never be cleared.

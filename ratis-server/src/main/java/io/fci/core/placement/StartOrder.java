@@ -6,6 +6,8 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.RequirementState.Awaits;
+import io.fci.core.state.RequirementState.DeferredStart;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
@@ -19,6 +21,8 @@ public final class StartOrder {
     /// Added to the longest timeout. It covers the default failure threshold, and an election.
     private static final long RESULT_WAIT_MILLIS = 7_000;
     private static final long GROUP_WAIT_MILLIS = 600_000;
+    /// After a common outage the owner needs an election, its log and one commit to rejoin.
+    private static final long OWNER_WAIT_MILLIS = 10_000;
 
     private StartOrder() {}
 
@@ -50,18 +54,31 @@ public final class StartOrder {
 
     /// What a deferred start waits for.
     public static Message awaited(State state, Group group) {
+        return switch (group.deferredStart().map(DeferredStart::awaits).orElse(Awaits.REQUIREMENTS)) {
+            case REQUIREMENTS -> awaitedRequirement(state, group);
+            case OWNER -> MessageCode.START_AWAITS_OWNER.of(Verdicts.join(group.destination().stream().toList()),
+                    OWNER_WAIT_MILLIS / 1_000);
+            case RECOVERY -> MessageCode.START_AWAITS_RECOVERY.of();
+        };
+    }
+
+    private static Message awaitedRequirement(State state, Group group) {
         return firstNotOnline(state, group.spec()).map(name -> MessageCode.START_AWAITS_GROUP.of(name)).orElseGet(
                 () -> MessageCode.START_AWAITS_RESULTS.of(Verdicts.join(RequirementResults.unchecked(state, group))));
     }
 
     /// The cluster time at which a deferred start takes the best node that passes, or else is reported as blocked.
     public static OptionalLong deadline(State state, Group group) {
-        if (group.deferredStart().isEmpty()) {
-            return OptionalLong.empty();
-        }
+        return group.deferredStart().stream().mapToLong(start -> switch (start.awaits()) {
+            case REQUIREMENTS -> start.since() + requirementWaitMillis(state, group);
+            case OWNER -> start.since() + OWNER_WAIT_MILLIS;
+            case RECOVERY -> state.suspensions().startsFrom();
+        }).findFirst();
+    }
+
+    private static long requirementWaitMillis(State state, Group group) {
         long timeout = group.spec().nodeRequirements().stream().mapToLong(NodeRequirement::timeoutMillis).max()
                 .orElse(0);
-        return OptionalLong.of(group.deferredStart().orElseThrow().since()
-                + (firstNotOnline(state, group.spec()).isPresent() ? GROUP_WAIT_MILLIS : timeout + RESULT_WAIT_MILLIS));
+        return firstNotOnline(state, group.spec()).isPresent() ? GROUP_WAIT_MILLIS : timeout + RESULT_WAIT_MILLIS;
     }
 }

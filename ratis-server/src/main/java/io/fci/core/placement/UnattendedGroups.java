@@ -24,7 +24,7 @@ public final class UnattendedGroups {
         var keys = new TreeSet<String>();
         state.groups().ownedBy(node).forEach(group -> {
             var intent = group.owner().orElseThrow().intent();
-            if (intent instanceof Intent.Stop(var next) && !(next instanceof Next.Assign)) {
+            if (mustStop(intent)) {
                 chosen.add(group);
             } else if (mayLeave(group, intent) && hasSuccessor(state, group, node)
                     // Two groups that are kept apart may count on the same free node, so they leave one at a time.
@@ -34,6 +34,12 @@ public final class UnattendedGroups {
             }
         });
         return chosen;
+    }
+
+    /// A stop without a target was ordered whether or not the group can start elsewhere.
+    private static boolean mustStop(Intent intent) {
+        return intent instanceof Intent.Stop(var next)
+                && !(next instanceof Next.Assign assign && assign.target().isPresent());
     }
 
     private static boolean mayLeave(Group group, Intent intent) {

@@ -21,7 +21,7 @@ public record Verdict(NodeName node, List<Finding> findings) {
     }
 
     /// Whether the node would be eligible without these rules.
-    boolean isEligibleExcept(Finding.Rule... rules) {
+    public boolean isEligibleExcept(Finding.Rule... rules) {
         return findings.stream().filter(Finding::blocks).map(Finding::rule).allMatch(List.of(rules)::contains);
     }
 

@@ -43,8 +43,7 @@ public final class Verdicts {
                 MessageCode.IS_PAUSED.of(paused.words()),
                 Shutdown.isMarked(state, node) ? "" : "fci resume " + node.name())));
         life(node).ifPresent(findings::add);
-        node.quiet().filter(quiet -> node.isUp()).ifPresent(quiet -> findings.add(new Finding(Rule.DOES_NOT_REPORT,
-                MessageCode.DOES_NOT_REPORT.of(quiet), "")));
+        silence(node).ifPresent(words -> findings.add(new Finding(Rule.DOES_NOT_REPORT, words, "")));
         Foreign.cause(state, node, spec).ifPresent(words -> findings.add(new Finding(Rule.NO_NETWORK, words, "")));
         if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
             findings.add(new Finding(Rule.NO_TUNNEL, MessageCode.NO_TUNNELS.of(), ""));
@@ -65,6 +64,12 @@ public final class Verdicts {
             findings.add(new Finding(Rule.PREFERRED, MessageCode.IS_PREFERRED.of(rank + 1), ""));
         }
         return new Verdict(node.name(), findings);
+    }
+
+    /// Why a node that is up does not report, to follow its name.
+    public static Optional<Message> silence(Node node) {
+        return node.unattended().map(Node.Unattended::message)
+                .or(() -> node.quiet().filter(_ -> node.isUp()).map(quiet -> MessageCode.DOES_NOT_REPORT.of(quiet)));
     }
 
     private static Optional<Message> activity(State state, GroupName name) {

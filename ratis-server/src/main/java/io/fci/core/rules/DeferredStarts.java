@@ -1,40 +1,76 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.Finding.Rule;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.RequirementState.Awaits;
 import io.fci.core.state.RequirementState.DeferredStart;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Starts that wait for first requirement results, or for a required group that is about to be online. The group has no
-/// owner meanwhile, but its operation keeps running, so that the caller sees one start that succeeds.
+/// Starts that wait for a bounded time; see [Awaits]. The group has no owner meanwhile, but its operation keeps running,
+/// so that the caller sees one start that succeeds.
 final class DeferredStarts {
     private DeferredStarts() {}
 
     /// @param choice where the group would start now
     /// @return whether the start was deferred
     static boolean defer(Turn turn, Group group, Optional<NodeName> choice) {
-        if (group.spec().requires().isEmpty()) {
-            return false;
-        }
-        boolean waits = choice.isPresent()
+        boolean waits = !group.spec().requires().isEmpty() && (choice.isPresent()
                 ? StartOrder.firstNotOnline(turn.state(), group.spec()).isPresent()
-                : mayStart(turn, group) && !RequirementResults.unchecked(turn.state(), group).isEmpty();
+                : mayStart(turn, group) && !RequirementResults.unchecked(turn.state(), group).isEmpty());
+        if ((waits || choice.isPresent()) && deferAfterRecovery(turn, group, choice)) {
+            return true;
+        }
         if (waits) {
-            var why = StartOrder.awaited(turn.state(), group);
-            turn.put(waiting(turn, Assignment.fresh(turn, group), new DeferredStart(turn.now(), choice)));
-            turn.event(Severity.INFO, "GROUP_START_DEFERRED", group, choice,
-                    MessageCode.GROUP_START_DEFERRED.of(group.name(), why));
+            begin(turn, group, new DeferredStart(turn.now(), choice));
         }
         return waits;
+    }
+
+    /// @param target empty: the previous owner if it has joined by then, or else the best node
+    /// @return whether the start was deferred
+    static boolean deferAfterRecovery(Turn turn, Group group, Optional<NodeName> target) {
+        boolean held = turn.now() < turn.state().suspensions().startsFrom();
+        if (held) {
+            begin(turn, group, new DeferredStart(turn.now(), target, Awaits.RECOVERY));
+        }
+        return held;
+    }
+
+    /// After a common outage the other leases have probably ended too, and the owner is about to rejoin.
+    ///
+    /// @return whether the start was deferred
+    static boolean deferForOwner(Turn turn, Group group, NodeName owner) {
+        boolean waits = group.spec().startsByItself() && mayReturn(turn, group, owner);
+        if (waits) {
+            begin(turn, group, new DeferredStart(turn.now(), Optional.of(owner), Awaits.OWNER));
+        }
+        return waits;
+    }
+
+    /// Whether only its absence keeps the group from the node. A required group is usually waiting for the same node.
+    private static boolean mayReturn(Turn turn, Group group, NodeName owner) {
+        var verdict = Verdicts.of(turn.state(), turn.state().nodes().get(owner), group.name(), group.spec());
+        return !verdict.eligible()
+                && verdict.isEligibleExcept(Rule.DOWN, Rule.REQUIREMENT_UNKNOWN, Rule.REQUIRED_GROUP);
+    }
+
+    private static void begin(Turn turn, Group group, DeferredStart start) {
+        var next = waiting(turn, Assignment.fresh(turn, group), start);
+        var why = StartOrder.awaited(turn.state(), next);
+        turn.put(next);
+        turn.event(Severity.INFO, "GROUP_START_DEFERRED", group, start.target(),
+                MessageCode.GROUP_START_DEFERRED.of(group.name(), why));
     }
 
     /// A group of priority 0 must not use the wait to start after a failure.
@@ -52,8 +88,25 @@ final class DeferredStarts {
 
     /// Starts the group, reports it as blocked, or lets it wait on.
     static void resume(Turn turn, Group group) {
-        var state = turn.state();
         var start = group.deferredStart().orElseThrow();
+        if (start.awaits() == Awaits.REQUIREMENTS) {
+            resumeForRequirements(turn, group, start);
+            return;
+        }
+        boolean awaited = start.awaits() == Awaits.RECOVERY
+                || start.target().filter(owner -> mayReturn(turn, group, owner)).isPresent();
+        if (!awaited || turn.now() >= StartOrder.deadline(turn.state(), group).orElseThrow()) {
+            // An update may have set the priority to 0 meanwhile.
+            var choice = Assignment.home(turn, group)
+                    .filter(_ -> start.awaits() == Awaits.RECOVERY || group.spec().startsByItself());
+            start.target().filter(target -> !choice.equals(Optional.of(target)))
+                    .ifPresent(missed -> TakeoverRules.divert(turn, group, missed, choice));
+            Assignment.place(turn, group, choice);
+        }
+    }
+
+    private static void resumeForRequirements(Turn turn, Group group, DeferredStart start) {
+        var state = turn.state();
         var target = start.target().filter(node -> Placement.eligible(state, group.name(), group.spec(), node));
         var choice = target.or(() -> Assignment.home(turn, group));
         if (target.isEmpty()) {
@@ -87,7 +140,9 @@ final class DeferredStarts {
     }
 
     private static Group waiting(Turn turn, Group group, DeferredStart start) {
-        return group.withOwnership(new Ownership.Unowned(Optional.of(StartOrder.awaited(turn.state(), group))))
-                .withRequirements(group.requirements().withDeferred(Optional.of(start)));
+        var deferred = group.requirements().withDeferred(Optional.of(start));
+        var why = StartOrder.awaited(turn.state(), group.withOwnership(new Ownership.Unowned(Optional.empty()))
+                .withRequirements(deferred));
+        return group.withOwnership(new Ownership.Unowned(Optional.of(why))).withRequirements(deferred);
     }
 }

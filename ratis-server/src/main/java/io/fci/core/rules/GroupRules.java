@@ -107,14 +107,26 @@ public final class GroupRules {
         var versions = group.versions().next(turn.revision(), turn.wall(), turn.principal());
         var next = follow(turn, change.effect(), ResourceRules.keptOf(group.withSpec(c.spec(), c.labels(), versions)
                 .withResources(change.resources()).withFormer(change.former())));
-        next = ProbeRules.updated(turn, group, next);
+        next = keepStrongerPolicy(turn, group, ProbeRules.updated(turn, group, next));
+        var words = next.takeover() == c.spec().takeover() || group.spec().takeover() == c.spec().takeover()
+                ? change.words(group)
+                : MessageCode.SEQUENCE.of(change.words(group), MessageCode.TAKEOVER_DEFERRED.of());
         turn.put(next);
         turn.event(Severity.INFO, "GROUP_UPDATED", next, Optional.empty(), MessageCode.GROUP_UPDATED.of(c.group(),
-                versions.generation(), change.words(group)));
+                versions.generation(), words));
         LackRules.foreseen(turn, next, c.lacks());
         if (next.ownership() instanceof Unowned(var reason) && reason.isPresent()) {
             WaitingGroups.place(turn);
         }
+    }
+
+    /// The owner may not see the change, and then suspends the group as if a successor had to wait for fencing.
+    private static Group keepStrongerPolicy(Turn turn, Group before, Group after) {
+        if (!Feature.SUSPENSION.isIn(turn.state()) || after.owner().isEmpty()) {
+            return after;
+        }
+        return after.withEpochState(after.epochState().withTakeover(
+                Optional.of(before.takeover()).filter(earlier -> earlier.compareTo(after.spec().takeover()) > 0)));
     }
 
     private static Group follow(Turn turn, UpdateEffect effect, Group group) {

@@ -4,26 +4,42 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.EpochState;
+import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.Interruption;
 import io.fci.core.state.Life;
+import io.fci.core.state.LossReason;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Names;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.SuspensionState;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// Records trouble that an incarnation survives.
 public final class InterruptionRules {
+    private static final int MAX_DETAIL = 200;
+
     private InterruptionRules() {}
 
     public static void apply(Turn turn, Command.OfInterruptions command) {
         var node = turn.state().node(command.node()).orElseThrow(() -> NodeRules.unknown(turn.state(), command.node()));
         switch (command) {
-            case Command.ReportSuspension _,Command.ReportDiskStall _ -> {
+            case Command.ReportSuspension c -> {
+                if (node.life().last() != c.incarnation()) {
+                    throw ended(node, c.incarnation());
+                }
+                report(turn, c.id(), new Interruption(Interruption.Kind.LEASE_SUSPENDED, c.node(), c.reason(),
+                        c.millis(), c.frozenGroups(), "", turn.now()));
             }
+            case Command.ReportDiskStall c -> report(turn, c.id(), new Interruption(Interruption.Kind.LOG_DISK_STALLED,
+                    c.node(), LossReason.LOG_DISK_STALLED, c.millis(), 0, bounded(c.detail()), turn.now()));
             case Command.ReportSuspensionObstacle c -> {
                 var group = owned(turn, c.node(), c.incarnation(), c.group(), c.epoch());
                 store(turn, group, group.epochState().withObstacle(c.obstacle()));
@@ -32,15 +48,47 @@ public final class InterruptionRules {
                 var group = owned(turn, c.node(), c.incarnation(), c.group(), c.epoch());
                 store(turn, group, group.epochState().withWatchdogUnits(units(group, c.units())));
             }
-            case Command.ReportUnattended c -> {
-                requireUp(node, c.incarnation());
-                turn.put(node.withUnattended(Optional.of(new Node.Unattended(c.reason(), c.detail()))));
-            }
-            case Command.ReportAttended c -> {
-                requireUp(node, c.incarnation());
-                turn.put(node.withUnattended(Optional.empty()));
-            }
+            case Command.ReportUnattended c -> unattended(turn, node, c);
+            case Command.ReportAttended c -> attended(turn, node, c);
         }
+    }
+
+    private static void report(Turn turn, long id, Interruption interruption) {
+        var report = new SuspensionState.ReportId(interruption.node(), interruption.kind(), id);
+        if (turn.state().suspensions().reports().contains(report)) {
+            throw Refused.because(STALE, "node " + interruption.node() + " has reported this already");
+        }
+        turn.put(turn.state().suspensions().withReport(report));
+        InterruptionEvents.add(turn, interruption);
+    }
+
+    /// The groups stay owned; [io.fci.core.placement.UnattendedGroups] chooses those that the leader asks for.
+    private static void unattended(Turn turn, Node node, Command.ReportUnattended c) {
+        requireUp(node, c.incarnation());
+        // The detail may hold a duration that grows with each report.
+        if (node.unattended().filter(known -> known.reason() == c.reason()).isPresent()) {
+            return;
+        }
+        var detail = bounded(c.detail());
+        turn.put(node.withUnattended(Optional.of(new Node.Unattended(c.reason(), detail))));
+        turn.event(Severity.ERROR, "NODE_UNATTENDED", "nodes/" + c.node(), Optional.of(c.node()),
+                MessageCode.NODE_UNATTENDED.of(c.node(), c.reason().message(detail)), OptionalLong.empty(), "cause",
+                c.reason().name());
+    }
+
+    private static void attended(Turn turn, Node node, Command.ReportAttended c) {
+        requireUp(node, c.incarnation());
+        if (node.unattended().isPresent()) {
+            turn.put(node.withUnattended(Optional.empty()));
+            turn.event(Severity.INFO, "NODE_ATTENDED", "nodes/" + c.node(), Optional.of(c.node()),
+                    MessageCode.NODE_ATTENDED.of(c.node()), OptionalLong.empty());
+            Severed.leave(turn);
+            WaitingGroups.place(turn);
+        }
+    }
+
+    private static String bounded(String detail) {
+        return detail.length() > MAX_DETAIL ? Names.beginning(detail, MAX_DETAIL - 3) + "..." : detail;
     }
 
     private static Group owned(Turn turn, NodeName node, long incarnation, GroupName name, long epoch) {
@@ -66,7 +114,11 @@ public final class InterruptionRules {
 
     private static void requireUp(Node node, long incarnation) {
         if (!node.life().equals(new Life.Up(incarnation))) {
-            throw Refused.because(STALE, "incarnation " + incarnation + " of node " + node.name() + " has ended");
+            throw ended(node, incarnation);
         }
+    }
+
+    private static Refused ended(Node node, long incarnation) {
+        return Refused.because(STALE, "incarnation " + incarnation + " of node " + node.name() + " has ended");
     }
 }

@@ -13,7 +13,9 @@ import io.fci.core.rules.TakeoverRules.Loss;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupTable;
+import io.fci.core.state.Interruption;
 import io.fci.core.state.Life;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
@@ -59,7 +61,10 @@ public final class NodeRules {
                 c.teardown().or(node.lease()::teardown), before.lease().losses(), counts, false),
                 new Node.Machine(c.profile(), c.networks(), c.tunnels(), node.machine().probing()),
                 c.concerns()));
-        c.teardown().ifPresent(teardown -> toreDown(turn, c.node(), teardown));
+        var expiry = c.teardown().filter(done -> node.isUp() && done.incarnation() == node.life().last())
+                .map(Teardown::reason).filter(LossReason::isExpiry);
+        expiry.ifPresent(reason -> InterruptionEvents.leaseEnded(turn, c.node(), reason));
+        c.teardown().ifPresent(teardown -> toreDown(turn, node, teardown));
         turn.event(Severity.INFO, "NODE_UP", "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UP.of(c.node(), turn.revision(), node.isUp()
                         ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last())
@@ -71,7 +76,7 @@ public final class NodeRules {
         FencingRules.over(turn, c.node(), new Progress.Failed(MessageCode.REJOINED_BEFORE_FENCING.of(c.node(),
                 turn.revision())));
         TakeoverRules.over(turn, new Loss(c.node(), node.life().last(), Proof.STOPPED, ended(turn, node, c),
-                c.endedMillis(), true));
+                c.endedMillis(), true, expiry.isPresent()));
         Severed.leave(turn);
         WaitingGroups.place(turn);
         FencingRules.reassign(turn, c.node());
@@ -80,17 +85,26 @@ public final class NodeRules {
     private static Message ended(Turn turn, Node node, Command.GuardUp c) {
         return c.teardown().filter(done -> done.incarnation() == node.life().last()
                 && Feature.REASONS_TO_THE_END.isIn(turn.state()))
-                .map(done -> MessageCode.REJOINED_AFTER_TEARDOWN.of(c.node(), done.why()))
+                .map(done -> MessageCode.REJOINED_AFTER_TEARDOWN.of(c.node(), cause(turn, done.reason(), done.why())))
                 .orElse(MessageCode.REJOINED.of(c.node()));
     }
 
-    private static void toreDown(Turn turn, NodeName node, Teardown teardown) {
+    /// Below [Feature#LOSS_REASONS] there is only the text, even if it is empty.
+    private static Message cause(Turn turn, LossReason reason, String why) {
+        return Feature.LOSS_REASONS.isIn(turn.state()) ? reason.message(why) : Message.text(why);
+    }
+
+    private static void toreDown(Turn turn, Node before, Teardown teardown) {
+        var node = before.name();
+        // Another event reports the cause once for all nodes, and this one only adds the timings.
+        boolean reported = teardown.reason().isExpiry() && (before.isUp()
+                || (before.life() instanceof Life.Down down && down.why().includes(MessageCode.LEASE_ENDED)));
         var facts = new ArrayList<>(List.of("incarnation", Long.toString(teardown.incarnation()), "total_us",
                 Long.toString(teardown.micros())));
         for (var step : teardown.steps()) {
             facts.addAll(List.of(step.what() + "_us", Long.toString(step.micros())));
         }
-        turn.event(Severity.WARNING, "NODE_TORN_DOWN", "nodes/" + node, Optional.of(node),
+        turn.event(reported ? Severity.INFO : Severity.WARNING, "NODE_TORN_DOWN", "nodes/" + node, Optional.of(node),
                 MessageCode.NODE_TORN_DOWN.of(node, teardown.incarnation(), Teardown.millis(teardown.micros()),
                         teardown.why(), teardown.shown()),
                 OptionalLong.empty(), facts.toArray(String[]::new));
@@ -116,8 +130,15 @@ public final class NodeRules {
                         ? MessageCode.NO_HEARTBEAT_FOR.of(attests.silentMillis(), witnesses)
                         : MessageCode.NO_HEARTBEAT.of(witnesses), attests.silentMillis());
             }
-            case Evidence.Dead dead ->
-                loss(c, Proof.STOPPED, MessageCode.GUARD_STOPPED_GROUPS.of(dead.why()), dead.endedMillis());
+            case Evidence.Dead dead when node.isUp() && isCommon(turn.state(), dead) -> {
+                InterruptionEvents.leaseEnded(turn, c.node(), dead.reason());
+                yield new Loss(c.node(), c.incarnation(), Proof.STOPPED,
+                        MessageCode.SEQUENCE.of(MessageCode.LEASE_ENDED.of(c.node()),
+                                MessageCode.DETAIL.of(dead.reason().message(dead.why()))),
+                        dead.endedMillis(), false, true);
+            }
+            case Evidence.Dead dead -> loss(c, Proof.STOPPED,
+                    MessageCode.GUARD_STOPPED_GROUPS.of(cause(turn, dead.reason(), dead.why())), dead.endedMillis());
             case Evidence.Fenced fenced -> {
                 FencingRules.confirmed(turn, node, c.incarnation(), fenced);
                 yield loss(c, Proof.TURNED_OFF, MessageCode.FENCED_BY.of(fenced.by(),
@@ -128,6 +149,12 @@ public final class NodeRules {
         TakeoverRules.over(turn, loss);
         FencingRules.adjust(turn, c.node());
         FencingRules.reassign(turn, c.node());
+    }
+
+    /// The proposer may not know that other nodes have just reported the same.
+    private static boolean isCommon(State state, Evidence.Dead dead) {
+        return dead.reason().isExpiry() && (dead.common() || state.suspensions().pending().stream()
+                .anyMatch(other -> other.kind() != Interruption.Kind.LOG_DISK_STALLED));
     }
 
     /// One that persons keep free of groups is about to be switched off, or was told to end.
@@ -153,6 +180,10 @@ public final class NodeRules {
         } else {
             turn.put(lost(turn, node).withUnattended(Optional.empty())
                     .withLife(new Life.Down(loss.incarnation(), turn.stored(loss.why())), turn.moment()));
+            if (loss.common()) {
+                // InterruptionEvents reports it together with the other nodes.
+                return;
+            }
             boolean planned = isPlanned(turn.state(), node, loss);
             turn.event(planned ? Severity.INFO : Severity.ERROR, "NODE_LOST", "nodes/" + loss.node(),
                     Optional.of(loss.node()),

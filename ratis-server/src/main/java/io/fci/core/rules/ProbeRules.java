@@ -172,6 +172,7 @@ public final class ProbeRules {
             case Command.UpdateGroup update -> turn.state().group(update.group()).stream();
             case Command.NodeLost _,Command.ReportGuard _,Command.ConfirmDown _,Command.RemoveNode _ ->
                 turn.state().groups().values().stream();
+            case Command.ReportUnattended _ -> turn.state().groups().values().stream();
             default -> Stream.<Group>empty();
         };
         affected.filter(group -> group.probes().holdsAny() || !group.probes().findings().isEmpty())

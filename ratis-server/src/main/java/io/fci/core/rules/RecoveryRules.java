@@ -17,6 +17,8 @@ import io.fci.core.state.Ownership;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.State;
+import io.fci.core.state.SuspensionState;
+import io.fci.core.state.SuspensionTerms;
 import io.fci.core.state.Takeover;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,11 @@ import java.util.OptionalLong;
 /// Turns the last known state of a cluster into the first state of a new log. The configuration stays; incarnations,
 /// ownerships and running operations end.
 public final class RecoveryRules {
+    /// A node that has not applied an entry by then is reported as one that does not follow the log.
+    private static final long MAX_LAG_MILLIS = 60_000;
+    /// The limit counts from the expiry of a lease, and no profile has a longer one.
+    private static final long MAX_LEASE_MILLIS = 10_000;
+
     private RecoveryRules() {}
 
     public static State recover(State before, RecoveryDecision recovery) {
@@ -44,6 +51,7 @@ public final class RecoveryRules {
                         recovery.declaredOff().isEmpty() ? "none" : MessageCode.ITEMS.join(recovery.declaredOff())),
                 OptionalLong.empty(), "source", recovery.fromBackup() ? "backup" : "log", "source_revision",
                 Long.toString(before.revision()));
+        holdStarts(turn, before);
         for (long id : before.operations().keySet()) {
             Operations.end(turn, OptionalLong.of(id),
                     new Operation.Progress.Failed(MessageCode.ENDED_BY_RECOVERY.of()));
@@ -61,6 +69,34 @@ public final class RecoveryRules {
         // Only now do the explanations see that no other group has an owner.
         WaitingGroups.place(turn);
         return turn.state().with(turn.events());
+    }
+
+    /// A suspended node of the former cluster resumes if its acceptors return within its limit. Cluster time does not
+    /// count until the recovered cluster has a leader.
+    private static void holdStarts(Turn turn, State before) {
+        long limit = longestHeldLimit(before);
+        long millis = Math.max(limit == 0 ? 0 : MAX_LEASE_MILLIS + limit, before.suspensions().startsFrom() - turn.now());
+        if (millis > 0) {
+            turn.put(turn.state().suspensions().withStartsFrom(turn.now() + millis));
+            turn.event(Severity.WARNING, "STARTS_HELD", "cluster", Optional.empty(), MessageCode.STARTS_HELD.of(millis),
+                    OptionalLong.empty(), "duration_ms", Long.toString(millis));
+        }
+    }
+
+    /// The longest limit that some guard may still apply.
+    private static long longestHeldLimit(State state) {
+        boolean behind = state.nodes().values().stream().anyMatch(node -> node.isUp() && !node.reports());
+        return Math.max(SuspensionTerms.longestLimitMillis(state), state.suspensions().lowered()
+                .filter(lowered -> behind || state.clusterTime() < lowered.at() + lowered.millis() + MAX_LAG_MILLIS)
+                .map(SuspensionState.LoweredLimit::millis).orElse(0L));
+    }
+
+    /// Runs after every command. A guard keeps the earlier limit until its daemon has applied the change.
+    public static void rememberLoweredLimit(State before, Turn turn) {
+        if (SuspensionTerms.longestLimitMillis(turn.state()) < SuspensionTerms.longestLimitMillis(before)) {
+            turn.put(turn.state().suspensions()
+                    .withLowered(new SuspensionState.LoweredLimit(longestHeldLimit(before), turn.now())));
+        }
     }
 
     /// A former member that is not admitted again stays as a non-voter, so that it can be fenced or confirmed to be down,
@@ -124,7 +160,7 @@ public final class RecoveryRules {
                 ? new Next.Assign(Optional.empty(), Optional.empty())
                 : isBeingDeleted(before) ? new Next.Delete() : new Next.GoOffline();
         var takeover = group.waiting().map(Ownership.Waiting::takeover)
-                .filter(earlier -> earlier.compareTo(group.spec().takeover()) > 0).orElse(group.spec().takeover());
+                .filter(earlier -> earlier.compareTo(group.takeover()) > 0).orElse(group.takeover());
         if (takeover != Takeover.LEASE) {
             var waiting = group.withOwnership(new Ownership.Waiting(hosts.getFirst(), turn.revision(), takeover, next,
                     turn.now(), turn.wall(), hosts));

@@ -12,6 +12,7 @@ import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Operation.Action;
+import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
@@ -139,7 +140,10 @@ public final class ReportRules {
 
     private static Message cause(Turn turn, Group group) {
         return Feature.REASONS_TO_THE_END.isIn(turn.state())
-                ? turn.state().operation(group.operation().orElse(-1)).filter(o -> o.kind() == Kind.FAILOVER)
+                ? turn.state().operation(group.operation().orElse(-1))
+                        // Since a guard can stop a single group, a restart or a move can have this cause too.
+                        .filter(o -> o.kind() == Kind.FAILOVER
+                                || (o.cause() == Cause.NODE_LOST && Feature.SUSPENSION.isIn(turn.state())))
                         .map(o -> MessageCode.REMARK.of(o.message())).orElse(Message.none())
                 : Message.none();
     }

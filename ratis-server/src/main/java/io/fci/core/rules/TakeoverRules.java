@@ -15,6 +15,7 @@ import io.fci.core.state.Life;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.Action;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
@@ -39,9 +40,15 @@ public final class TakeoverRules {
     /// @param why one clause about the node
     /// @param silentMillis how long it had not been heard
     /// @param isBack its next life begins in the same entry
-    record Loss(NodeName node, long incarnation, Proof proof, Message why, long silentMillis, boolean isBack) {
+    /// @param common the lease expired for a cause that other nodes may share; `why` is then a whole sentence
+    record Loss(NodeName node, long incarnation, Proof proof, Message why, long silentMillis, boolean isBack,
+            boolean common) {
+        Loss(NodeName node, long incarnation, Proof proof, Message why, long silentMillis, boolean isBack) {
+            this(node, incarnation, proof, why, silentMillis, isBack, false);
+        }
+
         Message sentence() {
-            return isBack ? why : MessageCode.WAS_LOST.of(node, why);
+            return isBack || common ? why : MessageCode.WAS_LOST.of(node, why);
         }
     }
 
@@ -66,8 +73,9 @@ public final class TakeoverRules {
     }
 
     private static void end(Turn turn, Group group, Owned owned, Loss loss) {
-        boolean proved = group.spec().takeover().accepts(loss.proof());
+        boolean proved = group.takeover().accepts(loss.proof());
         switch (owned.intent()) {
+            case Intent.Run() when loss.common() -> afterCommonOutage(turn, group, loss);
             case Intent.Run() -> {
                 var begun = Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(),
                         OptionalLong.of(awayFrom(turn, loss)));
@@ -92,6 +100,26 @@ public final class TakeoverRules {
         }
     }
 
+    /// The owner's guard has stopped everything, which is proof enough for every policy.
+    private static void afterCommonOutage(Turn turn, Group group, Loss loss) {
+        // The group may have been assigned to this node after its lease had ended. The earlier reason then stays true.
+        var unfinished = Operations.running(turn, group)
+                .filter(operation -> operation.kind() == Kind.FAILOVER && operation.cause() == Cause.NODE_LOST
+                        && operation.steps().stream().noneMatch(step -> step.action() == Action.START));
+        var begun = unfinished.isPresent()
+                ? group
+                : Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(),
+                        OptionalLong.of(awayFrom(turn, loss)));
+        Operations.step(turn, begun, Action.DETECT, loss.node().value(), Optional.empty(), loss.silentMillis(),
+                unfinished.map(_ -> loss.sentence()));
+        var free = begun.withOwnership(new Unowned(Optional.empty()));
+        var previous = unfinished.flatMap(Operation::from).filter(node -> free.spec().startsByItself()
+                && Placement.eligible(turn.state(), free.name(), free.spec(), node));
+        if (previous.isPresent() || !DeferredStarts.deferForOwner(turn, free, loss.node())) {
+            Assignment.place(turn, free, previous.or(() -> successor(turn, free, loss)));
+        }
+    }
+
     /// Cluster time stands still while nothing is decided: what began before it did may have begun before it counts at all.
     private static long awayFrom(Turn turn, Loss loss) {
         long from = turn.now() - loss.silentMillis();
@@ -99,7 +127,7 @@ public final class TakeoverRules {
     }
 
     private static void await(Turn turn, Group group, Loss loss, Next next) {
-        var takeover = group.spec().takeover();
+        var takeover = group.takeover();
         var waiting = Assignment.fresh(turn, group).withOwnership(new Waiting(loss.node(), loss.incarnation(), takeover,
                 next, turn.now(), turn.wall()));
         turn.put(waiting);

@@ -9,6 +9,7 @@ public final class TimeRules {
     private TimeRules() {}
 
     public static void passed(Turn turn, Command.TimePassed c) {
+        InterruptionEvents.due(turn);
         HoldRules.due(turn);
         DeferredStarts.due(turn);
         Retries.due(turn);

@@ -21,6 +21,7 @@ import io.fci.core.state.Quota;
 import io.fci.core.state.Shares;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.state.SuspensionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +96,7 @@ public final class Turn {
     void init(String clusterId) {
         set(new State(Optional.of(clusterId), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                state.membership(), state.notifications(), state.settings()));
+                state.membership(), state.notifications(), state.settings(), state.suspensions()));
     }
 
     void raise(int level) {
@@ -104,6 +105,10 @@ public final class Turn {
 
     void put(ClusterSettings settings) {
         set(revised().withSettings(settings));
+    }
+
+    void put(SuspensionState suspensions) {
+        set(revised().withSuspensions(suspensions));
     }
 
     void put(Access access) {
@@ -196,13 +201,13 @@ public final class Turn {
     private State revised(SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations) {
         return new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), nodes, groups,
                 operations, state.requests(), state.events(), state.access(), state.membership(),
-                state.notifications(), state.settings());
+                state.notifications(), state.settings(), state.suspensions());
     }
 
     private State revised(Access access, MembershipState membership, SortedMap<String, NotificationTarget> targets) {
         return new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests(), state.events(), access, membership,
-                targets, state.settings());
+                targets, state.settings(), state.suspensions());
     }
 
     private void set(State next) {

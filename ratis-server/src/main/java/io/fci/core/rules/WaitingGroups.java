@@ -44,7 +44,9 @@ public final class WaitingGroups {
             if (choice.isPresent()) {
                 var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
                         MessageCode.NODE_BECAME_ELIGIBLE.of(group.name()), OptionalLong.empty());
-                Assignment.assign(turn, begun, choice.get());
+                if (!DeferredStarts.deferAfterRecovery(turn, begun, Optional.empty())) {
+                    Assignment.assign(turn, begun, choice.get());
+                }
             } else if (!reason.equals(why)) {
                 turn.put(group.withOwnership(new Unowned(why)));
             }

@@ -149,7 +149,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         return find(By.REQUIRED_GROUP, name.value());
     }
 
-    /// The groups with requirements that wait for a node, or whose owner has reported a failure.
+    /// The groups with requirements that wait for a node, or whose owner has reported a failure; and all
+    /// groups with a deferred start.
     public Stream<Group> withUnmetRequirements() {
         return find(By.UNMET_REQUIREMENTS, "");
     }
@@ -273,6 +274,9 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     }
 
     private static boolean hasUnmetRequirements(Group group) {
+        if (group.deferredStart().isPresent()) {
+            return true;
+        }
         return !group.spec().requires().isEmpty() && group.desired() == Group.Desired.ONLINE
                 && group.owner().filter(owner -> group.requirements().resultsOf(owner.node()).values().stream()
                         .allMatch(RequirementResult::passing)).isEmpty();

@@ -11,6 +11,46 @@ public enum LossReason {
     /// The daemon replaced an incarnation that one voter refuses.
     REFUSED_BY_VOTER;
 
+    /// Whether the lease simply expired, which one pause or network fault can do to all nodes at once.
+    public boolean isExpiry() {
+        return this == NO_QUORUM || this == MACHINE_PAUSED || this == CLOCK_STOPPED || this == NO_FIRST_LEASE;
+    }
+
+    /// One clause about the node.
+    ///
+    /// @param detail from the node; may be empty
+    public Message message(String detail) {
+        if (detail.isEmpty()) {
+            return message();
+        }
+        // The detail of a shutdown says the same, with the name of the node.
+        return this == UNKNOWN || this == SHUTDOWN
+                ? Message.text(detail)
+                : MessageCode.SEQUENCE.of(message(), MessageCode.REMARK.of(detail));
+    }
+
+    public Message message() {
+        var code = switch (this) {
+            case UNKNOWN -> MessageCode.LOSS_UNKNOWN;
+            case NO_QUORUM -> MessageCode.LOSS_NO_QUORUM;
+            case MACHINE_PAUSED -> MessageCode.LOSS_MACHINE_PAUSED;
+            case CLOCK_STOPPED -> MessageCode.LOSS_CLOCK_STOPPED;
+            case NO_FIRST_LEASE -> MessageCode.LOSS_NO_FIRST_LEASE;
+            case DECLARED_LOST -> MessageCode.LOSS_DECLARED;
+            case REVOKED -> MessageCode.LOSS_REVOKED;
+            case REMOVED -> MessageCode.LOSS_REMOVED;
+            case SHUTDOWN -> MessageCode.LOSS_SHUTDOWN;
+            case LAUNCHER_FAILED -> MessageCode.LOSS_LAUNCHER_FAILED;
+            case GUARD_EXITED -> MessageCode.LOSS_GUARD_EXITED;
+            case DAEMON_FAILED -> MessageCode.LOSS_DAEMON_FAILED;
+            case LOG_DISK_STALLED -> MessageCode.LOSS_DISK_STALLED;
+            case LOG_DISK_FULL -> MessageCode.LOSS_DISK_FULL;
+            case LOG_DISK_FAILED -> MessageCode.LOSS_DISK_FAILED;
+            case REFUSED_BY_VOTER -> MessageCode.LOSS_REFUSED_BY_VOTER;
+        };
+        return code.of();
+    }
+
     /// The reason that a command may carry at the state's feature level.
     public LossReason at(State state) {
         return Feature.LOSS_REASONS.isIn(state) ? this : UNKNOWN;

@@ -19,6 +19,28 @@ import java.util.stream.Stream;
 public enum MessageCode {
     /// Cluster settings.
     SETTING_CHANGED,
+    /// Why a lease was suspended or has ended.
+    LOSS_UNKNOWN, LOSS_NO_QUORUM, LOSS_MACHINE_PAUSED, LOSS_CLOCK_STOPPED, LOSS_NO_FIRST_LEASE,
+    /// The same, for a decision.
+    LOSS_DECLARED, LOSS_REVOKED, LOSS_REMOVED, LOSS_SHUTDOWN, LOSS_REFUSED_BY_VOTER,
+    /// The same, for a process.
+    LOSS_LAUNCHER_FAILED, LOSS_GUARD_EXITED, LOSS_DAEMON_FAILED,
+    /// The same, for the disk.
+    LOSS_DISK_STALLED, LOSS_DISK_FULL, LOSS_DISK_FAILED,
+    /// Why a guard stopped a group.
+    STOP_NOT_SUSPENDABLE, STOP_LIMIT_EXCEEDED, STOP_BY_LAUNCHER, STOP_HANDED_OVER, STOP_UNKNOWN,
+    /// The same, for an obstacle on the machine.
+    STOP_FREEZE_FAILED, STOP_IO_URING, STOP_FOREIGN_CGROUP, STOP_WATCHDOG, STOP_NO_FREEZER,
+    /// Groups that a guard stopped.
+    STOPPED_AT_EXPIRY, HANDED_OVER_BY_GUARD, STOPPED_BY_GUARD, GROUP_STOPPED_BY_GUARD,
+    /// Interruptions of one node.
+    LEASE_SUSPENDED, LEASE_ENDED, DISK_STALLED,
+    /// Interruptions of several nodes.
+    LEASES_SUSPENDED, LEASES_ENDED, DISKS_STALLED, ON_NODES, ON_EACH_NODE,
+    /// Nodes without a working daemon.
+    NODE_UNATTENDED, NODE_ATTENDED, IS_UNATTENDED,
+    /// Starts and policies that wait.
+    START_AWAITS_OWNER, START_AWAITS_RECOVERY, STARTS_HELD, TAKEOVER_DEFERRED,
     /// Results of requirements.
     FAILS_REQUIREMENT, REQUIREMENT_UNKNOWN, REQUIREMENT_FAILED, REQUIREMENT_PASSED,
     /// Why a group left its owner, and what follows.

@@ -130,7 +130,12 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
     /// The guard holds the lease and keeps the groups running, but the node has no working daemon.
     ///
     /// @param detail from the node, such as the path of a stalled disk; may be empty
-    public record Unattended(LossReason reason, String detail) {}
+    public record Unattended(LossReason reason, String detail) {
+        /// To follow the node's name.
+        public Message message() {
+            return MessageCode.IS_UNATTENDED.of(reason.message(detail));
+        }
+    }
 
     /// What persons want of it.
     ///
@@ -256,6 +261,11 @@ public record Node(Membership membership, Lease lease, Machine machine, Health h
 
     public Optional<String> quiet() {
         return health.quiet();
+    }
+
+    /// Whether its daemon and its guard are both believed to work. Meaningful only while it is up.
+    public boolean reports() {
+        return quiet().isEmpty() && unattended().isEmpty();
     }
 
     /// Empty for a node that is not up.

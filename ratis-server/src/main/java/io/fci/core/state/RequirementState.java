@@ -14,11 +14,25 @@ public record RequirementState(SortedMap<NodeName, SortedMap<Integer, Requiremen
         results = Sorted.copyOf(results);
     }
 
-    /// The group has no owner yet, and its operation waits for first results or for a required group.
+    /// The group has no owner yet, and its operation waits.
     ///
     /// @param since cluster time in milliseconds
     /// @param target the node that was already chosen
-    public record DeferredStart(long since, Optional<NodeName> target) {}
+    public record DeferredStart(long since, Optional<NodeName> target, Awaits awaits) {
+        public DeferredStart(long since, Optional<NodeName> target) {
+            this(since, target, Awaits.REQUIREMENTS);
+        }
+    }
+
+    /// The names are stored.
+    public enum Awaits {
+        /// First results, or a required group.
+        REQUIREMENTS,
+        /// The next incarnation of the target, which owned the group until a common outage.
+        OWNER,
+        /// [SuspensionState#startsFrom].
+        RECOVERY
+    }
 
     /// Includes the results of earlier incarnations.
     public SortedMap<Integer, RequirementResult> resultsOf(NodeName node) {
@@ -35,7 +49,8 @@ public record RequirementState(SortedMap<NodeName, SortedMap<Integer, Requiremen
 
     public RequirementState without(NodeName node) {
         return new RequirementState(Sorted.without(results, node), deferred
-                .map(start -> new DeferredStart(start.since(), start.target().filter(to -> !to.equals(node)))));
+                .map(start -> new DeferredStart(start.since(), start.target().filter(to -> !to.equals(node)),
+                        start.awaits())));
     }
 
     /// Keeps the results of targets that are still checked, so that a new interval costs the group no standby.

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 public record State(Optional<String> clusterId, long revision, long clusterTime, int featureLevel,
         SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations,
         Requests requests, SortedMap<Long, Event> events, Access access, MembershipState membership,
-        SortedMap<String, NotificationTarget> notifications, ClusterSettings settings) {
+        SortedMap<String, NotificationTarget> notifications, ClusterSettings settings, SuspensionState suspensions) {
 
     /// Ended operations beyond this are forgotten, the oldest of those of whom there are most.
     public static final int MAX_OPERATIONS = 500;
@@ -63,7 +63,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
             SortedMap<String, NotificationTarget> notifications) {
         this(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(groups),
                 OperationTable.of(operations), requests, events, access, membership, notifications,
-                ClusterSettings.NONE);
+                ClusterSettings.NONE, SuspensionState.NONE);
     }
 
     public Optional<Group> group(GroupName name) {
@@ -81,17 +81,22 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
     /// The same under other rules.
     public State atLevel(int level) {
         return new State(clusterId, revision, clusterTime, level, nodes, groups, operations, requests, events, access,
-                membership, notifications, settings);
+                membership, notifications, settings, suspensions);
     }
 
     public State withGroups(SortedMap<GroupName, Group> next) {
         return new State(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(next), operations,
-                requests, events, access, membership, notifications, settings);
+                requests, events, access, membership, notifications, settings, suspensions);
     }
 
     public State withSettings(ClusterSettings next) {
         return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, events,
-                access, membership, notifications, next);
+                access, membership, notifications, next, suspensions);
+    }
+
+    public State withSuspensions(SuspensionState next) {
+        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, events,
+                access, membership, notifications, settings, next);
     }
 
     public SortedSet<NodeName> voters() {
@@ -156,7 +161,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
             kept = Sorted.without(kept, kept.firstKey());
         }
         return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept,
-                access, membership, targetsAfterTrimming(all, kept), settings);
+                access, membership, targetsAfterTrimming(all, kept), settings, suspensions);
     }
 
     private SortedMap<String, NotificationTarget> targetsAfterTrimming(SortedMap<Long, Event> all,

@@ -7,5 +7,22 @@ public enum StopReason {
     /// The node has no working daemon, and the leader asked for the group.
     HANDED_OVER,
     /// The daemon missed the guard's report. The guard has no such constant.
-    UNKNOWN
+    UNKNOWN;
+
+    /// One clause about the group.
+    public Message message() {
+        var code = switch (this) {
+            case NOT_SUSPENDABLE -> MessageCode.STOP_NOT_SUSPENDABLE;
+            case LIMIT_EXCEEDED -> MessageCode.STOP_LIMIT_EXCEEDED;
+            case FREEZE_FAILED -> MessageCode.STOP_FREEZE_FAILED;
+            case IO_URING -> MessageCode.STOP_IO_URING;
+            case FOREIGN_CGROUP -> MessageCode.STOP_FOREIGN_CGROUP;
+            case WATCHDOG -> MessageCode.STOP_WATCHDOG;
+            case NO_FREEZER -> MessageCode.STOP_NO_FREEZER;
+            case KILLED_BY_LAUNCHER -> MessageCode.STOP_BY_LAUNCHER;
+            case HANDED_OVER -> MessageCode.STOP_HANDED_OVER;
+            case UNKNOWN -> MessageCode.STOP_UNKNOWN;
+        };
+        return code.of();
+    }
 }

@@ -43,6 +43,55 @@ public final class Wording {
 
             // Settings, suspensions and the reasons of lost leases
             case SETTING_CHANGED -> "setting {0} changed from {1} ms to {2} ms";
+            case LOSS_UNKNOWN -> "it gave no reason";
+            case LOSS_NO_QUORUM -> "no quorum acknowledged its lease";
+            case LOSS_MACHINE_PAUSED -> "the machine was paused or overloaded";
+            case LOSS_CLOCK_STOPPED -> "the machine's clock stopped";
+            case LOSS_NO_FIRST_LEASE -> "no quorum granted its first lease";
+            case LOSS_DECLARED -> "the node was declared lost";
+            case LOSS_REVOKED -> "an operator revoked its lease";
+            case LOSS_REMOVED -> "the node was removed";
+            case LOSS_SHUTDOWN -> "it was shut down";
+            case LOSS_REFUSED_BY_VOTER -> "a voter refused its lease";
+            case LOSS_LAUNCHER_FAILED -> "its launcher exited or hung";
+            case LOSS_GUARD_EXITED -> "its guard exited";
+            case LOSS_DAEMON_FAILED -> "its daemon exited, hung or could not start";
+            case LOSS_DISK_STALLED -> "the disk of its log stalled";
+            case LOSS_DISK_FULL -> "the disk of its log was full";
+            case LOSS_DISK_FAILED -> "the disk of its log failed";
+            case STOP_NOT_SUSPENDABLE -> "the group cannot be suspended";
+            case STOP_LIMIT_EXCEEDED -> "the suspension exceeded its limit";
+            case STOP_BY_LAUNCHER -> "the guard was late, so the launcher killed the group";
+            case STOP_HANDED_OVER -> "the node had no working daemon";
+            case STOP_UNKNOWN -> "the daemon did not receive the reason";
+            case STOP_FREEZE_FAILED -> "the group could not be frozen in time";
+            case STOP_IO_URING -> "the group uses io_uring, which a freeze does not stop";
+            case STOP_FOREIGN_CGROUP -> "the group has a cgroup that another program can thaw";
+            case STOP_WATCHDOG -> "the node has a watchdog";
+            case STOP_NO_FREEZER -> "the node has no cgroup freezer";
+            case STOPPED_AT_EXPIRY -> "the lease of {0} expired{1}, and {2}";
+            case HANDED_OVER_BY_GUARD -> "{0} had no working daemon{1}";
+            case STOPPED_BY_GUARD -> "the guard of {0} stopped it while the daemon was away";
+            case GROUP_STOPPED_BY_GUARD -> "group {0} is stopped on {1}, epoch {2} has ended: {3}";
+            case LEASE_SUSPENDED -> "the lease of {0} was suspended for {1} ms and has resumed (frozen groups: {2})";
+            case LEASE_ENDED -> "the lease of {0} ended";
+            case DISK_STALLED -> "the disk of the log stalled on {0} for {1} ms";
+            case LEASES_SUSPENDED -> "the leases of {0} were suspended for up to {1} ms and have resumed (frozen"
+                    + " groups: {2})";
+            case LEASES_ENDED -> "the leases of {0} ended";
+            case DISKS_STALLED -> "the disks of the log stalled on {0} for up to {1} ms";
+            case ON_NODES -> "on {0}, {1}";
+            case ON_EACH_NODE -> "on each node, {0}";
+            case NODE_UNATTENDED -> "node {0} has no working daemon: {1}; its groups keep running unless another node"
+                    + " can take them";
+            case NODE_ATTENDED -> "node {0} has a working daemon again";
+            case IS_UNATTENDED -> "has no working daemon: {0}";
+            case START_AWAITS_OWNER -> "the start waits up to {1} s for its previous owner {0}";
+            case START_AWAITS_RECOVERY -> "the start waits until a suspended node of the former cluster can no longer"
+                    + " resume";
+            case STARTS_HELD -> "no group starts for {0} ms, the longest lease and suspension limit, because a suspended"
+                    + " node of the former cluster could resume until then";
+            case TAKEOVER_DEFERRED -> "; the weaker takeover policy applies from its next start";
 
             // Why a node cannot run a group; most follow its name
             case NETWORK_ISOLATED -> "is cut off from {0} although the link is up";
