@@ -202,7 +202,7 @@ class SuspensionApiTest {
             var node = ((GetNodeResponse) api.call("GetNode", "name: 'n1'")).getNode();
             assertThat(node.getStatus().getUnattended().getReason()).isEqualTo("LOG_DISK_FULL");
             var explanation = ((ExplainGroupResponse) api.call("ExplainGroup", "name: 'g'")).getExplanation();
-            assertThat(explanation.getHeadline()).contains("n1 has no working daemon: the disk of its log is full");
+            assertThat(explanation.getHeadline()).contains("n1 has no working daemon: the disk of its log was full");
             assertThat(explanation.getNextAction()).isEqualTo(next);
         }
     }

@@ -195,7 +195,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
             case Unowned(var reason) when reason.isPresent()
                     && (group.spec().startsByItself() || group.deferredStart().isPresent()) ->
-                starts(state, group);
+                starts(state, group, now);
             case Unowned(var reason) -> reason.isEmpty()
                     ? "nothing" + order.stream().findFirst()
                             .map(n -> "; brought online it would start on " + n).orElse("")
@@ -224,7 +224,18 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         return "it keeps running on " + owned.node() + " until the daemon there works again, or " + unless;
     }
 
-    private static String starts(State state, Group group) {
+    private static String starts(State state, Group group, long now) {
+        return group.deferredStart().map(start -> {
+            var left = Times.about(Math.max(0, StartOrder.deadline(state, group).orElseThrow() - now));
+            return switch (start.awaits()) {
+                case REQUIREMENTS -> startsWhenPossible(state, group);
+                case OWNER -> "it starts when its previous owner is back, or in " + left + " on another node";
+                case RECOVERY -> "it starts in " + left + ", if a node may run it";
+            };
+        }).orElseGet(() -> startsWhenPossible(state, group));
+    }
+
+    private static String startsWhenPossible(State state, Group group) {
         return StartOrder.firstNotOnline(state, group.spec())
                 .map(required -> "it starts as soon as " + required + " is online and a node may run it")
                 .orElse(group.deferredStart().isPresent()

@@ -3,6 +3,7 @@ package io.fci.core.status;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import java.util.Optional;
 
 /// Describes a node that holds its lease without a working daemon.
@@ -11,13 +12,7 @@ public final class UnattendedText {
 
     /// One clause.
     public static String cause(Node.Unattended unattended) {
-        var cause = switch (unattended.reason()) {
-            case LOG_DISK_STALLED -> "the disk of its log does not respond";
-            case LOG_DISK_FULL -> "the disk of its log is full";
-            case LOG_DISK_FAILED -> "the disk of its log has failed";
-            default -> "the daemon has exited, hangs or cannot start";
-        };
-        return unattended.detail().isEmpty() ? cause : cause + " (" + unattended.detail() + ")";
+        return Wording.of(unattended.reason().message(unattended.detail()));
     }
 
     /// One clause; empty unless the group's owner is unattended.

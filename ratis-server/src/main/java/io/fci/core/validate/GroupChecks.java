@@ -44,7 +44,7 @@ final class GroupChecks {
 
     /// @param watchdogs whether a node fences itself with a watchdog; no entry if unknown
     static CheckResult fencingPolicy(State state, Group group, Map<NodeName, Boolean> watchdogs) {
-        return switch (group.spec().takeover()) {
+        return switch (group.takeover()) {
             case MANUAL -> CheckId.FENCING_POLICY.pass(group.name(), "an operator confirms each takeover");
             case LEASE_AND_FENCE -> {
                 var lacking = possibleNodes(state, group, node -> !canBeFenced(state, node));
