@@ -3,6 +3,7 @@
 Usage: stall.py KIND,SECONDS,WHAT...
   port,S,PORT       the switch drops the packets from and to this port
   path,S,FROM,TO    the switch drops the packets from one port to another
+  link,S,NETNS,DEV  sets an interface down
   cgroup,S,PATH     freezes a cgroup of the lab
   disk,S,PATH       freezes a file system of the lab
 
@@ -14,6 +15,7 @@ import ctypes
 import fcntl
 import os
 import select
+import subprocess
 import sys
 import time
 from typing import NamedTuple
@@ -40,6 +42,13 @@ def switch(parts: list[Part], verb: str) -> None:
                 for kind, name in (("port", "frozen"), ("path", "blocked")) for part in parts if part.kind == kind]
     if commands and NFT.nft_run_cmd_from_buffer(CONTEXT, "\n".join(commands).encode()) != 0:
         raise OSError(f"nft refuses {commands}")
+
+
+def set_links(parts: list[Part], state: str) -> None:
+    commands = [subprocess.Popen(["ip", "-n", part.what[0], "link", "set", part.what[1], state])
+                for part in parts if part.kind == "link"]
+    if any([command.wait() for command in commands]):
+        raise OSError(f"cannot set the links {state}")
 
 
 def freeze(parts: list[Part], value: str) -> None:
@@ -69,6 +78,7 @@ def main() -> None:
                 control_disk(part.what[0], FIFREEZE)
                 frozen_disks.append(part)
         switch(parts, "add")
+        set_links(parts, "down")
         begin = now()
         freeze(parts, "1")
         print(begin, flush=True)
@@ -77,6 +87,7 @@ def main() -> None:
             due = [part for part in parts if part.seconds == seconds]
             # The network first, or a machine's first packets would be lost.
             switch(due, "delete")
+            set_links(due, "up")
             freeze(due, "0")
             for part in due:
                 if part.kind == "disk":

@@ -31,6 +31,16 @@ public record Stall(List<String> parts) {
         return of("port", time, nodes.stream().map(plan::port));
     }
 
+    /// The switch takes these nodes' ports down, so their interfaces lose the carrier.
+    public static Stall carriers(Plan plan, List<String> nodes, Duration time) {
+        return of("link", time, nodes.stream().map(node -> "fci-sw," + plan.port(node)));
+    }
+
+    /// The nodes' own interfaces are set down, which also deletes their IPv6 addresses and their routes.
+    public static Stall interfaces(List<String> nodes, Duration time) {
+        return of("link", time, nodes.stream().map(node -> "fci-" + node + ",eth0"));
+    }
+
     /// One node and the others do not reach each other. The client reaches all.
     public static Stall between(Plan plan, String node, List<String> others, Duration time) {
         var own = plan.port(node);

@@ -164,6 +164,32 @@ class StallsIT {
         assertThat(incarnations()).isEqualTo(incarnations);
     }
 
+    /// The guard reports the lost link before its lease expires, and that must not fail the group.
+    @Test
+    void aLossOfAllCarriersKeepsConnections() {
+        assertKeepsConnections(Stall.carriers(lab.plan, NODES, Duration.ofSeconds(5)));
+    }
+
+    @Test
+    @Tag("full")
+    void interfacesThatAreSetDownOnAllNodesKeepConnections() {
+        // In place of a network manager, which would restore the node's own address. It keeps no virtual IP.
+        NODES.forEach(node -> lab.onNode(node, "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/eth0/keep_addr_on_down")
+                .orFail());
+        assertKeepsConnections(Stall.interfaces(NODES, Duration.ofSeconds(5)));
+    }
+
+    private void assertKeepsConnections(Stall stall) {
+        var echo = createEchoServer();
+        var before = runningGroups();
+        try (var four = new Session(lab, "tcp", echo.getFirst()); var six = new Session(lab, "tcp", echo.getLast())) {
+            List.of(four, six).forEach(Session::assertEchoes);
+            assertRidesThrough(orders, before.get("orders"), stall.run().end());
+            List.of(four, six).forEach(Session::assertEchoes);
+        }
+        assertThat(runningGroups()).isEqualTo(before);
+    }
+
     @Test
     @Tag("full")
     void aLongPauseOfAllMachinesKeepsDaemonsAndConnections() {
