@@ -41,7 +41,8 @@ class InvariantsPropertyTest {
         for (var moment : history.moments()) {
             boolean changed = moment.after().revision() > moment.before().revision();
             // An interruption gets its event with those of the other nodes, and an obstacle is only a status.
-            boolean silent = moment.after().suspensions().pending().size() > moment.before().suspensions().pending().size()
+            int pending = moment.before().suspensions().pending().size();
+            boolean silent = moment.after().suspensions().pending().size() > pending
                     || (changed && moment.command() instanceof Command.ReportSuspensionObstacle);
             assertThat(silent || !moment.applied().events().isEmpty()).as(moment::toString).isEqualTo(changed);
             for (var event : moment.applied().events()) {
@@ -65,7 +66,8 @@ class InvariantsPropertyTest {
 
     private static Stream<String> events(Path source) {
         try {
-            return Pattern.compile("\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER|SETTING|STARTS)_[A-Z_]+)\"")
+            return Pattern
+                    .compile("\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER|SETTING|STARTS)_[A-Z_]+)\"")
                     .matcher(Files.readString(source)).results().map(found -> found.group(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

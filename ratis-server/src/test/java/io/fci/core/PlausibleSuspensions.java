@@ -24,7 +24,7 @@ record PlausibleSuspensions(Random random, State state) {
             case 0 -> new Command.ChangeSettings(Sorted.with(Sorted.empty(), ClusterSetting.SUSPEND_LIMIT, limit()));
             case 1 -> new Command.ReportSuspension(node.name(), incarnation, random.nextInt(4), reason(),
                     random.nextInt(5_000), random.nextInt(3));
-            case 2 -> new Command.ReportDiskStall(node.name(), random.nextInt(4), random.nextInt(5_000), "/var/lib/fci");
+            case 2 -> new Command.ReportDiskStall(node.name(), random.nextInt(4), random.nextInt(5_000), "/data");
             case 3, 4 -> state.nodes().values().stream().filter(each -> each.unattended().isPresent()).findFirst()
                     .<Command>map(each -> new Command.ReportAttended(each.name(), each.life().last()))
                     .orElse(new Command.ReportUnattended(node.name(), incarnation, LossReason.LOG_DISK_FULL, ""));
@@ -43,7 +43,8 @@ record PlausibleSuspensions(Random random, State state) {
             case 0 -> new Command.ReportSuspensionObstacle(owner.node(), owner.incarnation(), group.name(),
                     owner.epoch(), Optional.of(reason));
             case 1 -> new Command.UpdateGroup(group.name(),
-                    group.spec().withSuspendLimit(random.nextBoolean() ? OptionalLong.of(limit()) : OptionalLong.empty()),
+                    group.spec().withSuspendLimit(
+                            random.nextBoolean() ? OptionalLong.of(limit()) : OptionalLong.empty()),
                     group.labels(), OptionalLong.empty(), false, false);
             default -> new Command.Released(owner.node(), owner.incarnation(), group.name(), owner.epoch(),
                     new Command.GuardStop(random.nextInt(3) == 0 ? StopReason.HANDED_OVER : reason, reason(),

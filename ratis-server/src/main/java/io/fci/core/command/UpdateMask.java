@@ -14,7 +14,9 @@ import java.util.function.Function;
 public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
     /// The names are stored in the log.
     public enum Part {
-        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS, REQUIRES,
+        POSSIBLE_NODES, PREFERRED_NODES, FAILOVER, RESOURCES, DESCRIPTION, TAKEOVER, FAILBACK, APART, PRIORITY, LABELS,
+        /// From feature level 3.
+        REQUIRES,
         /// From feature level 4.
         SUSPEND_LIMIT
     }

@@ -24,13 +24,14 @@ public final class UnattendedGroups {
         var keys = new TreeSet<String>();
         state.groups().ownedBy(node).forEach(group -> {
             var intent = group.owner().orElseThrow().intent();
+            var apart = group.spec().apart();
             if (mustStop(intent)) {
                 chosen.add(group);
             } else if (mayLeave(group, intent) && hasSuccessor(state, group, node)
                     // Two groups that are kept apart may count on the same free node, so they leave one at a time.
-                    && (group.spec().apart().soft() || group.spec().apart().keys().stream().noneMatch(keys::contains))) {
+                    && (apart.soft() || apart.keys().stream().noneMatch(keys::contains))) {
                 chosen.add(group);
-                keys.addAll(group.spec().apart().keys());
+                keys.addAll(apart.keys());
             }
         });
         return chosen;

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Starts that wait for a bounded time; see [Awaits]. The group has no owner meanwhile, but its operation keeps running,
-/// so that the caller sees one start that succeeds.
+/// Starts that wait for a bounded time; see [Awaits]. The group has no owner meanwhile, but its operation keeps
+/// running, so that the caller sees one start that succeeds.
 final class DeferredStarts {
     private DeferredStarts() {}
 

@@ -75,7 +75,8 @@ public final class RecoveryRules {
     /// count until the recovered cluster has a leader.
     private static void holdStarts(Turn turn, State before) {
         long limit = longestHeldLimit(before);
-        long millis = Math.max(limit == 0 ? 0 : MAX_LEASE_MILLIS + limit, before.suspensions().startsFrom() - turn.now());
+        long millis = Math.max(limit == 0 ? 0 : MAX_LEASE_MILLIS + limit,
+                before.suspensions().startsFrom() - turn.now());
         if (millis > 0) {
             turn.put(turn.state().suspensions().withStartsFrom(turn.now() + millis));
             turn.event(Severity.WARNING, "STARTS_HELD", "cluster", Optional.empty(), MessageCode.STARTS_HELD.of(millis),

@@ -95,10 +95,11 @@ public enum Feature {
     LATE_ONLINE_IGNORED(3),
     /// When a node clears a failure itself, the restart gives the node's reason and does not count as requested.
     AUTOMATIC_RETRY_CAUSE(3),
-    /// An expired lease suspends groups up to a limit, which is a cluster setting. A guard may stop single groups, and a
-    /// weaker takeover policy applies only from the next epoch.
+    /// An expired lease suspends groups up to a limit, which is a cluster setting. A guard may stop single groups,
+    /// and a weaker takeover policy applies only from the next epoch.
     SUSPENSION(4),
-    /// The end of a lease has a [LossReason]. A cause that nodes share is reported once, and their groups wait for them.
+    /// The end of a lease has a [LossReason]. A cause that nodes share is reported once, and their groups wait
+    /// for them.
     LOSS_REASONS(4),
     /// A node without a working daemon keeps its lease, and hands over the groups that another node can take.
     UNATTENDED_NODES(4);

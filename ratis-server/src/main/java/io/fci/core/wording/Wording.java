@@ -89,8 +89,8 @@ public final class Wording {
             case START_AWAITS_OWNER -> "the start waits up to {1} s for its previous owner {0}";
             case START_AWAITS_RECOVERY -> "the start waits until a suspended node of the former cluster can no longer"
                     + " resume";
-            case STARTS_HELD -> "no group starts for {0} ms, the longest lease and suspension limit, because a suspended"
-                    + " node of the former cluster could resume until then";
+            case STARTS_HELD -> "no group starts for {0} ms, the longest lease and suspension limit, because a"
+                    + " suspended node of the former cluster could resume until then";
             case TAKEOVER_DEFERRED -> "; the weaker takeover policy applies from its next start";
 
             // Why a node cannot run a group; most follow its name
