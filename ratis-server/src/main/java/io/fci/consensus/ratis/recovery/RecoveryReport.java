@@ -38,6 +38,10 @@ final class RecoveryReport {
         lines.add("Must be off:   " + list(recovery.declaredOff()));
         lines.add("Clock:         " + time(recovery.wallMillis()) + " (must be correct, or epochs may repeat)");
         lines.add("New revision:  " + recovery.revision());
+        long heldMillis = first.suspensions().startsFrom() - first.clusterTime();
+        if (heldMillis > 0) {
+            lines.add("Groups start:  after " + heldMillis / 1_000 + " s, when no former node can resume its lease");
+        }
         var warnings = new ArrayList<>(found);
         if (source.kind() == SourceKind.DAMAGED_LOG) {
             warnings.add("The log is damaged, and its last entries are lost. Prefer another node or a recent backup.");
