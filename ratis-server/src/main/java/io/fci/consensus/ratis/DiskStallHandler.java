@@ -6,7 +6,6 @@ import io.fci.consensus.ratis.support.Fatal;
 import io.fci.time.Clock;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -67,9 +66,9 @@ final class DiskStallHandler implements DiskWatch.Listener {
         return stall.isPresent();
     }
 
-    /// A stall that all nodes share is no warning about this one.
-    List<String> concerns() {
-        return stall.filter(_ -> alone).stream().toList();
+    /// The present stall, if the other nodes commit without this one.
+    Optional<String> ownStall() {
+        return stall.filter(_ -> alone);
     }
 
     @Override

@@ -355,7 +355,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
 
     /// What an operator must know about this node's part in the log.
     public List<String> concerns() {
-        return Stream.concat(role.concerns().stream(), stalls.concerns().stream()).toList();
+        return Stream.concat(role.concerns().stream(), stalls.ownStall().stream()).toList();
     }
 
     /// Whether this node runs Raft at present.
@@ -380,7 +380,9 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
 
     @Override
     public CompletableFuture<State> barrier() {
-        return barriers.join();
+        // This node could not apply the entry, so a reader had better ask another one at once.
+        var stall = stalls.ownStall();
+        return stall.isEmpty() ? barriers.join() : CompletableFuture.failedFuture(new NotDecided.NotDone(stall.get()));
     }
 
     @Override

@@ -74,7 +74,7 @@ class DiskStallHandlerTest {
     void aCommonStallEndsNothingAndIsToldAfterwards() {
         member.leads = true;
         pass(120_000);
-        assertThat(handler.concerns()).isEmpty();
+        assertThat(handler.ownStall()).isEmpty();
         handler.recovered(Duration.ofMinutes(2));
         pass(1_000);
         assertThat(told).containsExactly("stalled", "recovered 120");
@@ -87,12 +87,12 @@ class DiskStallHandlerTest {
     void aNodeThatStallsAloneSaysSoAtOnceAndRepeatsIt() {
         member.othersCommit = true;
         pass(2 * DiskStallHandler.EVERY_MILLIS);
-        assertThat(handler.concerns()).containsExactly(WHY);
+        assertThat(handler.ownStall()).contains(WHY);
         handler.recovered(Duration.ofSeconds(5));
         pass(1_000);
         assertThat(told).containsExactly("stalled", "alone", "alone", "recovered 5 alone");
         assertThat(member.reports).containsExactly(WHY);
-        assertThat(handler.concerns()).isEmpty();
+        assertThat(handler.ownStall()).isEmpty();
     }
 
     @Test
