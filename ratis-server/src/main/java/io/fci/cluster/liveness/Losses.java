@@ -100,10 +100,6 @@ public final class Losses implements AutoCloseable {
         }
     }
 
-    public void tornDown(long incarnation, String why) {
-        tornDown(incarnation, LossReason.UNKNOWN, why);
-    }
-
     /// This node's own lease is suspended or has ended.
     public void ownLeaseExpired(LossReason reason) {
         synchronized (doubts) {
@@ -115,10 +111,6 @@ public final class Losses implements AutoCloseable {
         synchronized (doubts) {
             doubts.ownLeaseHeld(clock.monotonicNanos());
         }
-    }
-
-    public void dead(String node, long incarnation) {
-        dead(node, incarnation, LossReason.UNKNOWN);
     }
 
     public void dead(String node, long incarnation, LossReason reason) {

@@ -170,7 +170,9 @@ public final class Doubts {
                         && (reason == LossReason.UNKNOWN || reason == LossReason.SHUTDOWN))
                 .map(node -> node.name() + " is shutting down")
                 .or(() -> own.map(Ended::why))
-                .orElse(reason == LossReason.UNKNOWN ? "it was shut down, or lost its lease, its daemon or its guard" : "");
+                .orElse(reason == LossReason.UNKNOWN
+                        ? "it was shut down, or lost its lease, its daemon or its guard"
+                        : "");
         note(state, about).ifPresent(heard -> heard.dead = Optional.of(new Heard.Stopped(reason, why)));
     }
 
@@ -221,7 +223,8 @@ public final class Doubts {
                         .ifPresent(evidence -> losses.put(subject, new Deed.Propose(subject, evidence)));
             }
         });
-        if (believes && subjects.entrySet().stream().anyMatch(each -> hasExpired(state, each.getKey(), each.getValue()))) {
+        if (believes && subjects.entrySet().stream()
+                .anyMatch(each -> hasExpired(state, each.getKey(), each.getValue()))) {
             // The groups of a silent node must not go to one whose lease has ended, so the log hears of that first.
             losses.keySet().removeIf(subject -> subjects.get(subject).dead.isEmpty());
         }

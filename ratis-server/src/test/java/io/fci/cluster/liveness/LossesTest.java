@@ -1,5 +1,6 @@
 package io.fci.cluster.liveness;
 
+import static io.fci.core.state.LossReason.UNKNOWN;
 import static io.fci.server.Station.N1;
 import static io.fci.server.Station.N2;
 import static io.fci.server.Station.N3;
@@ -116,7 +117,7 @@ class LossesTest {
 
     @Test
     void theWordOfTheNodesOwnGuardIsEnough() {
-        losses.dead("n3", station.incarnation(N3));
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
         assertThat(lost()).singleElement()
                 .satisfies(command -> assertThat(command.evidence()).isInstanceOf(Evidence.Dead.class));
     }
@@ -135,10 +136,10 @@ class LossesTest {
         int before = lost().size();
         attest(N1, acceptor(N1), 400);
         assertThat(lost()).as("that it is not heard is known").hasSize(before);
-        losses.dead("n3", incarnation);
+        losses.dead("n3", incarnation, UNKNOWN);
         assertThat(lost()).hasSize(before + 1);
         assertThat(station.group("safe").waiting()).isEmpty();
-        losses.dead("n3", incarnation);
+        losses.dead("n3", incarnation, UNKNOWN);
         assertThat(lost()).hasSize(before + 1);
         assertThat(losses.remembered()).isZero();
     }
@@ -148,7 +149,7 @@ class LossesTest {
     void beforeALossTheLogIsToldWhoElseIsGone() {
         answers(N2);
         losses.silent("n1", acceptor(N1), "n3", station.incarnation(N3), Duration.ofSeconds(38));
-        losses.dead("n1", station.incarnation());
+        losses.dead("n1", station.incarnation(), UNKNOWN);
         assertThat(told()).containsExactly("n3: no heartbeat received for 38 s by n1");
         assertThat(station.journal.state().node(N3).orElseThrow().quiet()).isPresent();
         assertThat(lost()).extracting(Command.NodeLost::node).containsExactly(N1);
@@ -158,10 +159,10 @@ class LossesTest {
     void whoeverAnswersOrIsSilentForAMomentMayTakeGroups() {
         answers(N2, N3);
         losses.silent("n1", acceptor(N1), "n3", station.incarnation(N3), Duration.ofSeconds(38));
-        losses.dead("n2", station.incarnation(N2));
+        losses.dead("n2", station.incarnation(N2), UNKNOWN);
         answers(N2);
         losses.silent("n1", acceptor(N1), "n3", station.incarnation(N3), AGE);
-        losses.dead("n1", station.incarnation());
+        losses.dead("n1", station.incarnation(), UNKNOWN);
         assertThat(told()).isEmpty();
         assertThat(lost()).hasSize(2);
     }
@@ -171,8 +172,8 @@ class LossesTest {
     void whatEndedLongAgoIsSaidWithTheLoss() {
         losses.silent("n1", acceptor(N1), "n1", station.incarnation(), Duration.ofSeconds(38));
         station.clock.advance(1_000);
-        losses.tornDown(station.incarnation(), "the lease ended: no majority acknowledged it in time");
-        losses.dead("n1", station.incarnation());
+        losses.tornDown(station.incarnation(), UNKNOWN, "the lease ended: no majority acknowledged it in time");
+        losses.dead("n1", station.incarnation(), UNKNOWN);
         assertThat(lost()).singleElement().extracting(Command.NodeLost::evidence)
                 .isEqualTo(new Evidence.Dead("the lease ended: no majority acknowledged it in time", 39_000));
     }
@@ -192,22 +193,22 @@ class LossesTest {
     @Test
     void aLossThatIsNotDecidedIsProposedAgainWithTheNextWordAndNotBefore() {
         station.journal.failWith(Optional.of(new NotDone("no leader")));
-        losses.dead("n3", station.incarnation(N3));
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
         assertThat(lost()).hasSize(1);
-        losses.dead("n3", station.incarnation(N3));
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
         assertThat(lost()).hasSize(2);
         station.journal.failWith(Optional.empty());
-        losses.dead("n3", station.incarnation(N3));
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
         assertThat(lost()).hasSize(3);
-        losses.dead("n3", station.incarnation(N3));
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
         assertThat(lost()).hasSize(3);
     }
 
     @Test
     void whileALossIsUnderWayItIsNotProposedAgain() {
         station.journal.park();
-        losses.dead("n3", station.incarnation(N3));
-        losses.dead("n3", station.incarnation(N3));
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
+        losses.dead("n3", station.incarnation(N3), UNKNOWN);
         attest(N1, acceptor(N1), 500);
         assertThat(lost()).hasSize(1);
         station.journal.unpark();
@@ -303,7 +304,7 @@ class LossesTest {
         for (int i = 0; i < 1_000; i++) {
             losses.silent("n1", acceptor(N1), "n3", n3 + 1 + i, AGE);
             losses.attest("n1", acceptor(N1), "node-" + i, i, AGE);
-            losses.dead("node-" + i, i);
+            losses.dead("node-" + i, i, UNKNOWN);
             losses.silent("node-" + i, i, "n3", n3, AGE);
         }
         assertThat(losses.remembered()).isLessThanOrEqualTo(1);
@@ -319,8 +320,8 @@ class LossesTest {
             var words = new Thread(() -> {
                 await(start);
                 for (int i = 0; i < 300; i++) {
-                    more.dead("n3", station.incarnation(N3));
-                    more.dead("n2", station.incarnation(N2));
+                    more.dead("n3", station.incarnation(N3), UNKNOWN);
+                    more.dead("n2", station.incarnation(N2), UNKNOWN);
                 }
             });
             var entries = new Thread(() -> {
