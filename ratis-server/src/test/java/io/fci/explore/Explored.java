@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.explore.membership.MembershipScope;
 import io.fci.explore.membership.MembershipSearch;
+import io.fci.explore.suspension.SuspensionScope;
+import io.fci.explore.suspension.SuspensionSearch;
 import java.util.List;
 
 /// What a test expects of a search. With `-Dexplore.print=true` every result is printed, with the steps of each
@@ -19,6 +21,10 @@ final class Explored {
 
     static void exhausts(String name, MembershipScope scope) {
         exhausted(name, MembershipSearch.in(scope));
+    }
+
+    static void exhausts(SuspensionScope scope) {
+        exhausted("suspension with " + scope.options(), SuspensionSearch.in(scope));
     }
 
     private static void exhausted(String name, Search.Found found) {

@@ -174,6 +174,24 @@ class SuspensionRulesTest {
         assertSurvived();
     }
 
+    /// This is why suspension waits for feature level 4.
+    @Test
+    void acceptorsWithoutTheGracePeriodGiveUpAnOwnerWhoseLinkHealsLast() {
+        start(3, LIMIT);
+        for (var old : guards.all().subList(1, 3)) {
+            var roster = old.keeper.roster();
+            old.order(now -> old.keeper.view(now, old.daemon,
+                    new GuardRoster(roster.revision(), roster.version(), roster.members())));
+        }
+        pauseNetwork(1_000);
+        guards.isolate("a");
+        runAsking(10);
+        guards.heal();
+        guards.run(100);
+
+        assertThat(a.state()).isEqualTo(LeaseState.ENDED);
+    }
+
     @Test
     void acceptorsWithASlowerProfileNoticeAnOutageThatTheirOwnLeaseOutlasts() {
         start(LIMIT, Profile.LAN, Profile.WAN, Profile.WAN);

@@ -11,8 +11,13 @@ import io.fci.guard.lease.Daemon;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.LeaseState;
+import io.fci.guard.lease.MachineEffect;
+import io.fci.guard.lease.MachineEvent;
+import io.fci.guard.lease.OpenGroup;
+import io.fci.guard.lease.OpenGroups;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
@@ -23,7 +28,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /// Calls one [LeaseKeeper] as the lease thread does. Only the holder's guard runs rounds; the others just answer.
-final class GuardDriver implements Daemon {
+final class GuardDriver implements Daemon, OpenGroups {
     static final Profile PROFILE = Profile.WAN;
     /// A lease (8 s) and an acceptor's wait (10 s, or 11.2 s for an unheard holder) both end in the second tick. The
     /// reaction time after the lease has passed by then too.
@@ -32,6 +37,7 @@ final class GuardDriver implements Daemon {
     /// The timeout for a first lease needs nine renewals, and ends in the third tick.
     private static final int FIRST_LEASE_TICKS = 3;
     private static final int ROUNDS_WHILE_ASKING = 3;
+    private static final GuardRoster.Rules UNLIMITED_SUSPENSION = new GuardRoster.Rules(true, Integer.MAX_VALUE);
     private static final UUID GUARD = new UUID(0, 1);
 
     private final MembershipScope scope;
@@ -47,7 +53,7 @@ final class GuardDriver implements Daemon {
         this.name = name;
         this.rosters = new RosterFaults(scope, name);
         this.keeper = new LeaseKeeper(name, GUARD, PROFILE, new TreeSet<>(), new Vitals(name, PROFILE, List.of()),
-                Optional.empty(), io.fci.guard.lease.OpenGroups.NONE, now);
+                Optional.empty(), this, now);
         keeper.connected(now, this);
     }
 
@@ -101,12 +107,32 @@ final class GuardDriver implements Daemon {
                 && MembershipWorld.isQuorum(voters, running::contains))) {
             perform(keeper.judge(now));
         }
+        if (keeper.holder().state() == LeaseState.SUSPENDED) {
+            // It renews only while it hears a quorum.
+            scope.acceptors().forEach(node -> keeper.receive(now, node, new Datagram.Here(now)));
+        }
+    }
+
+    private GuardRoster withRules(GuardRoster roster) {
+        return scope.suspends() && name.equals(HOLDER)
+                ? new GuardRoster(roster.revision(), roster.version(), roster.members(), UNLIMITED_SUSPENSION)
+                : roster;
+    }
+
+    @Override
+    public List<OpenGroup> list() {
+        return List.of();
+    }
+
+    @Override
+    public boolean supportsSuspension() {
+        return true;
     }
 
     private void adopt(LogHistory granted, LogHistory applied) {
         long incarnation = granted.roster().member(name).orElseThrow().standing().incarnation();
         var request = new HandsRequest.Adopt(GUARD, incarnation, granted.acceptorIncarnation(name),
-                rosters.forAdoption(applied));
+                withRules(rosters.forAdoption(applied)));
         ticksSinceAdoption = 0;
         reports.clear();
         perform(keeper.adopt(now, this, request, _ -> {}));
@@ -114,7 +140,7 @@ final class GuardDriver implements Daemon {
 
     private void takeRoster(LogHistory applied) {
         for (var roster : rosters.forUpdate(keeper.roster(), applied)) {
-            perform(keeper.view(now, this, roster));
+            perform(keeper.view(now, this, withRules(roster)));
         }
         var holder = keeper.holder();
         if (scope.omits(L4_TRY_BEFORE_SWITCHING) && holder.state() == LeaseState.HELD) {
@@ -152,6 +178,8 @@ final class GuardDriver implements Daemon {
         for (var effect : effects) {
             if (effect instanceof Effect.Tell tell) {
                 send(tell.message());
+            } else if (effect instanceof MachineEffect.Restore(var suspension)) {
+                perform(keeper.onMachineEvent(now, new MachineEvent.Restored(suspension)));
             } else if (effect instanceof Effect.TearDown order) {
                 perform(keeper.tornDown(now, new ToDaemon.TornDown(order.incarnation(), order.reason(), order.why(), List.of())));
             }

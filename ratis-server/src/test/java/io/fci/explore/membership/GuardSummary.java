@@ -37,7 +37,7 @@ record GuardSummary(long revision, long acceptorIncarnation, boolean voter, bool
             boolean renewedLastTick, int ticksAsking,
             List<Report> reports) {
         boolean renewing() {
-            return phase == LeaseState.ACQUIRING || phase == LeaseState.HELD;
+            return phase == LeaseState.ACQUIRING || phase.hasGroups();
         }
 
         boolean valid() {
@@ -58,7 +58,7 @@ record GuardSummary(long revision, long acceptorIncarnation, boolean voter, bool
         holder.acked().forEach((acceptor, sent) -> ages.put(acceptor, now - sent));
         ages.values().removeIf(age -> age >= PROFILE.leaseNanos() || !holder.renewing());
         var lease = new OwnLease(keeper.roster(), holder.state(), holder.incarnation(),
-                holder.deadline().orElse(now) - now,
+                Math.max(0, holder.deadline().orElse(now) - now),
                 holder.acceptors(), holder.recipients(), holder.transition(), ages,
                 holder.renewing() && holder.sent().contains(now - TICK_NANOS),
                 holder.state() == LeaseState.ACQUIRING ? ticksSinceAdoption : 0, List.copyOf(reports));

@@ -12,13 +12,15 @@ import java.util.Optional;
 /// @param firstVoters the search begins once from each of these sets
 /// @param limits how often each event may occur; an absent one never does
 /// @param delayedAcks an acknowledgement can arrive later, more than once, or never
+/// @param suspends the holder's lease can return at any time after it has expired. The acceptors grant no grace period, like
+///        those of earlier releases
 public record MembershipScope(CheckedProperty property, List<String> nodes, List<String> firstVoters, HolderStart start,
-        Map<LimitedEvent, Integer> limits, boolean delayedAcks, Optional<MembershipRule> omitted) {
+        Map<LimitedEvent, Integer> limits, boolean delayedAcks, boolean suspends, Optional<MembershipRule> omitted) {
     static final String HOLDER = "a";
 
     public static MembershipScope of(CheckedProperty property, String nodes, String... firstVoters) {
         return new MembershipScope(property, names(nodes), List.of(firstVoters), HolderStart.HOLDING, Map.of(), false,
-                Optional.empty());
+                false, Optional.empty());
     }
 
     static List<String> names(String letters) {
@@ -29,21 +31,25 @@ public record MembershipScope(CheckedProperty property, List<String> nodes, List
         var next = new EnumMap<LimitedEvent, Integer>(LimitedEvent.class);
         next.putAll(limits);
         next.put(event, times);
-        return new MembershipScope(property, nodes, firstVoters, start, next, delayedAcks, omitted);
+        return new MembershipScope(property, nodes, firstVoters, start, next, delayedAcks, suspends, omitted);
     }
 
     /// The holder gets its first incarnation at any time during the search.
     public MembershipScope startingAs(HolderStart first) {
-        return new MembershipScope(property, nodes, firstVoters, first, limits, delayedAcks, omitted)
+        return new MembershipScope(property, nodes, firstVoters, first, limits, delayedAcks, suspends, omitted)
                 .allowing(1, LimitedEvent.NEW_INCARNATION);
     }
 
     public MembershipScope withDelayedAcks() {
-        return new MembershipScope(property, nodes, firstVoters, start, limits, true, omitted);
+        return new MembershipScope(property, nodes, firstVoters, start, limits, true, suspends, omitted);
+    }
+
+    public MembershipScope withSuspension() {
+        return new MembershipScope(property, nodes, firstVoters, start, limits, delayedAcks, true, omitted);
     }
 
     public MembershipScope without(MembershipRule rule) {
-        return new MembershipScope(property, nodes, firstVoters, start, limits, delayedAcks, Optional.of(rule));
+        return new MembershipScope(property, nodes, firstVoters, start, limits, delayedAcks, suspends, Optional.of(rule));
     }
 
     boolean omits(MembershipRule rule) {
