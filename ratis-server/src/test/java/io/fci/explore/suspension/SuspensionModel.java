@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 /// The steps and invariants of the search. Any step may come late or never, except that the guard or the launcher acts
 /// by the deadline plus M.
 record SuspensionModel(SuspensionScope scope) {
-    private static final int MAX_STOPPED_TICKS = 3;
+    private static final int MAX_STOPPED_TICKS = 4;
     /// The latest deadline that has passed.
     private static final long PASSED = NOW - 2 * TICK + PROFILE.leaseNanos();
 
@@ -48,7 +48,7 @@ record SuspensionModel(SuspensionScope scope) {
     }
 
     void steps(SuspensionWorld w, BiConsumer<String, SuspensionWorld> sink) {
-        BiConsumer<String, SuspensionWorld> out = (text, next) -> sink.accept(text, normalised(next));
+        BiConsumer<String, SuspensionWorld> out = (text, next) -> sink.accept(text, normalised(w, next));
         time(w, out);
         leaseThread(w, out);
         executor(w, out);
@@ -57,8 +57,10 @@ record SuspensionModel(SuspensionScope scope) {
         log(w, out);
     }
 
-    private SuspensionWorld normalised(SuspensionWorld w) {
-        var lease = w.lease().normalised(!scope.has(SuspensionRule.S13_RESUME_ONLY_BEFORE_THE_NEW_DEADLINE));
+    private SuspensionWorld normalised(SuspensionWorld before, SuspensionWorld w) {
+        var lease = w.lease().equals(before.lease())
+                ? before.lease()
+                : w.lease().normalised(!scope.has(SuspensionRule.S13_RESUME_ONLY_BEFORE_THE_NEW_DEADLINE));
         // A lease that has expired on the owner's own clock deceives nobody after M.
         boolean deceived = w.is(Fact.DECEIVED) && lease.holder().deadline().orElse(0) >= PASSED;
         return w.with(lease).withLauncherDeadline(capped(w.launcherDeadline())).set(Fact.DECEIVED, deceived)
@@ -104,7 +106,7 @@ record SuspensionModel(SuspensionScope scope) {
         if (holder.deadline().getAsLong() <= NOW) {
             out.accept("the guard acts on the expiry", expire(w));
         }
-        if (holder.state() == LeaseState.SUSPENDED) {
+        if (holder.state() == LeaseState.SUSPENDED && hasLimits()) {
             out.accept("the guard kills the group at its limit", kill(w));
             out.accept("the guard ends the incarnation", kill(w).with(w.lease().with(holder.end())));
             if (!scope.has(SuspensionRule.S8_KILL_WITHOUT_THAW)) {
@@ -116,6 +118,11 @@ record SuspensionModel(SuspensionScope scope) {
                     "the guard reads the " + (reply instanceof Datagram.Ack ? "ACK" : "REFUSED") + " of " + voter.name(),
                     read(w, voter.name(), reply)));
         }
+    }
+
+    /// A kill only shortens what a stopped clock can do, so those large scopes go without limits.
+    private boolean hasLimits() {
+        return !scope.is(Option.CLOCK_STOPS);
     }
 
     private SuspensionWorld expire(SuspensionWorld w) {
@@ -210,7 +217,7 @@ record SuspensionModel(SuspensionScope scope) {
             if (NOW < w.launcherDeadline() || !scope.has(SuspensionRule.S2_LAUNCHER_CHECKS_ITS_DEADLINE)) {
                 out.accept("the launcher decides to thaw", w.set(Fact.LAUNCHER_THAWS));
             }
-            if (w.launcherDeadline() <= NOW && w.is(Fact.ALIVE)) {
+            if (w.launcherDeadline() <= NOW && w.is(Fact.ALIVE) && hasLimits()) {
                 out.accept("the launcher decides to kill", w.set(Fact.LAUNCHER_KILLS).set(Fact.EPOCH_CLOSED,
                         scope.has(SuspensionRule.S9_LAUNCHER_RECORDS_ITS_KILL)));
             }

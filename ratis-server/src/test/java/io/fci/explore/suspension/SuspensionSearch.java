@@ -30,7 +30,7 @@ public final class SuspensionSearch {
             depth = here.depth();
             example = model.violation(world).map(broken -> counterExample(broken, here));
             model.steps(world, (step, next) -> {
-                if (!seen.containsKey(next)) {
+                if (!next.equals(world) && !seen.containsKey(next)) {
                     var shared = next.with(leases.computeIfAbsent(next.lease(), lease -> lease));
                     seen.put(shared, new Arrival(Optional.of(here), step, here.depth() + 1));
                     queue.add(shared);
