@@ -234,7 +234,7 @@ class ThreeGuardsTest extends ThreeGuardsFixture {
             Shell.run("kill", "-CONT", Long.toString(guard));
         }
         var torn = daemons.get("a").await(ToDaemon.TornDown.class, m -> m.incarnation() == incarnation);
-        assertThat(torn.why()).startsWith("the lease expired");
+        assertThat(torn.reason()).isEqualTo(LeaseLossReason.MACHINE_PAUSED);
         assertThat(guards.guard("a").guardPid()).as("the same guard").isEqualTo(guard);
         assertThat(guards.hasAddress("a", VIP)).isFalse();
         assertThat(daemons.get("a").adopt(incarnation + 1, 10, List.of(new Standing("a", incarnation + 1, false))))
