@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +40,8 @@ class ContainmentIT {
     @AutoClose
     private DebianMachines machines;
     private List<String> bystanders;
+    /// The history also has the events of deleted groups with the same name.
+    private List<String> earlierEvents = List.of();
 
     @BeforeAll
     void up() {
@@ -77,8 +80,20 @@ class ContainmentIT {
     }
 
     private void create(String options, String script) {
+        earlierEvents = events();
         run("cat > /srv/start <<'END'\n#!/bin/sh\n" + script + "\nEND\nchmod +x /srv/start; fci create g --no-wait "
                 + options);
+    }
+
+    /// Without the padding of the table, which depends on the other rows.
+    private List<String> events() {
+        return lines("fci history g | tr -s ' '");
+    }
+
+    private String awaitEvent(String text) {
+        return eventually("the history says: " + text, LIMIT, () -> events().stream()
+                .filter(event -> event.contains(text) && !earlierEvents.contains(event)).findFirst(),
+                Optional::isPresent).orElseThrow();
     }
 
     private void awaitServices(int inside, int adopted) {
@@ -162,7 +177,7 @@ class ContainmentIT {
         machines.owner("n1", "g");
         await("it has asked", "fci logs g | grep 'Failed to start other'");
         run("systemctl start other");
-        await("the resource has failed", "fci history g | grep 'asked for other.service'");
+        awaitEvent("asked for other.service");
         var pid = lines("systemctl show -p MainPID other");
         for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
             var guard = run("cat /run/fci/guard.pid").strip();
@@ -188,16 +203,15 @@ class ContainmentIT {
 
     private void fails(String options, String script, String reason) {
         create(options, script);
-        eventually("the reason is shown", LIMIT, () -> run("fci history g"), history -> history.contains(reason));
+        awaitEvent(reason);
         stopAsAdvised();
     }
 
     /// FCI leaves the service alone and waits for it.
     private void stopAsAdvised() {
-        var advice = eventually("the remedy is shown", LIMIT,
-                () -> lines("fci history g | grep -o 'systemctl stop [^ ]*service'"), found -> !found.isEmpty());
+        var advice = awaitEvent("stop it with: ").replaceFirst(".*stop it with: (systemctl stop \\S*service).*", "$1");
         assertThat(lines(SERVICES)).hasSize(1);
-        run("fci offline g --no-wait && " + advice.getFirst());
+        run("fci offline g --no-wait && " + advice);
         deleteLeavesNothing();
     }
 
