@@ -45,14 +45,15 @@ final class ExecutorFixture {
     final List<ToDaemon> toDaemon = new CopyOnWriteArrayList<>();
     final List<MachineEvent> events = new CopyOnWriteArrayList<>();
     final List<LogEntry> logged = new CopyOnWriteArrayList<>();
-    final CompletableFuture<String> fenced = new CompletableFuture<>();
+    volatile CompletableFuture<String> fenced = new CompletableFuture<>();
     /// Runs whenever the lease's clock is read.
     volatile Runnable onClock = () -> {};
+    /// The number of the latest suspension.
+    long suspension;
     private final AtomicLong skipped = new AtomicLong();
     private final Machine machine;
     private final Path run;
     private long incarnation;
-    private long suspension;
 
     ExecutorFixture(Machine machine, Path run, boolean reboots, boolean launcher, boolean watchdog) throws IOException {
         this.machine = machine;
@@ -63,8 +64,16 @@ final class ExecutorFixture {
         });
         executor = new GuardExecutor(machine, Profile.RELAXED, lease, new Reaper(logged::add), run, run,
                 new LeaseFiles(run, lease, logged::add), toDaemon::add,
-                new Safeguards(fenced::complete, reboots, launcher, watchdog), logged::add);
+                new Safeguards(why -> fenced.complete(why), reboots, launcher, watchdog), logged::add);
         executor.reportTo(events::add);
+    }
+
+    void clearRecords() {
+        toDaemon.clear();
+        events.clear();
+        logged.clear();
+        fenced = new CompletableFuture<>();
+        onClock = () -> {};
     }
 
     /// Begins the next incarnation.

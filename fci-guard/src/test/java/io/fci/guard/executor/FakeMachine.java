@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -149,6 +150,13 @@ final class FakeMachine implements Machine {
             }
             default -> false;
         };
+    }
+
+    /// Ends all faults and forgets the calls.
+    void reset() {
+        afterCall = _ -> {};
+        nodeFrozen = false;
+        List.of(calls, frozen, hung, withIoUring, foreign, failing).forEach(Collection::clear);
     }
 
     long count(String call) {

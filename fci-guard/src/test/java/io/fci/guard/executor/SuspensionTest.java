@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,9 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The executor's side of the suspension rules, on a fake machine.
 @Tag("thorough")
 class SuspensionTest {
-    private static final Claim ORDERS = new Claim(1, "orders", 7);
-    private static final Claim OTHER = new Claim(1, "other", 8);
-    private static final GroupEpoch ORDERS_ID = OpenEpoch.id(ORDERS);
     private static final GroupTerms LEASE = new GroupTerms(30_000, false, List.of());
     private static final GroupTerms FENCED = new GroupTerms(2_005, true, List.of());
     private static final InetAddress VIP = InetAddress.ofLiteral("192.0.2.50");
@@ -58,31 +56,60 @@ class SuspensionTest {
     private static final HandsAnswer DONE = new HandsAnswer.Done();
     private static final GroupStopReason LIMIT = GroupStopReason.LIMIT_EXCEEDED;
 
+    /// An executor's threads live as long as the JVM, so the tests share one, each with a new incarnation.
+    private static final FakeMachine SHARED_MACHINE = new FakeMachine();
+    private static ExecutorFixture shared;
+
     @TempDir
     Path run;
 
-    private final FakeMachine machine = new FakeMachine();
+    private FakeMachine machine = SHARED_MACHINE;
     private ExecutorFixture guard;
+    private long incarnation;
+    private Claim orders;
+    private Claim other;
+    private GroupEpoch ordersId;
 
-    @BeforeEach
-    void openGroups() throws IOException {
-        start(false, true, false);
-        guard.succeed(new HandsRequest.Open(OTHER, LEASE));
-        guard.succeed(address(ORDERS, VIP));
-        guard.succeed(address(OTHER, OTHER_VIP));
+    @BeforeAll
+    static void startExecutor(@TempDir Path directory) throws IOException {
+        shared = new ExecutorFixture(SHARED_MACHINE, directory, false, true, false);
     }
 
-    private void start(boolean reboots, boolean launcher, boolean watchdog) throws IOException {
+    @BeforeEach
+    void openGroups() {
+        machine.reset();
+        guard = shared;
+        guard.clearRecords();
+        openOrders();
+        addOtherGroupAndAddresses();
+    }
+
+    private void addOtherGroupAndAddresses() {
+        guard.succeed(new HandsRequest.Open(other, LEASE));
+        guard.succeed(address(orders, VIP));
+        guard.succeed(address(other, OTHER_VIP));
+    }
+
+    private void openOrders() {
+        incarnation = guard.acquire();
+        orders = new Claim(incarnation, "orders", 10 * incarnation);
+        other = new Claim(incarnation, "other", 10 * incarnation);
+        ordersId = OpenEpoch.id(orders);
+        guard.succeed(new HandsRequest.Open(orders, LEASE));
+    }
+
+    /// Replaces the shared executor for this test.
+    private void start(boolean freezers, boolean reboots, boolean launcher, boolean watchdog) throws Exception {
+        guard.tearDown();
+        machine = new FakeMachine();
+        machine.hasFreezers = freezers;
         guard = new ExecutorFixture(machine, Files.createTempDirectory(run, "guard"), reboots, launcher, watchdog);
-        guard.acquire();
-        guard.succeed(new HandsRequest.Open(ORDERS, LEASE));
+        openOrders();
     }
 
     @AfterEach
     void tearDown() throws Exception {
-        machine.hung.clear();
-        machine.failing.clear();
-        machine.afterCall = _ -> {};
+        machine.reset();
         guard.tearDown();
     }
 
@@ -91,7 +118,7 @@ class SuspensionTest {
     }
 
     private void suspend() throws Exception {
-        guard.suspend(ORDERS, OTHER);
+        guard.suspend(orders, other);
         until("the addresses are gone", machine.present::isEmpty);
     }
 
@@ -119,8 +146,11 @@ class SuspensionTest {
 
     @Test
     void theGateClosesFirstAndOpensAfterAddressesRoutesAndLeaseFiles() throws Exception {
-        guard.succeed(new HandsRequest.SetRoutes(ORDERS, "ip", new RouteSet(VIP, List.of(), true, List.of())));
-        var deadline = guard.mapLeaseFile(ORDERS);
+        // Lease files follow the machine's clock, and other tests have moved that of the shared executor.
+        start(true, false, true, false);
+        addOtherGroupAndAddresses();
+        guard.succeed(new HandsRequest.SetRoutes(orders, "ip", new RouteSet(VIP, List.of(), true, List.of())));
+        var deadline = guard.mapLeaseFile(orders);
         machine.calls.clear();
         suspend();
         assertThat(machine.calls).containsSubsequence("gate.close", "gate.awaitApplied", "addresses.removeMarked")
@@ -137,7 +167,7 @@ class SuspensionTest {
                 "gate.awaitApplied").doesNotContain("addresses.announce", "freezers.thaw");
         assertThat(validAt).containsEntry("route.add", false).containsEntry("gate.openUntil", true);
 
-        guard.release(ORDERS, OTHER);
+        guard.release(orders, other);
         until("both are announced", () -> machine.count("addresses.announce") >= 2);
         assertThat(machine.frozen).isEmpty();
     }
@@ -147,14 +177,14 @@ class SuspensionTest {
         suspend();
         machine.nodeFrozen = true;
         guard.renew();
-        guard.executor.apply(new MachineEffect.Restore(1));
+        guard.executor.apply(new MachineEffect.Restore(guard.suspension));
         guard.await(new MachineEvent.NodeFreezer(true));
         guard.expire();
         guard.renew();
         machine.nodeFrozen = false;
         guard.await(new MachineEvent.NodeFreezer(false));
         assertThat(machine.present).isEmpty();
-        assertThat(guard.events).doesNotContain(new MachineEvent.Restored(1));
+        assertThat(guard.events).doesNotContain(new MachineEvent.Restored(guard.suspension));
         guard.restore();
         assertThat(machine.present).hasSize(2);
     }
@@ -170,7 +200,7 @@ class SuspensionTest {
             }
         };
         guard.renew();
-        guard.executor.apply(new MachineEffect.Restore(1));
+        guard.executor.apply(new MachineEffect.Restore(guard.suspension));
         until("the second removal", () -> machine.count("addresses.add") > 0 && machine.present.isEmpty());
         assertThat(machine.count("addresses.add")).isEqualTo(1);
         assertThat(machine.calls).doesNotContain("gate.openUntil");
@@ -180,21 +210,21 @@ class SuspensionTest {
     void aRemovalBySuspensionConfirmsNothingAndIsNoLoss() throws Exception {
         suspend();
         machine.news.add(new Addresses.News(List.of(VIP), Set.of(FakeMachine.LINK.linkIndex()), Set.of(), true));
-        var close = guard.send(new HandsRequest.Close(ORDERS));
-        var check = guard.send(new HandsRequest.CheckAddress(ORDERS, "ip", VIP));
-        var remove = guard.send(new HandsRequest.RemoveAddress(OTHER, "ip", OTHER_VIP, false));
+        var close = guard.send(new HandsRequest.Close(orders));
+        var check = guard.send(new HandsRequest.CheckAddress(orders, "ip", VIP));
+        var remove = guard.send(new HandsRequest.RemoveAddress(other, "ip", OTHER_VIP, false));
         guard.awaitHeld(3);
         // The watch takes the second only after it has dealt with the first.
         machine.news.add(new Addresses.News(List.of(), Set.of(), Set.of(), false));
         until("the watch has read the news", machine.news::isEmpty);
         guard.restore();
         assertThat(List.of(close, check, remove)).noneMatch(CompletableFuture::isDone);
-        guard.release(ORDERS, OTHER);
+        guard.release(orders, other);
         assertThat(refusal(close.join())).isEqualTo(HandsReason.NOT_STOPPED);
         assertThat(check.join()).isEqualTo(new HandsAnswer.Checked(true));
         assertThat(remove.join()).isEqualTo(DONE);
         assertThat(machine.present).containsExactly(VIP);
-        assertThat(guard.toDaemon).doesNotContain(new ToDaemon.AddressLost("orders", 7, "ip", VIP));
+        assertThat(guard.toDaemon).doesNotContain(new ToDaemon.AddressLost("orders", orders.epoch(), "ip", VIP));
     }
 
     @Test
@@ -208,13 +238,13 @@ class SuspensionTest {
                 (call.equals("addresses.cutOff") ? removed : resumed).join();
             }
         };
-        var check = guard.send(new HandsRequest.CheckAddress(ORDERS, "ip", VIP));
+        var check = guard.send(new HandsRequest.CheckAddress(orders, "ip", VIP));
         reading.join();
         suspend();
         long reads = machine.count("addresses.has");
         removed.complete(null);
         until("it has read", () -> machine.count("addresses.has") > reads);
-        guard.resume(ORDERS, OTHER);
+        guard.resume(orders, other);
         resumed.complete(null);
         assertThat(check.join()).isEqualTo(new HandsAnswer.Checked(true));
     }
@@ -223,14 +253,15 @@ class SuspensionTest {
     void anAddressThatCannotBeRestoredIsReportedAfterTheResumption() throws Exception {
         suspend();
         machine.failing.add("addresses.add");
-        guard.resume(ORDERS, OTHER);
-        until("the report", () -> guard.toDaemon.contains(new ToDaemon.AddressLost("orders", 7, "ip", VIP)));
+        guard.resume(orders, other);
+        until("the report",
+                () -> guard.toDaemon.contains(new ToDaemon.AddressLost("orders", orders.epoch(), "ip", VIP)));
     }
 
     @Test
     void anAddressThatCannotBeRemovedFencesTheNode() throws Exception {
         machine.failing.add("addresses.removeMarked");
-        guard.suspend(ORDERS, OTHER);
+        guard.suspend(orders, other);
         until("the fence", () -> {
             guard.skip(SECOND);
             return guard.fenced.isDone();
@@ -244,39 +275,39 @@ class SuspensionTest {
     void heldRequestsAreBoundedAndRefusedWhenTheIncarnationEnds() throws Exception {
         guard.expire();
         var held = IntStream.range(0, RequestQueue.MAX_WAITING)
-                .mapToObj(_ -> guard.send(new HandsRequest.Hide(ORDERS, "ip", ""))).toList();
+                .mapToObj(_ -> guard.send(new HandsRequest.Hide(orders, "ip", ""))).toList();
         guard.awaitHeld(held.size());
-        assertThat(refusal(guard.send(new HandsRequest.Hide(ORDERS, "ip", "")).join())).isEqualTo(HandsReason.BUSY);
+        assertThat(refusal(guard.send(new HandsRequest.Hide(orders, "ip", "")).join())).isEqualTo(HandsReason.BUSY);
         guard.lease.withdraw();
         assertThat(held).allMatch(answer -> refusal(answer.join()) == HandsReason.NOT_CURRENT);
     }
 
     @Test
     void aNewDaemonTakesOverAfterTheSuspensionAndTheOldOnesRequestsNeverRun() throws Exception {
-        guard.executor.keep(new ToGuard.Keep(ORDERS, "ip", Optional.of("online")));
-        machine.foreign.add(ORDERS_ID);
-        machine.foreignListener.accept(ORDERS_ID);
-        var obstacle = new ToDaemon.SuspensionObstacle(ORDERS, Optional.of(GroupStopReason.FOREIGN_CGROUP));
+        guard.executor.keep(new ToGuard.Keep(orders, "ip", Optional.of("online")));
+        machine.foreign.add(ordersId);
+        machine.foreignListener.accept(ordersId);
+        var obstacle = new ToDaemon.SuspensionObstacle(orders, Optional.of(GroupStopReason.FOREIGN_CGROUP));
         until("the obstacle is reported", () -> guard.toDaemon.contains(obstacle));
-        guard.suspend(OTHER);
+        guard.suspend(other);
         var oldIsCurrent = new AtomicBoolean(true);
-        var old = guard.send(shell(ORDERS, "web", "exec sleep 1000"), oldIsCurrent::get);
+        var old = guard.send(shell(orders, "web", "exec sleep 1000"), oldIsCurrent::get);
         guard.awaitHeld(1);
         oldIsCurrent.set(false);
         guard.toDaemon.clear();
-        var takeover = guard.send(new HandsRequest.TakeOver(1, 0));
+        var takeover = guard.send(new HandsRequest.TakeOver(incarnation, 0));
         assertThat(refusal(old.join())).isEqualTo(HandsReason.SUPERSEDED);
         guard.awaitHeld(1);
-        guard.resume(OTHER);
-        assertThat(takeover.join()).isEqualTo(new HandsAnswer.TakenOver(List.of(ORDERS, OTHER),
-                List.of(new Kept(ORDERS, "ip", "online", Optional.empty())), false));
+        guard.resume(other);
+        assertThat(takeover.join()).isEqualTo(new HandsAnswer.TakenOver(List.of(orders, other),
+                List.of(new Kept(orders, "ip", "online", Optional.empty())), false));
         assertThat(machine.present).as("only what was online").containsExactly(VIP);
         until("the new daemon learns the obstacle", () -> guard.toDaemon.contains(obstacle));
     }
 
     @Test
     void timeLimitsDoNotCountAnExpiryThatTheLeaseThreadHasNotNoticed() throws Exception {
-        guard.succeed(program(ORDERS, "web", new HandsRequest.Notified(0), "/bin/sleep", "1000"));
+        guard.succeed(program(orders, "web", new HandsRequest.Notified(0), "/bin/sleep", "1000"));
         var readings = new AtomicInteger();
         machine.afterCall = call -> {
             if (call.equals("processes.examining")) {
@@ -290,12 +321,12 @@ class SuspensionTest {
                                 readings.incrementAndGet();
                             }
                         };
-                        guard.lease.until(1, guard.lease.now());
+                        guard.lease.until(incarnation, guard.lease.now());
                     }
                 };
             }
         };
-        var check = guard.send(new HandsRequest.Examine(shell(ORDERS, "web", awaitFile("well")), 20));
+        var check = guard.send(new HandsRequest.Examine(shell(orders, "web", awaitFile("well")), 20));
         until("the timer has fired several times", () -> readings.get() > 5);
         assertThat(machine.calls).doesNotContain("processes.endExamination");
         Files.createFile(run.resolve("well"));
@@ -304,15 +335,15 @@ class SuspensionTest {
 
     @Test
     void aWatchdogDoesNotCountASuspension() throws Exception {
-        guard.succeed(program(ORDERS, "web", new HandsRequest.Notified(600_000), "/usr/bin/python3", "-c", """
+        guard.succeed(program(orders, "web", new HandsRequest.Notified(600_000), "/usr/bin/python3", "-c", """
                 import os, socket, time
                 socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b'READY=1', os.environ['NOTIFY_SOCKET'])
                 time.sleep(1000)"""));
-        var listen = new HandsRequest.Listen(ORDERS, "web", 60_000);
+        var listen = new HandsRequest.Listen(orders, "web", 60_000);
         assertThat(((HandsAnswer.Said) guard.succeed(listen)).well()).isTrue();
         suspend();
         guard.skip(601 * SECOND);
-        guard.resume(ORDERS, OTHER);
+        guard.resume(orders, other);
         assertThat(((HandsAnswer.Said) guard.succeed(listen)).well()).isTrue();
         guard.skip(601 * SECOND);
         assertThat(((HandsAnswer.Said) guard.succeed(listen)).well()).isFalse();
@@ -322,24 +353,24 @@ class SuspensionTest {
 
     @Test
     void aHungGroupDelaysNoOtherVerification() throws Exception {
-        machine.hung.add(ORDERS_ID);
+        machine.hung.add(ordersId);
         suspend();
-        until("the other one is verified", () -> guard.isVerified(OTHER));
+        until("the other one is verified", () -> guard.isVerified(other));
         until("systemd's children are killed repeatedly", () -> machine.count("freezers.killSpawnedWhileFrozen") > 4);
-        assertThat(guard.isVerified(ORDERS)).isFalse();
+        assertThat(guard.isVerified(orders)).isFalse();
         machine.hung.clear();
-        until("it is verified", () -> guard.isVerified(ORDERS));
+        until("it is verified", () -> guard.isVerified(orders));
     }
 
     @Test
     void ioUringIsUnsafeOnlyWithoutFencing() throws Exception {
-        guard.succeed(new HandsRequest.Open(OTHER, FENCED));
-        machine.withIoUring.addAll(List.of(ORDERS_ID, OpenEpoch.id(OTHER)));
+        guard.succeed(new HandsRequest.Open(other, FENCED));
+        machine.withIoUring.addAll(List.of(ordersId, OpenEpoch.id(other)));
         suspend();
-        guard.await(new MachineEvent.FreezeUnsafe(1, ORDERS, GroupStopReason.IO_URING));
-        until("the fenced one is verified", () -> guard.isVerified(OTHER));
-        assertThat(guard.isVerified(ORDERS)).isFalse();
-        until("the scan finds it too", () -> !Files.exists(guard.file("suspendable", ORDERS)));
+        guard.await(new MachineEvent.FreezeUnsafe(guard.suspension, orders, GroupStopReason.IO_URING));
+        until("the fenced one is verified", () -> guard.isVerified(other));
+        assertThat(guard.isVerified(orders)).isFalse();
+        until("the scan finds it too", () -> !Files.exists(guard.file("suspendable", orders)));
         assertThat(guard.executor.groups().list()).extracting(OpenGroup::obstacle)
                 .containsExactly(Optional.of(GroupStopReason.IO_URING), Optional.empty());
     }
@@ -347,121 +378,119 @@ class SuspensionTest {
     @Test
     void aFrozenGroupThatGainsAForeignCgroupMustBeKilled() throws Exception {
         suspend();
-        until("it is verified", () -> guard.isVerified(ORDERS));
-        machine.foreign.add(ORDERS_ID);
-        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.FOREIGN_CGROUP));
+        until("it is verified", () -> guard.isVerified(orders));
+        machine.foreign.add(ordersId);
+        guard.await(new MachineEvent.MustKill(orders, GroupStopReason.FOREIGN_CGROUP));
     }
 
     @Test
     void aFreezerThatCannotBeWrittenKillsItsGroup() throws Exception {
         machine.failing.add("freezers.freeze");
-        guard.suspend(ORDERS);
-        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.FREEZE_FAILED));
+        guard.suspend(orders);
+        guard.await(new MachineEvent.MustKill(orders, GroupStopReason.FREEZE_FAILED));
     }
 
     @Test
     void theLauncherKnowsTheTermsBeforeOpenIsAnswered() {
-        var file = guard.file("suspendable", ORDERS);
+        var file = guard.file("suspendable", orders);
         assertThat(file).hasContent("3000 lease");
-        guard.succeed(new HandsRequest.Open(ORDERS, FENCED));
+        guard.succeed(new HandsRequest.Open(orders, FENCED));
         assertThat(file).hasContent("201 fenced");
-        assertThat(guard.executor.groups().list()).contains(new OpenGroup(ORDERS, FENCED, Optional.empty()));
-        guard.succeed(new HandsRequest.Open(ORDERS));
+        assertThat(guard.executor.groups().list()).contains(new OpenGroup(orders, FENCED, Optional.empty()));
+        guard.succeed(new HandsRequest.Open(orders));
         assertThat(file).doesNotExist();
-        guard.succeed(new HandsRequest.Kill(OTHER, "ip"));
-        guard.succeed(new HandsRequest.Close(OTHER));
-        assertThat(guard.file("suspendable", OTHER)).doesNotExist();
+        guard.succeed(new HandsRequest.Kill(other, "ip"));
+        guard.succeed(new HandsRequest.Close(other));
+        assertThat(guard.file("suspendable", other)).doesNotExist();
     }
 
     @Test
     void aNodeWithAWatchdogOrWithoutLauncherOrFreezersSuspendsNothing() throws Exception {
         assertThat(guard.executor.groups().supportsSuspension()).isTrue();
-        assertObstacle(true, true, GroupStopReason.WATCHDOG);
-        assertObstacle(false, false, GroupStopReason.NO_FREEZER);
-        machine.hasFreezers = false;
-        assertObstacle(true, false, GroupStopReason.NO_FREEZER);
+        assertObstacle(true, true, true, GroupStopReason.WATCHDOG);
+        assertObstacle(true, false, false, GroupStopReason.NO_FREEZER);
+        assertObstacle(false, true, false, GroupStopReason.NO_FREEZER);
     }
 
-    private void assertObstacle(boolean launcher, boolean watchdog, GroupStopReason reason) throws Exception {
-        guard.tearDown();
-        start(false, launcher, watchdog);
+    private void assertObstacle(boolean freezers, boolean launcher, boolean watchdog, GroupStopReason reason)
+            throws Exception {
+        start(freezers, false, launcher, watchdog);
         assertThat(guard.executor.groups().supportsSuspension()).isFalse();
-        assertThat(guard.executor.groups().list()).containsExactly(new OpenGroup(ORDERS, LEASE, Optional.of(reason)));
-        assertThat(guard.toDaemon).containsExactly(new ToDaemon.SuspensionObstacle(ORDERS, Optional.of(reason)));
-        assertThat(guard.file("suspendable", ORDERS)).doesNotExist();
+        assertThat(guard.executor.groups().list()).containsExactly(new OpenGroup(orders, LEASE, Optional.of(reason)));
+        assertThat(guard.toDaemon).containsExactly(new ToDaemon.SuspensionObstacle(orders, Optional.of(reason)));
+        assertThat(guard.file("suspendable", orders)).doesNotExist();
     }
 
     // ---- kills: rules 3, 8 and 9
 
     @Test
     void aKilledGroupIsStoppedOnlyAfterItsStopActionsAndItsEpochStaysClosed() throws Exception {
-        guard.succeed(shell(ORDERS, "web", "exec sleep 1000"));
-        mount(ORDERS, "disk", "[ ! -e $FCI_LEASE_FILE ] && touch " + run.resolve("begun") + " && " + awaitFile("done"));
-        mount(OTHER, "disk", "true");
-        var deadline = guard.mapLeaseFile(ORDERS);
+        guard.succeed(shell(orders, "web", "exec sleep 1000"));
+        mount(orders, "disk", "[ ! -e $FCI_LEASE_FILE ] && touch " + run.resolve("begun") + " && " + awaitFile("done"));
+        mount(other, "disk", "true");
+        var deadline = guard.mapLeaseFile(orders);
         suspend();
-        kill(ORDERS);
+        kill(orders);
         until("the stop action runs", () -> Files.exists(run.resolve("begun")));
         assertThat(deadline.getAsLong()).isZero();
-        guard.resume(ORDERS, OTHER);
+        guard.resume(orders, other);
         assertThat(machine.present).containsExactly(OTHER_VIP);
-        assertThat(machine.frozen).containsExactly(ORDERS_ID);
+        assertThat(machine.frozen).containsExactly(ordersId);
 
-        var start = guard.send(shell(ORDERS, "web", "true"));
-        var close = guard.send(new HandsRequest.Close(ORDERS));
+        var start = guard.send(shell(orders, "web", "true"));
+        var close = guard.send(new HandsRequest.Close(orders));
         guard.awaitHeld(2);
-        kill(OTHER);
-        guard.await(new MachineEvent.Stopped(OTHER, LIMIT));
-        assertThat(isStopped(ORDERS)).isFalse();
-        assertThat(guard.executor.groups().list()).extracting(OpenGroup::claim).containsExactly(ORDERS);
+        kill(other);
+        guard.await(new MachineEvent.Stopped(other, LIMIT));
+        assertThat(isStopped(orders)).isFalse();
+        assertThat(guard.executor.groups().list()).extracting(OpenGroup::claim).containsExactly(orders);
 
         Files.createFile(run.resolve("done"));
-        guard.await(new MachineEvent.Stopped(ORDERS, LIMIT));
+        guard.await(new MachineEvent.Stopped(orders, LIMIT));
         assertThat(refusal(start.join())).isEqualTo(HandsReason.RELEASED);
         assertThat(close.join()).isEqualTo(DONE);
-        assertThat(refusal(guard.send(new HandsRequest.Open(ORDERS)).join())).isEqualTo(HandsReason.RELEASED);
+        assertThat(refusal(guard.send(new HandsRequest.Open(orders)).join())).isEqualTo(HandsReason.RELEASED);
         assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
-        assertThat(guard.file("suspendable", ORDERS)).doesNotExist();
+        assertThat(guard.file("suspendable", orders)).doesNotExist();
         assertThat(machine.cgroups).isEmpty();
-        guard.succeed(new HandsRequest.Open(new Claim(1, "orders", 9)));
+        guard.succeed(new HandsRequest.Open(new Claim(incarnation, "orders", orders.epoch() + 1)));
     }
 
     @Test
     void aKillThatIsNotVerifiedInTimeFencesTheNode() throws Exception {
-        var deadline = guard.mapLeaseFile(ORDERS);
-        machine.hung.add(ORDERS_ID);
-        kill(ORDERS);
+        var deadline = guard.mapLeaseFile(orders);
+        machine.hung.add(ordersId);
+        kill(orders);
         until("the lease file says 0", () -> deadline.getAsLong() == 0);
-        assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).startsWith("group 'orders' epoch 7 was not stopped within");
-        assertThat(isStopped(ORDERS)).isFalse();
+        assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).startsWith(ordersId + " was not stopped within");
+        assertThat(isStopped(orders)).isFalse();
     }
 
     @Test
     void underAFencedPolicyAHungGroupBlocksOnlyItself() throws Exception {
-        guard.succeed(new HandsRequest.Open(ORDERS, FENCED));
-        machine.hung.add(ORDERS_ID);
-        kill(ORDERS);
-        kill(OTHER);
-        guard.await(new MachineEvent.Stopped(OTHER, LIMIT));
+        guard.succeed(new HandsRequest.Open(orders, FENCED));
+        machine.hung.add(ordersId);
+        kill(orders);
+        kill(other);
+        guard.await(new MachineEvent.Stopped(other, LIMIT));
         skipUntil(this::isBlocked);
         assertThat(guard.fenced).isNotDone();
-        assertThat(isStopped(ORDERS)).isFalse();
+        assertThat(isStopped(orders)).isFalse();
         machine.hung.clear();
-        skipUntil(() -> isStopped(ORDERS));
+        skipUntil(() -> isStopped(orders));
     }
 
     @Test
     void aStopActionThatFailsBlocksItsGroupAndRebootsANodeThatIsConfiguredTo() throws Exception {
-        guard.tearDown();
-        start(true, true, false);
-        guard.succeed(program(ORDERS, "disk",
+        start(true, true, true, false);
+        guard.succeed(program(orders, "disk",
                 new HandsRequest.Completed(List.of("/usr/bin/test", "-e", run.resolve("done").toString()), 1_000),
                 "/bin/true"));
-        kill(ORDERS);
+        kill(orders);
         assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).contains("resource 'disk' is not cleaned up");
-        assertThat(isStopped(ORDERS)).isFalse();
+        assertThat(isStopped(orders)).isFalse();
         Files.createFile(run.resolve("done"));
-        skipUntil(() -> isStopped(ORDERS));
+        skipUntil(() -> isStopped(orders));
     }
 
     private boolean isBlocked() {
@@ -472,57 +501,57 @@ class SuspensionTest {
     private void skipUntil(BooleanSupplier holds) throws Exception {
         until("enough time has passed", () -> {
             guard.skip(SECOND / 50);
-            guard.executor.apply(new MachineEffect.HandOver(new Claim(1, "unknown", 1)));
+            guard.executor.apply(new MachineEffect.HandOver(new Claim(incarnation, "unknown", 1)));
             return holds.getAsBoolean();
         });
     }
 
     @Test
     void theTeardownOvertakesTheStopOfAGroupAndJoinsItsCommand() throws Exception {
-        mount(ORDERS, "disk", "echo >> " + run.resolve("runs") + "; " + awaitFile("done"));
-        kill(ORDERS);
+        mount(orders, "disk", "echo >> " + run.resolve("runs") + "; " + awaitFile("done"));
+        kill(orders);
         until("the stop action runs", () -> Files.exists(run.resolve("runs")));
         guard.lease.withdraw();
         var report = new CompletableFuture<TeardownWorker.Report>();
         new TeardownWorker(machine, guard.executor, report::complete, guard.fenced::complete)
-                .begin(new TeardownWorker.Loss(1, LeaseLossReason.NO_QUORUM, "a test", 0, 60 * SECOND));
-        until("the teardown has come to the stop actions", () -> !Files.exists(guard.file("leases", OTHER)));
+                .begin(new TeardownWorker.Loss(incarnation, LeaseLossReason.NO_QUORUM, "a test", 0, 60 * SECOND));
+        until("the teardown has come to the stop actions", () -> !Files.exists(guard.file("leases", other)));
         assertThat(report).isNotDone();
         Files.createFile(run.resolve("done"));
         report.get(1, TimeUnit.MINUTES);
         assertThat(Files.readAllLines(run.resolve("runs"))).hasSize(1);
-        assertThat(isStopped(ORDERS)).isFalse();
+        assertThat(isStopped(orders)).isFalse();
         assertThat(guard.executor.groups().list()).isEmpty();
     }
 
     @Test
     void nothingStartsOrIsRestoredForAGroupThatTheLauncherHasKilled() throws Exception {
-        Files.createFile(guard.file("killed", OTHER));
-        var start = guard.send(shell(OTHER, "web", "true"));
-        guard.await(new MachineEvent.MustKill(OTHER, GroupStopReason.KILLED_BY_LAUNCHER));
+        Files.createFile(guard.file("killed", other));
+        var start = guard.send(shell(other, "web", "true"));
+        guard.await(new MachineEvent.MustKill(other, GroupStopReason.KILLED_BY_LAUNCHER));
         guard.awaitHeld(1);
         suspend();
-        Files.createFile(guard.file("killed", ORDERS));
-        guard.resume(ORDERS, OTHER);
+        Files.createFile(guard.file("killed", orders));
+        guard.resume(orders, other);
         assertThat(machine.present).isEmpty();
         assertThat(machine.calls).doesNotContain("processes.joining", "freezers.thaw");
-        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.KILLED_BY_LAUNCHER));
+        guard.await(new MachineEvent.MustKill(orders, GroupStopReason.KILLED_BY_LAUNCHER));
 
-        guard.executor.apply(new MachineEffect.KillGroup(OTHER, GroupStopReason.KILLED_BY_LAUNCHER));
+        guard.executor.apply(new MachineEffect.KillGroup(other, GroupStopReason.KILLED_BY_LAUNCHER));
         assertThat(refusal(start.join())).isEqualTo(HandsReason.RELEASED);
-        guard.await(new MachineEvent.Stopped(OTHER, GroupStopReason.KILLED_BY_LAUNCHER));
-        assertThat(guard.file("killed", OTHER)).doesNotExist();
-        var stale = Files.createFile(guard.file("killed", OTHER));
+        guard.await(new MachineEvent.Stopped(other, GroupStopReason.KILLED_BY_LAUNCHER));
+        assertThat(guard.file("killed", other)).doesNotExist();
+        var stale = Files.createFile(guard.file("killed", other));
         until("a late record is deleted", () -> !Files.exists(stale));
     }
 
     @Test
     void anExitThatTheLauncherCausedIsNoFailureOfTheResource() throws Exception {
-        var started = (HandsAnswer.Spawned) guard.succeed(shell(ORDERS, "web", "exec sleep 1000"));
-        Files.createFile(guard.file("killed", ORDERS));
+        var started = (HandsAnswer.Spawned) guard.succeed(shell(orders, "web", "exec sleep 1000"));
+        Files.createFile(guard.file("killed", orders));
         ProcessHandle.of(started.pid()).orElseThrow().destroyForcibly();
         until("the exit is noticed", () -> !guard.executor.hasMainProcess());
-        guard.await(new MachineEvent.MustKill(ORDERS, GroupStopReason.KILLED_BY_LAUNCHER));
+        guard.await(new MachineEvent.MustKill(orders, GroupStopReason.KILLED_BY_LAUNCHER));
         assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
     }
 
@@ -530,7 +559,7 @@ class SuspensionTest {
 
     private void service(String resource, String onTerm) throws Exception {
         var ready = run.resolve(resource + ".ready");
-        guard.succeed(shell(ORDERS, resource,
+        guard.succeed(shell(orders, resource,
                 "trap '" + onTerm + "' TERM; touch " + ready + "; while :; do sleep 0.02; done"));
         until("it has set its handler", () -> Files.exists(ready));
     }
@@ -538,24 +567,24 @@ class SuspensionTest {
     @Test
     void aHandoverStopsInOrderAndKillsWhatOutlastsItsTimeout() throws Exception {
         var order = run.resolve("order");
-        guard.succeed(new HandsRequest.Open(ORDERS, new GroupTerms(30_000, false,
+        guard.succeed(new HandsRequest.Open(orders, new GroupTerms(30_000, false,
                 List.of(new GroupTerms.StopStep("stubborn", 15, 50), new GroupTerms.StopStep("web", 15, 60_000),
                         new GroupTerms.StopStep("disk", 0, 60_000), new GroupTerms.StopStep("ip", 0, 0)))));
-        mount(ORDERS, "disk", "[ -e $FCI_LEASE_FILE ] && echo disk >> " + order);
+        mount(orders, "disk", "[ -e $FCI_LEASE_FILE ] && echo disk >> " + order);
         service("web", "echo term >> " + order + "; " + awaitFile("flushed") + "; echo web >> " + order + "; exit");
         service("stubborn", "");
-        guard.executor.apply(new MachineEffect.HandOver(ORDERS));
+        guard.executor.apply(new MachineEffect.HandOver(orders));
         until("the service has its signal", () -> Files.exists(order));
-        guard.executor.apply(new MachineEffect.HandOver(ORDERS));
-        var request = guard.send(new HandsRequest.Kill(ORDERS, "web"));
+        guard.executor.apply(new MachineEffect.HandOver(orders));
+        var request = guard.send(new HandsRequest.Kill(orders, "web"));
         guard.awaitHeld(1);
 
         suspend();
         guard.skip(600 * SECOND);
-        guard.resume(ORDERS, OTHER);
+        guard.resume(orders, other);
         assertThat(machine.present).contains(VIP);
         Files.createFile(run.resolve("flushed"));
-        guard.await(new MachineEvent.Stopped(ORDERS, GroupStopReason.HANDED_OVER));
+        guard.await(new MachineEvent.Stopped(orders, GroupStopReason.HANDED_OVER));
         assertThat(Files.readAllLines(order)).containsExactly("term", "web", "disk");
         assertThat(refusal(request.join())).isEqualTo(HandsReason.RELEASED);
         assertThat(machine.present).containsExactly(OTHER_VIP);
@@ -564,16 +593,16 @@ class SuspensionTest {
 
     @Test
     void aHandoverSendsNoSignalWithoutALease() throws Exception {
-        guard.succeed(new HandsRequest.Open(ORDERS,
+        guard.succeed(new HandsRequest.Open(orders,
                 new GroupTerms(30_000, false, List.of(new GroupTerms.StopStep("web", 15, 60_000)))));
         service("web", "touch " + run.resolve("term") + "; exit");
         guard.expire();
-        guard.executor.apply(new MachineEffect.HandOver(ORDERS));
-        var unopened = new Claim(1, "unopened", 3);
+        guard.executor.apply(new MachineEffect.HandOver(orders));
+        var unopened = new Claim(incarnation, "unopened", 3);
         guard.executor.apply(new MachineEffect.HandOver(unopened));
         guard.await(new MachineEvent.Stopped(unopened, GroupStopReason.HANDED_OVER));
-        kill(ORDERS);
-        guard.await(new MachineEvent.Stopped(ORDERS, LIMIT));
+        kill(orders);
+        guard.await(new MachineEvent.Stopped(orders, LIMIT));
         assertThat(run.resolve("term")).doesNotExist();
         guard.renew();
         assertThat(refusal(guard.send(new HandsRequest.Open(unopened)).join())).isEqualTo(HandsReason.RELEASED);
