@@ -48,7 +48,8 @@ final class DeadlineWatch {
                 passed = next;
                 wake.run();
             } else {
-                alarm.sleep(() -> Math.min(early ? POLL_NANOS : Long.MAX_VALUE, Steering.within(next - BootClock.now())));
+                alarm.sleep(
+                        () -> Math.min(early ? POLL_NANOS : Long.MAX_VALUE, Steering.within(next - BootClock.now())));
             }
         }
     }

@@ -331,7 +331,8 @@ public final class Guard {
         machine.gate().forgetAddresses();
         return something
                 ? Optional
-                        .of(new ToDaemon.TornDown(0, LeaseLossReason.GUARD_EXITED, "the guard exited, and the next guard cleaned up", steps))
+                        .of(new ToDaemon.TornDown(0, LeaseLossReason.GUARD_EXITED,
+                                "the guard exited, and the next guard cleaned up", steps))
                 : Optional.empty();
     }
 

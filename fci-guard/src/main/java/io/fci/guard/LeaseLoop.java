@@ -242,7 +242,8 @@ final class LeaseLoop {
             case Effect.PetUntil m -> watchdog.freshUntil(m.nanos());
             case Effect.TearDown m ->
                 teardown.accept(
-                        new TeardownWorker.Loss(m.incarnation(), m.reason(), m.why(), m.lostNanos(), profile.reactionNanos()));
+                        new TeardownWorker.Loss(m.incarnation(), m.reason(), m.why(), m.lostNanos(),
+                                profile.reactionNanos()));
             case MachineEffect m -> machineEffects.accept(m);
             case Effect.Reply m -> m.to().accept(m.answer());
             case Effect.Tell m -> m.daemon().send(m.message());

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /// Hears of a stall of the disk that holds this node's log. Called by one thread at a time, and must not block.
 public interface DiskStallListener {
-    DiskStallListener NONE = new DiskStallListener() {};
+    DiskStallListener NONE = new DiskStallListener() {
+    };
 
     /// A write has not completed for seconds. The other nodes may be no better off.
     default void stalled() {}

@@ -67,7 +67,8 @@ class InvariantsPropertyTest {
     private static Stream<String> events(Path source) {
         try {
             return Pattern
-                    .compile("\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER|SETTING|STARTS)_[A-Z_]+)\"")
+                    .compile(
+                            "\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER|SETTING|STARTS)_[A-Z_]+)\"")
                     .matcher(Files.readString(source)).results().map(found -> found.group(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

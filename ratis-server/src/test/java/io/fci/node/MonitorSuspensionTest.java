@@ -92,7 +92,8 @@ class MonitorSuspensionTest {
         try (var station = new Station()) {
             station.up();
             station.journal.failWith(Optional.of(new NotDone("no leader")));
-            station.hands.send(new ToDaemon.Resumed(station.incarnation(), LeaseLossReason.MACHINE_PAUSED, "why", 900, 2));
+            station.hands
+                    .send(new ToDaemon.Resumed(station.incarnation(), LeaseLossReason.MACHINE_PAUSED, "why", 900, 2));
             station.await("a retry",
                     () -> station.journal.proposed().stream().filter(Command.ReportSuspension.class::isInstance)
                             .count() > 1);

@@ -234,8 +234,10 @@ public final class GuardTwin {
             case Effect.SignOfLife(var daemon) -> daemon.alive();
             case Effect.Supersede(var daemon) -> daemon.supersede();
             case Effect.HangUp(var daemon, var why) -> daemon.close(why);
-            case Effect.Log _ -> {}
-            case Effect.Plain.FREEZE_VERIFIED -> {}
+            case Effect.Log _ -> {
+            }
+            case Effect.Plain.FREEZE_VERIFIED -> {
+            }
             case Effect.Plain.WITHDRAW -> hands.withdraw();
             case Effect.Plain.STARVE -> {
                 // Whoever pets says until when; nobody does now.

@@ -90,15 +90,17 @@ final class StallsBench implements Runnable {
         if (systems.contains("fci")) {
             System.out.println(targets());
         }
-        System.out.println("""
-                A paused machine runs no process and answers no packet. Network: the switch drops the packets of all nodes.
-                Disks: the file systems with the cluster's own data are frozen; the service uses no disk.
-                Outage: the longest time without an answer, for a client that connects every 4 ms.
-                First answer: from the end of the pause until a connection that was opened after it is answered.
-                Killed processes: servers that were gone afterwards. Broken connections: of one that was idle meanwhile.
-                Overlap: for how long after the end of the pause more than one node had the address.""");
+        System.out.println(
+                """
+                        A paused machine runs no process and answers no packet. Network: the switch drops the packets of all nodes.
+                        Disks: the file systems with the cluster's own data are frozen; the service uses no disk.
+                        Outage: the longest time without an answer, for a client that connects every 4 ms.
+                        First answer: from the end of the pause until a connection that was opened after it is answered.
+                        Killed processes: servers that were gone afterwards. Broken connections: of one that was idle meanwhile.
+                        Overlap: for how long after the end of the pause more than one node had the address.""");
         if (systems.contains("keepalived")) {
-            System.out.println(Machine.version("keepalived") + " moves only the address; its servers run on every node.");
+            System.out
+                    .println(Machine.version("keepalived") + " moves only the address; its servers run on every node.");
         }
         if (systems.contains("pacemaker")) {
             System.out.println(Machine.version("pacemakerd") + " has Corosync's default token, and no fencing.");

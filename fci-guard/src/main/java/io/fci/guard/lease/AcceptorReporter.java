@@ -68,8 +68,9 @@ final class AcceptorReporter {
     }
 
     private boolean isWithheld(long now, Datagram verdict) {
-        return grantsGrace() && (verdict instanceof Datagram.Silent silent && grace.protects(now, silent.holder(), gapNanos)
-                || verdict instanceof Datagram.Attest attest && grace.protects(now, attest.holder(), gapNanos));
+        return grantsGrace()
+                && (verdict instanceof Datagram.Silent silent && grace.protects(now, silent.holder(), gapNanos)
+                        || verdict instanceof Datagram.Attest attest && grace.protects(now, attest.holder(), gapNanos));
     }
 
     /// Where every expiry is final, a grace period would only delay the failover.

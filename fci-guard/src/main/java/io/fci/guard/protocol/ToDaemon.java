@@ -62,7 +62,8 @@ public sealed interface ToDaemon {
 
     /// The teardown of this incarnation ended and was verified: the daemon may propose GuardUp again. 0: of what an earlier
     /// guard left behind, whatever incarnation that was.
-    record TornDown(long incarnation, LeaseLossReason reason, String why, List<TeardownStep> steps) implements ToDaemon {
+    record TornDown(long incarnation, LeaseLossReason reason, String why,
+            List<TeardownStep> steps) implements ToDaemon {
         public TornDown {
             steps = List.copyOf(steps);
         }

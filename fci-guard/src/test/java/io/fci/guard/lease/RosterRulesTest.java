@@ -216,7 +216,8 @@ class RosterRulesTest {
         offer(with(roster(11, 0, "a"), "a", true, 0));
 
         assertThat(told(ToDaemon.LeaseLost.class))
-                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, LeaseLossReason.REVOKED, "an operator revoked the lease"));
+                .containsExactly(
+                        new ToDaemon.LeaseLost(INCARNATION, LeaseLossReason.REVOKED, "an operator revoked the lease"));
     }
 
     @Test
@@ -229,7 +230,8 @@ class RosterRulesTest {
         }
 
         assertThat(told(ToDaemon.LeaseLost.class))
-                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, LeaseLossReason.NO_FIRST_LEASE, "no quorum granted a first lease in time"));
+                .containsExactly(new ToDaemon.LeaseLost(INCARNATION, LeaseLossReason.NO_FIRST_LEASE,
+                        "no quorum granted a first lease in time"));
     }
 
     /// Runs for some renewal intervals, in which the nodes named by the letters of `answering` answer.

@@ -185,7 +185,8 @@ final class VirtualGuards {
                 switch (effect) {
                     case Effect.Send(var to, var message) -> send(to, message);
                     case Effect.Tell(_, var message) -> told.add(message);
-                    case Effect.SignOfLife _ -> {}
+                    case Effect.SignOfLife _ -> {
+                    }
                     default -> {
                         effects.add(effect);
                         execute(effect);
@@ -219,7 +220,8 @@ final class VirtualGuards {
                     return keeper.tornDown(at,
                             new ToDaemon.TornDown(down.incarnation(), down.reason(), down.why(), List.of()));
                 });
-                default -> {}
+                default -> {
+                }
             }
         }
 

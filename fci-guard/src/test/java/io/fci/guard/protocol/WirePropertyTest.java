@@ -116,7 +116,7 @@ class WirePropertyTest {
                 Combinators.combine(counts(), names(), counts(), ages()).as(Datagram.Silent::new),
                 Combinators.combine(names(), counts()).as(Datagram.Ask::new),
                 Combinators.combine(counts(), names(), counts(), ages()).as(Datagram.Attest::new),
-                Combinators.combine(names(), counts()).as(Datagram.Heard::new), 
+                Combinators.combine(names(), counts()).as(Datagram.Heard::new),
                 Combinators.combine(counts(), reasons()).as(Datagram.Dead::new),
                 Combinators.combine(counts(), reasons(), texts()).as(Datagram.Unattended::new),
                 claims().map(Datagram.HandOver::new), claims().map(Datagram.Released::new),
@@ -156,7 +156,7 @@ class WirePropertyTest {
         Arbitrary<HandsRequest> tunnel = Combinators.combine(claims(), names(), Arbitraries.of(Tunnelled.values()),
                 addresses(4), addresses(16), addresses(4).optional()).as(HandsRequest.OpenTunnel::new);
         var examine = spawn.map(program -> (HandsRequest) new HandsRequest.Examine((HandsRequest.Spawn) program, 7));
-        return Arbitraries.oneOf(adopt, spawn, examine, add, probe, tunnel, 
+        return Arbitraries.oneOf(adopt, spawn, examine, add, probe, tunnel,
                 Combinators.combine(claims(), groupTerms()).as(HandsRequest.Open::new),
                 claims().map(HandsRequest.Left::new),
                 names().map(ProbeRequest.FindLinkFault::new).map(HandsRequest.Inspect::new),

@@ -28,7 +28,7 @@ public final class UnattendedGroups {
             if (mustStop(intent)) {
                 chosen.add(group);
             } else if (mayLeave(group, intent) && hasSuccessor(state, group, node)
-                    // Two groups that are kept apart may count on the same free node, so they leave one at a time.
+            // Two groups that are kept apart may count on the same free node, so they leave one at a time.
                     && (apart.soft() || apart.keys().stream().noneMatch(keys::contains))) {
                 chosen.add(group);
                 keys.addAll(apart.keys());

@@ -548,7 +548,8 @@ public final class GuardLink implements Hands, AutoCloseable {
                 events.exited(m.group(), m.epoch(), m.resource(), m.pid(), m.status(), m.signal());
             case ToDaemon.HandedOver m -> events.handedOver(m.group(), m.epoch(), m.resource());
             case ToDaemon.TimeoutExtended m ->
-                events.timeoutExtended(m.group(), m.epoch(), m.resource(), extensions.update(m, clock.monotonicNanos()));
+                events.timeoutExtended(m.group(), m.epoch(), m.resource(),
+                        extensions.update(m, clock.monotonicNanos()));
             case ToDaemon.AddressLost m -> events.addressLost(m.group(), m.epoch(), m.resource(), m.address());
             case ToDaemon.Superseded _ -> {
                 // Connected again, this one would supersede the newer in its turn.

@@ -181,7 +181,8 @@ final class GuardDriver implements Daemon, OpenGroups {
             } else if (effect instanceof MachineEffect.Restore(var suspension)) {
                 perform(keeper.onMachineEvent(now, new MachineEvent.Restored(suspension)));
             } else if (effect instanceof Effect.TearDown order) {
-                perform(keeper.tornDown(now, new ToDaemon.TornDown(order.incarnation(), order.reason(), order.why(), List.of())));
+                perform(keeper.tornDown(now,
+                        new ToDaemon.TornDown(order.incarnation(), order.reason(), order.why(), List.of())));
             }
         }
         return effects;

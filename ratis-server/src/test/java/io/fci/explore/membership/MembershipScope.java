@@ -49,7 +49,8 @@ public record MembershipScope(CheckedProperty property, List<String> nodes, List
     }
 
     public MembershipScope without(MembershipRule rule) {
-        return new MembershipScope(property, nodes, firstVoters, start, limits, delayedAcks, suspends, Optional.of(rule));
+        return new MembershipScope(property, nodes, firstVoters, start, limits, delayedAcks, suspends,
+                Optional.of(rule));
     }
 
     boolean omits(MembershipRule rule) {

@@ -84,7 +84,8 @@ record LeaseProtocol(Holder holder, AcceptorClocks clocks, List<Voter> voters) {
     List<Datagram.Renew> renewals() {
         var renewals = new ArrayList<Datagram.Renew>();
         for (int age = 0; age < holder.sent().size(); age++) {
-            renewals.add(new Datagram.Renew(INCARNATION, holder.seq() - age, holder.sent().reversed().get(age), PROFILE));
+            renewals.add(
+                    new Datagram.Renew(INCARNATION, holder.seq() - age, holder.sent().reversed().get(age), PROFILE));
         }
         return renewals;
     }

@@ -115,7 +115,8 @@ record SuspensionModel(SuspensionScope scope) {
         }
         for (var voter : w.lease().voters()) {
             voter.reply().ifPresent(reply -> out.accept(
-                    "the guard reads the " + (reply instanceof Datagram.Ack ? "ACK" : "REFUSED") + " of " + voter.name(),
+                    "the guard reads the " + (reply instanceof Datagram.Ack ? "ACK" : "REFUSED") + " of "
+                            + voter.name(),
                     read(w, voter.name(), reply)));
         }
     }
@@ -155,7 +156,8 @@ record SuspensionModel(SuspensionScope scope) {
         }
         var before = lease.holder();
         var after = before.acknowledged(NOW, from, ack);
-        if (!scope.has(SuspensionRule.S13_RESUME_ONLY_BEFORE_THE_NEW_DEADLINE) && after.state() == LeaseState.SUSPENDED) {
+        if (!scope.has(SuspensionRule.S13_RESUME_ONLY_BEFORE_THE_NEW_DEADLINE)
+                && after.state() == LeaseState.SUSPENDED) {
             after = withDeadline(after, LeaseState.HELD, NOW + PROFILE.leaseNanos());
         }
         var next = w.with(lease.with(after));

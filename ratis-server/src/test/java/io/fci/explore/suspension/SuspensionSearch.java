@@ -37,7 +37,8 @@ public final class SuspensionSearch {
                 }
             });
         }
-        return new Search.Found(seen.size(), depth, (System.nanoTime() - start) / 1_000_000, example.isEmpty(), example);
+        return new Search.Found(seen.size(), depth, (System.nanoTime() - start) / 1_000_000, example.isEmpty(),
+                example);
     }
 
     private static Search.CounterExample counterExample(String broken, Arrival last) {

@@ -134,7 +134,8 @@ class EarlyProbesTest {
         guard.open(claim);
         guard.takenElsewhere(Station.VIP);
         var spec = station.journal.state().group(new GroupName("orders")).orElseThrow().spec();
-        var agent = new Agents(guard, N1, surroundings(), new PausableClock(station.clock), _ -> true).agent(claim, spec,
+        var agent = new Agents(guard, N1, surroundings(), new PausableClock(station.clock), _ -> true).agent(claim,
+                spec,
                 spec.resource(new ResourceName("ip")).orElseThrow(), false, new Ending(_ -> {}));
 
         agent.start();

@@ -87,10 +87,10 @@ class NeedsTest {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(new HandsRequest.Open(ORDERS),
                 _ -> executor.perform(new HandsRequest.Spawn(ORDERS, "web", List.of(
-                program), Map.of(), Optional.empty(), directory, new HandsRequest.Started(),
-                new HandsRequest.Terms(
-                        files, Map.of(), OptionalInt.empty(), 0, 0)),
-                answer::complete));
+                        program), Map.of(), Optional.empty(), directory, new HandsRequest.Started(),
+                        new HandsRequest.Terms(
+                                files, Map.of(), OptionalInt.empty(), 0, 0)),
+                        answer::complete));
         return ((HandsAnswer.Refused) answer.get(20, TimeUnit.SECONDS)).sentence();
     }
 
