@@ -3,7 +3,8 @@ package io.fci.sim;
 import io.fci.core.state.ResourceName;
 import io.fci.guard.executor.ownership.CleanupRecords;
 import io.fci.guard.executor.ownership.CleanupSchedule;
-import io.fci.guard.executor.ownership.Deeds;
+import io.fci.guard.executor.ownership.StopResult;
+import io.fci.guard.executor.ownership.StopSteps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,16 +20,16 @@ final class CleanupTwin {
     private final World world;
     private final Host host;
     private final Alive guard;
-    private final Deeds deeds;
+    private final StopSteps stops;
     final CleanupRecords records;
     /// Who waits for each command that runs, by the number of its record.
     private final Map<Long, List<Consumer<Boolean>>> running = new HashMap<>();
 
-    CleanupTwin(World world, Host host, Alive guard, Deeds deeds) {
+    CleanupTwin(World world, Host host, Alive guard, StopSteps stops) {
         this.world = world;
         this.host = host;
         this.guard = guard;
-        this.deeds = deeds;
+        this.stops = stops;
         this.records = host.run.open();
     }
 
@@ -66,17 +67,21 @@ final class CleanupTwin {
         round(new CleanupSchedule(entries, unreadable), host.clock.now(), then);
     }
 
+    private static StopResult result(boolean stopped) {
+        return stopped ? StopResult.STOPPED : new StopResult.NotStopped("it failed");
+    }
+
     private void round(CleanupSchedule schedule, long begun, Consumer<Boolean> then) {
         if (schedule.isOver()
-                || !world.keeps(Rule.CLEANUP_CONTINUES_AFTER_A_FAILURE) && !schedule.problem().isEmpty()) {
-            world.oracle.cleanupIsOver(host, begun, schedule.problem().isEmpty());
-            then.accept(schedule.problem().isEmpty());
+                || !world.keeps(Rule.CLEANUP_CONTINUES_AFTER_A_FAILURE) && !schedule.result().isStopped()) {
+            world.oracle.cleanupIsOver(host, begun, schedule.result().isStopped());
+            then.accept(schedule.result().isStopped());
             return;
         }
         for (var entry : schedule.due(host.clock.now())) {
             effect(entry).ifPresent(effect -> world.oracle.cleanupStops(host, effect, begun));
-            stop(entry, deeds.isConclusive(entry), stopped -> schedule.finished(entry,
-                    stopped ? Optional.empty() : Optional.of("it failed"), host.clock.now()));
+            stop(entry, stops.isConclusive(entry), stopped -> schedule.finished(entry,
+                    result(stopped), host.clock.now()));
         }
         guard.after(THREAD, POLL, () -> round(schedule, begun, then));
     }

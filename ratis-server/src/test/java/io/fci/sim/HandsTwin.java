@@ -8,13 +8,18 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.guard.executor.DaemonChange;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
-import io.fci.guard.executor.ownership.Permission;
-import io.fci.guard.host.Check;
+import io.fci.guard.executor.ownership.Authority;
+import io.fci.guard.executor.ownership.Authorization;
+import io.fci.guard.executor.ownership.AuthorizedSteps;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Kept;
@@ -27,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// The threads of one guard's hands: brings the real [Deeds] to a modelled machine, each request on a thread of its own that may be
+/// The threads of one guard's hands: brings the real [AuthorizedSteps] to a modelled machine, each request on a thread of its own that may be
 /// late between any two steps, also between the check and what it was for.
 final class HandsTwin {
     private static final long CLOSING = 5 * Timeline.SECOND;
@@ -49,16 +54,18 @@ final class HandsTwin {
     }
 
     private interface Work {
-        void on(Ledger.Open open) throws IOException, RefusedException;
+        void on(OpenEpoch open) throws IOException, RefusedException;
     }
 
     private final World world;
     private final Host host;
     private final GuardTwin guard;
-    private final Permission permission = new Permission();
-    private final Ledger ledger = new Ledger();
+    private final LeaseGrant permission;
+    private final Authority authority;
+    private final EpochTable ledger = new EpochTable();
     private final KernelCalls kernel;
-    private final Deeds deeds;
+    private final AuthorizedSteps steps;
+    private final StopSteps stops;
     private final CleanupTwin cleanup;
     private final DaemonChange daemonChange;
     /// How many addresses are being added: whoever takes any away waits for that.
@@ -69,9 +76,12 @@ final class HandsTwin {
         this.host = host;
         this.guard = guard;
         this.kernel = new KernelCalls(world, host);
-        this.deeds = new Deeds(kernel, kernel, ledger);
-        this.cleanup = new CleanupTwin(world, host, guard.alive, deeds);
-        this.daemonChange = new DaemonChange(ledger, deeds, cleanup.records, _ -> {});
+        this.permission = new LeaseGrant(guard::now);
+        this.authority = new Authority(permission, ledger, _ -> {});
+        this.stops = new StopSteps(kernel, Optional.empty(), kernel, ledger);
+        this.steps = new AuthorizedSteps(kernel, kernel, ledger, stops);
+        this.cleanup = new CleanupTwin(world, host, guard.alive, stops);
+        this.daemonChange = new DaemonChange(ledger, stops, cleanup.records, _ -> {});
     }
 
     void permit(long incarnation, long until) {
@@ -82,23 +92,9 @@ final class HandsTwin {
         permission.withdraw();
     }
 
-    private Check check(long incarnation, EpochKey of) {
-        return () -> {
-            if (world.keeps(Rule.STARTS_CHECK_THE_LEASE)) {
-                permission.left(incarnation, guard.now());
-            }
-            ledger.refuseReleased(KernelCalls.epoch(of));
-        };
-    }
-
-    /// Refuses once the daemon that commands now is gone.
-    private Check commands() {
+    private Authorizer check(long incarnation, EpochKey of) {
         var by = guard.newest();
-        return () -> {
-            if (!guard.newest().equals(by)) {
-                throw new RefusedException(HandsReason.SUPERSEDED, "another daemon commands");
-            }
-        };
+        return authority.forRequest(claim(incarnation, of), () -> guard.newest().equals(by), Optional.empty());
     }
 
     private static Claim claim(long incarnation, EpochKey of) {
@@ -116,12 +112,11 @@ final class HandsTwin {
     }
 
     private void perform(long incarnation, EpochKey of, Reply reply, Step step) {
-        var commands = commands();
+        var by = guard.newest();
         guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
                 () -> attempt(reply, () -> {
-                    check(incarnation, of).now();
-                    commands.now();
-                    step.take();
+                    authority.forRequest(claim(incarnation, of), () -> guard.newest().equals(by), Optional.empty())
+                            .perform(step::take);
                 }));
     }
 
@@ -130,7 +125,7 @@ final class HandsTwin {
     }
 
     /// Goes on after a while; nobody closes the epoch meanwhile.
-    private void busy(Ledger.Open it, long nanos, Runnable then) {
+    private void busy(OpenEpoch it, long nanos, Runnable then) {
         it.lock().readLock().lock();
         guard.alive.after(new Object(), nanos, () -> {
             it.lock().readLock().unlock();
@@ -140,7 +135,7 @@ final class HandsTwin {
 
     void open(long incarnation, EpochKey of, Reply reply) {
         perform(incarnation, of, reply, () -> {
-            deeds.open(KernelCalls.epoch(of), incarnation, check(incarnation, of));
+            steps.open(claim(incarnation, of), GroupTerms.KILL_AT_EXPIRY, check(incarnation, of));
             reply.done();
         });
     }
@@ -148,7 +143,7 @@ final class HandsTwin {
     void spawn(long incarnation, EpochKey of, ResourceSpec spec, ResourceKind.Program program, Reply reply) {
         var resource = spec.name();
         within(incarnation, of, reply, it -> {
-            deeds.requireFree(KernelCalls.epoch(of), it, resource.value());
+            steps.requireFree(it, resource.value());
             if (program.outlivesProcesses()) {
                 var start = new HandsRequest.Spawn(claim(incarnation, of), resource.value(),
                         program.process().command(), Map.of(), Optional.empty(), Optional.empty());
@@ -192,18 +187,15 @@ final class HandsTwin {
     }
 
     void takeOver(long incarnation, Found found) {
-        var commands = commands();
-        Check check = () -> {
-            permission.left(incarnation, guard.now());
-            commands.now();
-        };
+        var by = guard.newest();
+        var check = authority.forTakeover(incarnation, () -> guard.newest().equals(by));
         guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
                 () -> takeOver(incarnation, check, found, 0));
     }
 
-    private void takeOver(long incarnation, Check check, Found found, long waited) {
+    private void takeOver(long incarnation, Authorization check, Found found, long waited) {
         try {
-            check.now();
+            check.require();
             if (!daemonChange.settle(incarnation, adding == 0 && waited >= DaemonChange.SETTLE_NANOS, check)) {
                 guard.alive.after(new Object(), Timeline.MILLI,
                         () -> takeOver(incarnation, check, found, waited + Timeline.MILLI));
@@ -233,13 +225,13 @@ final class HandsTwin {
                 mainProcess(ledger.get(KernelCalls.epoch(key)), kept.resource()));
     }
 
-    private static Optional<Kernel.Process> mainProcess(Ledger.Open it, String resource) {
+    private static Optional<Kernel.Process> mainProcess(OpenEpoch it, String resource) {
         return Optional.ofNullable((KernelCalls.Main) it.mains().get(resource)).map(KernelCalls.Main::process);
     }
 
     /// Runs the recorded stop command, after it has killed a start that is still running.
     void undo(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        daemonChange.begins(new HandsRequest.Undo(claim(incarnation, of), resource.value(), 1));
+        daemonChange.stopRequested(claim(incarnation, of), resource.value());
         Runnable stop = () -> cleanup.records.find(KernelCalls.epoch(of), resource.value()).ifPresentOrElse(
                 entry -> cleanup.stop(entry, true, stopped -> reply
                         .accept(stopped ? Optional.empty() : Optional.of(HandsReason.SYSTEM), Optional.empty())),
@@ -255,22 +247,22 @@ final class HandsTwin {
     }
 
     void signal(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        daemonChange.begins(new HandsRequest.Signal(claim(incarnation, of), resource.value(), TERM));
+        daemonChange.stopRequested(claim(incarnation, of), resource.value());
         within(incarnation, of, reply, it -> {
-            deeds.signal(it, resource.value(), TERM, check(incarnation, of));
+            steps.signal(it, resource.value(), TERM, check(incarnation, of));
             reply.done();
         });
     }
 
     void kill(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        daemonChange.begins(new HandsRequest.Kill(claim(incarnation, of), resource.value()));
+        daemonChange.stopRequested(claim(incarnation, of), resource.value());
         within(incarnation, of, reply, it -> killed(of, resource, it, reply, host.clock.now() + CLOSING));
     }
 
-    private void killed(EpochKey of, ResourceName resource, Ledger.Open it, Reply reply, long end) {
+    private void killed(EpochKey of, ResourceName resource, OpenEpoch it, Reply reply, long end) {
         attempt(reply, () -> {
-            deeds.kill(KernelCalls.epoch(of), it, resource.value());
-            if (deeds.isGone(KernelCalls.epoch(of), it, resource.value())) {
+            stops.kill(it, resource.value());
+            if (stops.isGone(it, resource.value())) {
                 reply.done();
             } else if (host.clock.now() > end) {
                 reply.no(HandsReason.NOT_STOPPED);
@@ -284,7 +276,7 @@ final class HandsTwin {
     void addAddress(long incarnation, EpochKey of, ResourceName resource, String ip, boolean ask, Reply reply) {
         var address = InetAddress.ofLiteral(ip);
         within(incarnation, of, reply, it -> {
-            if (!deeds.isMissing(it, resource.value(), address)) {
+            if (!steps.isMissing(it, resource.value(), address)) {
                 reply.done();
                 return;
             }
@@ -293,7 +285,7 @@ final class HandsTwin {
                     reply.no(HandsReason.ADDRESS_IN_USE);
                     return;
                 }
-                deeds.add(it, resource.value(), address, KernelCalls.LINK, host.addressSeconds(),
+                steps.addAddress(it, resource.value(), address, KernelCalls.LINK, host.addressSeconds(),
                         check(incarnation, of));
                 adding++;
                 world.betweenCheckAndDeed(host);
@@ -308,26 +300,25 @@ final class HandsTwin {
     }
 
     void removeAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
-        daemonChange.begins(new HandsRequest.RemoveAddress(claim(incarnation, of), resource.value(),
-                InetAddress.ofLiteral(ip), false));
+        daemonChange.stopRequested(claim(incarnation, of), resource.value());
         within(incarnation, of, reply, it -> removed(it, resource, InetAddress.ofLiteral(ip), reply));
     }
 
     /// Adding one excludes it, too.
-    private void removed(Ledger.Open it, ResourceName resource, InetAddress address, Reply reply) {
+    private void removed(OpenEpoch it, ResourceName resource, InetAddress address, Reply reply) {
         if (adding > 0) {
             busy(it, 100 * Timeline.MICRO, () -> removed(it, resource, address, reply));
             return;
         }
         attempt(reply, () -> {
-            deeds.remove(it, resource.value(), address);
+            stops.removeAddress(it, resource.value(), address);
             reply.done();
         });
     }
 
     void confirmAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
         within(incarnation, of, reply, it -> busy(it, world.dice.between(0, 50 * Timeline.MILLI), () -> {
-            if (Deeds.belongs(it, resource.value(), InetAddress.ofLiteral(ip)) && world.answers(host, ip)) {
+            if (it.hasAddress(resource.value(), InetAddress.ofLiteral(ip)) && world.answers(host, ip)) {
                 reply.no(HandsReason.ADDRESS_IN_USE);
             } else {
                 reply.done();
@@ -337,7 +328,7 @@ final class HandsTwin {
 
     void checkAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
         within(incarnation, of, reply, it -> {
-            if (Deeds.belongs(it, resource.value(), InetAddress.ofLiteral(ip)) && host.kernel.has(ip)) {
+            if (it.hasAddress(resource.value(), InetAddress.ofLiteral(ip)) && host.kernel.has(ip)) {
                 reply.done();
             } else {
                 reply.no(HandsReason.INVALID);
@@ -346,11 +337,11 @@ final class HandsTwin {
     }
 
     void keepAddresses() {
-        ledger.all().forEach((of, it) -> {
-            var check = check(it.incarnation(), KernelCalls.key(of));
+        ledger.all().forEach(it -> {
+            var check = authority.forUpkeep(it.claim());
             for (var address : it.addresses().keySet()) {
                 try {
-                    deeds.keep(it, address, host.addressSeconds(), check);
+                    steps.keepAddress(it, address, host.addressSeconds(), check);
                 } catch (RefusedException e) {
                     return; // The lease is lost: the teardown removes them.
                 } catch (IOException e) {
@@ -362,10 +353,10 @@ final class HandsTwin {
 
     /// Nobody else is in the epoch while its end is verified.
     void close(long incarnation, EpochKey of, Reply reply) {
-        perform(incarnation, of, reply, () -> closed(incarnation, of, commands(), reply, host.clock.now() + CLOSING));
+        perform(incarnation, of, reply, () -> closed(incarnation, of, check(incarnation, of), reply, host.clock.now() + CLOSING));
     }
 
-    private void closed(long incarnation, EpochKey of, Check commands, Reply reply, long end) {
+    private void closed(long incarnation, EpochKey of, Authorizer commands, Reply reply, long end) {
         var it = ledger.find(KernelCalls.epoch(of));
         var lock = it.map(open -> open.lock().writeLock());
         if (lock.isPresent() && !lock.get().tryLock()) {
@@ -379,9 +370,9 @@ final class HandsTwin {
         attempt(reply, () -> {
             try {
                 if (world.keeps(Rule.A_RELEASE_CLOSES_THE_EPOCH)) {
-                    deeds.release(KernelCalls.epoch(of), cleanup.records, commands, check(incarnation, of));
+                    steps.close(KernelCalls.epoch(of), cleanup.records, commands);
                 } else if (it.isPresent()) {
-                    deeds.requireStopped(KernelCalls.epoch(of), it.get());
+                    stops.requireStopped(it.get());
                 }
             } finally {
                 lock.ifPresent(held -> held.unlock());
@@ -414,7 +405,7 @@ final class HandsTwin {
 
     private void tornDown(boolean stopped, Runnable done) {
         if (stopped) {
-            ledger.forgetOpen();
+            ledger.clear();
             done.run();
         } else {
             host.fence();
@@ -422,10 +413,6 @@ final class HandsTwin {
     }
 
     private boolean isClear() {
-        try {
-            return deeds.clear(_ -> {}).isEmpty();
-        } catch (IOException e) {
-            return false; // Somebody has just joined a place.
-        }
+        return stops.clearAll(_ -> {}).isStopped();
     }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.NodeName;
-import io.fci.guard.executor.GuardHands;
-import io.fci.guard.executor.ownership.Deeds;
-import io.fci.guard.executor.ownership.Ledger;
+import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.lease.LauncherDeadlines;
 import io.fci.guard.lease.Walls;
 import io.fci.guard.protocol.Datagram;
@@ -129,7 +129,7 @@ public final class Host {
 
     /// How long an address lives without being kept: whole seconds of the lease and one more.
     int addressSeconds() {
-        return GuardHands.lifetimeSeconds(profile);
+        return GuardExecutor.lifetimeSeconds(profile);
     }
 
     // ---- membership
@@ -330,7 +330,8 @@ public final class Host {
             return;
         }
         var calls = new KernelCalls(world, this);
-        new CleanupTwin(world, this, alive, new Deeds(calls, calls, new Ledger())).stopAll(stopped -> {
+        var stops = new StopSteps(calls, Optional.empty(), calls, new EpochTable());
+        new CleanupTwin(world, this, alive, stops).stopAll(stopped -> {
             if (killed && stopped) {
                 cleaned(alive);
             } else {
