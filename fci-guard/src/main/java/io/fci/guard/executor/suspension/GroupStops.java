@@ -176,6 +176,8 @@ public final class GroupStops {
         var stop = underWay.computeIfAbsent(open.get().id(),
                 _ -> new Stop(open.get(), new GracefulStop(open.get(), authority, steps, stops, records, commands)));
         if (reason != GroupStopReason.HANDED_OVER) {
+            // The epoch may have been opened since the lease thread looked for it.
+            stop.open.markKilled(reason);
             stop.urgent = !stop.open.terms().fenced();
             if (stop.phase == Phase.GRACEFUL || stop.blocked && stop.phase == Phase.PROCESSES) {
                 stop.enter(Phase.PROCESSES);
