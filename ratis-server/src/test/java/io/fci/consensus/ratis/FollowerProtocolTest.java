@@ -177,6 +177,13 @@ class FollowerProtocolTest {
     }
 
     @Test
+    void aHeartbeatWithoutAPreviousEntryDoesNotCommitTheFirstEntryOfAnotherLeader() {
+        send(append("n3", 2, 0, 1).clearEntries().setLeaderCommit(5)).join();
+        assertThat(send(append("n3", 2, 0, 1).setLeaderCommit(5)).join()).isEqualTo(AppendResult.SUCCESS);
+        assertThat(division.getRaftLog().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 0));
+    }
+
+    @Test
     void aVoteIsSyncedBeforeItIsAnswered() throws IOException {
         try (var written = new WrittenThrough()) {
             var reply = RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(vote());

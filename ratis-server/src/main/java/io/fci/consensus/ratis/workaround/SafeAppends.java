@@ -49,7 +49,8 @@ final class SafeAppends {
         this.recovery = recovery;
     }
 
-    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto received) throws IOException {
+        var request = withProvenCommit(received);
         if (request.getEntriesCount() == 0) {
             return request.getLeaderTerm() > heartbeatTerm
                     ? firstHeartbeat(request)
@@ -58,6 +59,17 @@ final class SafeAppends {
         var division = division(request.getServerRequest());
         backlog.awaitRoom(division);
         return append(division, request);
+    }
+
+    /// Without a previous entry, Ratis takes the logs to match at index 0. A follower with the uncommitted first entry
+    /// of an earlier leader would commit it, and then refuse its replacement and every later entry.
+    private static AppendEntriesRequestProto withProvenCommit(AppendEntriesRequestProto request) {
+        long matched = request.getEntriesCount() == 0
+                ? RaftLog.INVALID_LOG_INDEX
+                : request.getEntriesList().getLast().getIndex();
+        return request.hasPreviousLog() || request.getLeaderCommit() <= matched
+                ? request
+                : request.toBuilder().setLeaderCommit(matched).build();
     }
 
     /// A heartbeat commits entries, which the previous leader's append could still replace.
