@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// | Line | Meaning |
 /// |---|---|
 /// | `D KILL FREEZE ESCALATE WINDOW` | The [LauncherDeadlines]. They are absolute, so a line that is read late extends nothing. |
+/// | `S` | The guard has suspended the groups and is verifying the freeze, so the launcher escalates half a window later. |
 /// | `V` | The guard has suspended the groups and verified the freeze. Valid until the next `D`. |
 /// | `Q` | Nothing is held. |
 /// | `A` | Nothing new; sent once a second. A guard without a valid lease that stays silent is replaced. |
@@ -41,6 +42,10 @@ final class LauncherLine {
         long steered = SteeredClock.now() - behindNanos;
         var times = LauncherDeadlines.of(steered, deadlineNanos - BootClock.now(), reactionNanos);
         pipe.ifPresent(to -> count(to.write('D', times.kill(), times.freeze(), times.escalate(), times.window())));
+    }
+
+    void verifyingFreeze() {
+        pipe.ifPresent(to -> count(to.write('S')));
     }
 
     void freezeVerified() {

@@ -5,6 +5,7 @@ import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.host.Machine;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
+import io.fci.guard.lease.LeaseState;
 import io.fci.guard.lease.MachineEffect;
 import io.fci.guard.lease.OpenGroup;
 import io.fci.guard.lease.OpenGroups;
@@ -148,6 +149,10 @@ final class LeaseLoop {
         if (keeper.isInDoubt(woken)) {
             // A late thread may find the acknowledgement that saves the lease already received: that is read before the verdict.
             plane.drain(DATAGRAMS_A_ROUND, receiver);
+            if (keeper.holder().state() == LeaseState.SUSPENDED) {
+                // Likewise a verified freeze.
+                obey();
+            }
             perform(keeper.judge(BootClock.now()));
         }
         plane.drain(DATAGRAMS_A_ROUND, receiver);
@@ -255,6 +260,7 @@ final class LeaseLoop {
             case Effect.Supersede m -> m.daemon().supersede();
             case Effect.HangUp m -> m.daemon().close(m.why());
             case Effect.Log m -> log.warn(m.message(), "incarnation", m.incarnation(), "reason", m.reason());
+            case Effect.Plain.VERIFYING_FREEZE -> launcher.verifyingFreeze();
             case Effect.Plain.FREEZE_VERIFIED -> launcher.freezeVerified();
             case Effect.Plain.WITHDRAW -> permission.withdraw();
             case Effect.Plain.STARVE -> watchdog.starve();

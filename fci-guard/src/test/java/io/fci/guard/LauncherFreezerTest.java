@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fci.guard.linux.Self;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.GuardNode;
+import io.fci.guard.testbed.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,6 +97,32 @@ class LauncherFreezerTest {
         assertThat(unlisted.waitFor(10, TimeUnit.SECONDS)).isTrue();
         assertThat(orders.waitFor(10, TimeUnit.SECONDS)).isTrue();
         assertThat(uptime()).isGreaterThanOrEqualTo(woke + 100);
+    }
+
+    @Test
+    void aGuardThatIsVerifyingGetsHalfAWindowMore() throws Exception {
+        var orders = group("orders", HOUR + " lease");
+        long past = uptime() - 500;
+        long woke = uptime();
+        send("D %d %d %d 100\nS".formatted(past, past, past));
+
+        assertThat(orders.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(uptime()).isGreaterThanOrEqualTo(woke + 150);
+    }
+
+    @Test
+    void theAddressesGoEvenIfTheGuardHangsAfterItsVerification() throws Exception {
+        var address = "127.201.77.9";
+        var orders = group("orders", HOUR + " lease");
+        Shell.run("ip", "address", "add", address + "/32", "dev", "lo");
+        try {
+            Files.writeString(Files.createDirectory(home.resolve("addresses")).resolve(address), "lo\n");
+            send("D " + uptime() + "V");
+            Deadline.until("the address is gone", 4_000, () -> Shell.run("ip", "address", "show", "to", address).isBlank());
+            assertThat(orders.isAlive()).isTrue();
+        } finally {
+            Shell.tryRun("ip", "address", "delete", address + "/32", "dev", "lo");
+        }
     }
 
     /// @param terms the content of the guard's file for the group; empty: it cannot be suspended

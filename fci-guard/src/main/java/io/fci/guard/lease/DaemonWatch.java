@@ -2,8 +2,13 @@ package io.fci.guard.lease;
 
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.LeaseLossReason;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,7 +26,7 @@ final class DaemonWatch {
     private Optional<Fault> fault = Optional.empty();
     /// Both are bounded by the groups of this node, which gets no new ones without a daemon.
     private final Set<Claim> requested = new HashSet<>();
-    private final Set<Claim> stopped = new HashSet<>();
+    private final Map<Claim, GroupStopReason> stopped = new LinkedHashMap<>();
     /// Whether the connected daemon has taken over, so that its word ends a fault.
     private boolean takenOver = true;
     private long nextReport = Long.MIN_VALUE;
@@ -67,12 +72,18 @@ final class DaemonWatch {
         return fault.isPresent() && now - Math.max(countFrom, fault.get().sinceNanos()) >= GRACE_NANOS;
     }
 
-    Optional<Datagram> report(long now, long incarnation) {
-        if (now < nextReport) {
-            return Optional.empty();
+    /// The datagrams that are due for all voters. The leader repeats its own requests, but knows nothing of a group that
+    /// a suspension has killed.
+    List<Datagram> reports(long now, long incarnation) {
+        if (now < nextReport || fault.isEmpty()) {
+            return List.of();
         }
         nextReport = now + REPORT_NANOS;
-        return fault.map(it -> new Datagram.Unattended(incarnation, it.reason(), it.why()));
+        var reports = new ArrayList<Datagram>();
+        reports.add(new Datagram.Unattended(incarnation, fault.get().reason(), fault.get().why()));
+        stopped.keySet().stream().filter(group -> !requested.contains(group))
+                .forEach(group -> reports.add(released(group).orElseThrow()));
+        return reports;
     }
 
     /// Returns whether this is the first request for the group.
@@ -80,15 +91,15 @@ final class DaemonWatch {
         return requested.add(group);
     }
 
-    /// Returns whether the leader has asked for the group.
-    boolean stopped(Claim group) {
+    /// Returns the answer, if the leader has asked for the group.
+    Optional<Datagram> stopped(Claim group, GroupStopReason reason) {
         if (fault.isPresent()) {
-            stopped.add(group);
+            stopped.putIfAbsent(group, reason);
         }
-        return requested.contains(group);
+        return requested.contains(group) ? released(group) : Optional.empty();
     }
 
-    boolean isStopped(Claim group) {
-        return stopped.contains(group);
+    Optional<Datagram> released(Claim group) {
+        return Optional.ofNullable(stopped.get(group)).map(reason -> new Datagram.Released(group, reason));
     }
 }

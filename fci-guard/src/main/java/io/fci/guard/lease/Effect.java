@@ -60,7 +60,9 @@ public sealed interface Effect
         KILL_ALL,
         /// No address of a group answers any more.
         CLOSE_GATE,
-        /// The launcher need not kill the unfenced groups, nor remove the addresses, until it gets another deadline.
+        /// The launcher escalates a little later, so that the guard can first kill just the groups that fail to freeze.
+        VERIFYING_FREEZE,
+        /// The launcher need not kill the unfenced groups until it gets another deadline.
         FREEZE_VERIFIED,
         /// The launcher has nothing to end.
         NOTHING_HELD,

@@ -4,6 +4,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.Profile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +23,8 @@ final class GroupSuspension {
     /// Frozen groups whose successor waits only for the lease, with the time at which each is killed.
     private final Map<Claim, Long> unverified = new LinkedHashMap<>();
     private final Set<Claim> verified = new HashSet<>();
+    /// Frozen groups that turned out not to be suspendable. They too have until the deadline.
+    private final Map<Claim, GroupStopReason> unsafe = new HashMap<>();
     /// Until their stop is verified.
     private final Set<Claim> killed = new HashSet<>();
     private long maxLimitNanos;
@@ -53,6 +56,7 @@ final class GroupSuspension {
         number++;
         unverified.clear();
         verified.clear();
+        unsafe.clear();
     }
 
     private long limitNanos(OpenGroup group) {
@@ -127,6 +131,8 @@ final class GroupSuspension {
                 kill(group.claim(), limit > 0
                         ? GroupStopReason.LIMIT_EXCEEDED
                         : group.killAtExpiry().orElse(GroupStopReason.NOT_SUSPENDABLE));
+            } else if (now >= deadline && unsafe.containsKey(group.claim())) {
+                kill(group.claim(), unsafe.get(group.claim()));
             } else if (now >= escalation) {
                 kill(group.claim(), GroupStopReason.FREEZE_FAILED);
             } else {
@@ -148,6 +154,10 @@ final class GroupSuspension {
                 verified.add(claim);
             }
         }
+    }
+
+    void unsafe(Claim group, GroupStopReason reason) {
+        unsafe.put(group, reason);
     }
 
     boolean isVerified() {

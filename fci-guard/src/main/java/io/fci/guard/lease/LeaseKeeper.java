@@ -228,7 +228,7 @@ public final class LeaseKeeper {
         if (!roster.rules().levelFour() || daemonWatch.graceIsOver(now, resumed) && groups.list().isEmpty()) {
             states.end(now, fault.get().reason(), fault.get().why());
         } else {
-            daemonWatch.report(now, holder().incarnation()).ifPresent(report -> sendAll(now, report));
+            daemonWatch.reports(now, holder().incarnation()).forEach(report -> sendAll(now, report));
         }
     }
 
@@ -286,7 +286,7 @@ public final class LeaseKeeper {
             case Datagram.Unattended m ->
                 daemon.report(new ToDaemon.Unattended(from, m.incarnation(), m.reason(), m.why()));
             case Datagram.HandOver(var group) -> handOver(now, from, group);
-            case Datagram.Released(var group) -> daemon.report(new ToDaemon.Released(from, group));
+            case Datagram.Released(var group, var reason) -> daemon.report(new ToDaemon.Released(from, group, reason));
         }
     }
 
@@ -309,8 +309,9 @@ public final class LeaseKeeper {
         if (group.incarnation() != holder().incarnation() || daemonWatch.unattended(now, resumed).isEmpty()) {
             return;
         }
-        if (daemonWatch.isStopped(group)) {
-            send(now, from, new Datagram.Released(group));
+        var released = daemonWatch.released(group);
+        if (released.isPresent()) {
+            send(now, from, released.get());
         } else if (!states.isSuspended() && daemonWatch.request(group)) {
             effects.add(new MachineEffect.HandOver(group));
         }
@@ -471,8 +472,8 @@ public final class LeaseKeeper {
     public List<Effect> onMachineEvent(long now, MachineEvent event) {
         begin(now);
         states.on(now, event);
-        if (event instanceof MachineEvent.Stopped(var group, _) && daemonWatch.stopped(group)) {
-            sendAll(now, new Datagram.Released(group));
+        if (event instanceof MachineEvent.Stopped(var group, var reason)) {
+            daemonWatch.stopped(group, reason).ifPresent(released -> sendAll(now, released));
         }
         return effects;
     }

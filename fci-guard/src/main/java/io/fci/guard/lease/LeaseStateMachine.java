@@ -39,8 +39,8 @@ final class LeaseStateMachine {
     private Optional<Suspension> suspension = Optional.empty();
     /// The gate is closed and the addresses are being removed.
     private boolean expired;
-    /// The launcher knows that the freeze is verified. Each new deadline resets that.
-    private boolean verificationSent;
+    /// What the launcher knows of the verification. Each new deadline resets it.
+    private Optional<Effect.Plain> verificationSent = Optional.empty();
     /// The earliest time at which the launcher may freeze the node.
     private long launcherFreezes = NEVER;
     private long nextLauncherRefresh;
@@ -122,7 +122,7 @@ final class LeaseStateMachine {
     void maintain(long now) {
         // The launcher's deadline is early by a tenth of the remaining lease. Repeating it as the lease runs out shrinks
         // that error, so that the launcher does not overtake a live guard.
-        if (groups.isEnabled() && state().hasGroups() && now >= nextLauncherRefresh && now < deadline()
+        if (state().hasGroups() && now >= nextLauncherRefresh && now < deadline()
                 && (state() == LeaseState.SUSPENDED || now < launcherFreezes)) {
             tellLauncher(now);
         }
@@ -139,7 +139,7 @@ final class LeaseStateMachine {
         effects.add(new Effect.EndAt(deadline()));
         launcherFreezes = now + LauncherDeadlines.minNanosUntilFreeze(left, profile.reactionNanos());
         nextLauncherRefresh = now + Math.max(left / 2, 10 * MILLI);
-        verificationSent = false;
+        verificationSent = Optional.empty();
     }
 
     // ---- replies
@@ -236,7 +236,7 @@ final class LeaseStateMachine {
         if (suspension.isEmpty() || restoringSince.isPresent()) {
             groups.begin();
             expired = false;
-            verificationSent = false;
+            verificationSent = Optional.empty();
             restoringSince = OptionalLong.empty();
             nodeFrozenSince = OptionalLong.empty();
         }
@@ -278,11 +278,12 @@ final class LeaseStateMachine {
         nextCheck = Math.min(Math.min(groups.next(), now + profile.renewNanos()), deadline + (expired ? limit : 0));
     }
 
-    /// Otherwise the launcher takes the guard for hung, kills the unfenced groups and removes the addresses itself.
+    /// Otherwise the launcher takes the guard for hung, and kills all unfenced groups.
     private void confirmFreeze() {
-        if (!verificationSent && groups.isVerified()) {
-            verificationSent = true;
-            effects.add(Effect.Plain.FREEZE_VERIFIED);
+        var progress = Optional.of(groups.isVerified() ? Effect.Plain.FREEZE_VERIFIED : Effect.Plain.VERIFYING_FREEZE);
+        if (!progress.equals(verificationSent)) {
+            verificationSent = progress;
+            effects.add(progress.get());
         }
     }
 
@@ -302,7 +303,7 @@ final class LeaseStateMachine {
             case MachineEvent.FreezeVerified(var number, var claims) -> groups.verified(number, claims);
             case MachineEvent.FreezeUnsafe(var number, var group, var reason) -> {
                 if (number == groups.number() && state() == LeaseState.SUSPENDED) {
-                    groups.kill(group, reason);
+                    groups.unsafe(group, reason);
                     nextCheck = now;
                 }
             }

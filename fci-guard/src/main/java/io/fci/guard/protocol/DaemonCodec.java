@@ -28,7 +28,7 @@ public final class DaemonCodec {
             case ToDaemon.RefusedBy m -> out.tag(23).text(m.acceptor()).i64(m.incarnation());
             case ToDaemon.Unattended m ->
                 out.tag(24).text(m.node()).i64(m.incarnation()).tag(m.reason().code()).text(m.why());
-            case ToDaemon.Released m -> GuardCodec.claim(out.tag(25).text(m.node()), m.group());
+            case ToDaemon.Released m -> GuardCodec.claim(out.tag(25).text(m.node()), m.group()).text(m.reason().name());
             case ToDaemon.TornDown m -> out.tag(4).i64(m.incarnation()).tag(m.reason().code()).text(m.why())
                     .list(m.steps(), (p, step) -> p.text(step.what()).i64(step.micros()));
             case ToDaemon.Silent m ->
@@ -75,7 +75,7 @@ public final class DaemonCodec {
                 new ToDaemon.SuspensionObstacle(GuardCodec.claim(in), in.optionalText().map(GroupStopReason::valueOf));
             case 23 -> new ToDaemon.RefusedBy(in.text(), in.i64());
             case 24 -> new ToDaemon.Unattended(in.text(), in.i64(), LeaseLossReason.ofCode(in.tag()), in.text());
-            case 25 -> new ToDaemon.Released(in.text(), GuardCodec.claim(in));
+            case 25 -> new ToDaemon.Released(in.text(), GuardCodec.claim(in), GroupStopReason.valueOf(in.text()));
             case 4 -> new ToDaemon.TornDown(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text(),
                     in.list(each -> new TeardownStep(each.text(), each.i64())));
             case 5 -> new ToDaemon.Silent(in.text(), in.i64(), in.text(), in.i64(), in.i64());

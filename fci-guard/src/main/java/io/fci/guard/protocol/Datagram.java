@@ -132,8 +132,8 @@ public sealed interface Datagram {
     /// Asks an unattended guard to stop a group that another node can take. From feature level 4.
     record HandOver(Claim group) implements Datagram {}
 
-    /// The answer to [HandOver], once the stop is verified and the epoch closed.
-    record Released(Claim group) implements Datagram {}
+    /// An unattended guard has verified the stop of a group and closed its epoch, after [HandOver] or a suspension.
+    record Released(Claim group, GroupStopReason reason) implements Datagram {}
 
     /// The sender holds no lease and looks who could acknowledge one. `sentNanos` is its own clock just before sending, and comes
     /// back in [Here].

@@ -49,7 +49,7 @@ public record Envelope(UUID cluster, String sender, Datagram message) {
             case Datagram.Dead m -> out.tag(12).i64(m.incarnation()).tag(m.reason().code());
             case Datagram.Unattended m -> out.tag(13).i64(m.incarnation()).tag(m.reason().code()).text(m.why());
             case Datagram.HandOver m -> GuardCodec.claim(out.tag(14), m.group());
-            case Datagram.Released m -> GuardCodec.claim(out.tag(15), m.group());
+            case Datagram.Released m -> GuardCodec.claim(out.tag(15), m.group()).text(m.reason().name());
             case Datagram.Probe m -> out.tag(10).i64(m.sentNanos());
             case Datagram.Here m -> out.tag(11).i64(m.sentNanos());
         }
@@ -91,7 +91,7 @@ public record Envelope(UUID cluster, String sender, Datagram message) {
             case 12 -> new Datagram.Dead(in.i64(), LeaseLossReason.ofCode(in.tag()));
             case 13 -> new Datagram.Unattended(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text());
             case 14 -> new Datagram.HandOver(GuardCodec.claim(in));
-            case 15 -> new Datagram.Released(GuardCodec.claim(in));
+            case 15 -> new Datagram.Released(GuardCodec.claim(in), GroupStopReason.valueOf(in.text()));
             default -> throw new WireException("datagram of an unknown kind");
         };
     }

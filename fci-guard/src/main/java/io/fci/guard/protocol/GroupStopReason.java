@@ -1,6 +1,7 @@
 package io.fci.guard.protocol;
 
-/// Why the guard stops a group, or would stop it at expiry, although its incarnation continues.
+/// Why the guard stops a group, or would stop it at expiry, although its incarnation continues. Guards of different
+/// releases exchange these names.
 public enum GroupStopReason {
     /// Its [GroupTerms] have a limit of 0.
     NOT_SUSPENDABLE,

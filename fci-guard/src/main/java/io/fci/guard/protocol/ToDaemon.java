@@ -86,8 +86,8 @@ public sealed interface ToDaemon {
     record Unattended(String node, long incarnation, LeaseLossReason reason, String why) implements Evidence {}
 
     /// The node's guard has stopped the group, verified that, and closed its epoch. It answers each [ToGuard.HandOver]
-    /// from then on.
-    record Released(String node, Claim group) implements Evidence {}
+    /// from then on, and is repeated unasked for a group that a suspension has killed.
+    record Released(String node, Claim group, GroupStopReason reason) implements Evidence {}
 
     /// The node has missed several renewals, and its lease may soon expire. This proves nothing.
     record Overdue(String node) implements ToDaemon {}

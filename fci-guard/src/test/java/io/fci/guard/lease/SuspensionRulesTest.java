@@ -327,13 +327,31 @@ class SuspensionRulesTest {
         a.verifies = false;
         pauseNetwork(5);
         guards.run((a.keeper.holder().deadline().orElseThrow() - a.now) / MILLI + VM.reactionMillis() / 2 - 1);
-        assertThat(a.effects).doesNotContain(Effect.Plain.FREEZE_VERIFIED)
+        assertThat(a.effects).contains(Effect.Plain.VERIFYING_FREEZE).doesNotContain(Effect.Plain.FREEZE_VERIFIED)
                 .noneMatch(MachineEffect.KillGroup.class::isInstance);
         guards.run(1);
         assertThat(a.effects).contains(new MachineEffect.KillGroup(orders, GroupStopReason.FREEZE_FAILED));
         guards.run(5_000);
 
         assertThat(a.groups).containsOnlyKeys(database);
+    }
+
+    @Test
+    void aGroupThatTurnsOutUnsafeIsKilledOnlyAtTheDeadline() {
+        start(3, LIMIT);
+        a.open("database", LIMIT, true);
+        a.verifies = false;
+        stopClock(100);
+        while (a.state() == LeaseState.HELD) {
+            guards.run(1);
+        }
+        a.report(new MachineEvent.FreezeUnsafe(a.effects(MachineEffect.VerifyFreeze.class).getFirst().suspension(),
+                orders, GroupStopReason.IO_URING));
+        pauseNetwork((a.keeper.holder().deadline().orElseThrow() - a.now) / MILLI - 1);
+        assertThat(a.effects(MachineEffect.KillGroup.class)).isEmpty();
+        guards.run(2);
+
+        assertThat(a.effects).contains(new MachineEffect.KillGroup(orders, GroupStopReason.IO_URING));
     }
 
     @Test

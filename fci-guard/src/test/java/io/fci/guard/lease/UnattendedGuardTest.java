@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
@@ -67,7 +68,7 @@ class UnattendedGuardTest {
         b.forget();
         askFor(orders);
 
-        assertThat(b.told(ToDaemon.Released.class)).containsExactly(new ToDaemon.Released("a", orders));
+        assertThat(b.told(ToDaemon.Released.class)).containsExactly(new ToDaemon.Released("a", orders, GroupStopReason.HANDED_OVER));
         assertThat(a.effects(MachineEffect.class)).containsExactly(new MachineEffect.HandOver(orders));
         assertThat(a.groups).containsOnlyKeys(pinned);
     }
@@ -82,6 +83,17 @@ class UnattendedGuardTest {
         guards.run(10_100);
 
         assertThat(b.told).contains(new ToDaemon.Dead("a", INCARNATION, LeaseLossReason.LOG_DISK_STALLED));
+    }
+
+    @Test
+    void aKilledGroupIsReportedAlthoughTheLeaderHasNotAsked() {
+        start(true);
+        diskStalls();
+        a.report(new MachineEvent.MustKill(pinned, GroupStopReason.KILLED_BY_LAUNCHER));
+        guards.run(1_100);
+
+        assertThat(b.told(ToDaemon.Released.class)).hasSize(2)
+                .containsOnly(new ToDaemon.Released("a", pinned, GroupStopReason.KILLED_BY_LAUNCHER));
     }
 
     @Test
