@@ -28,6 +28,7 @@ public final class Containment implements AutoCloseable {
     private static final int RETRY_MILLIS = 1_000;
     private static final long MAX_REST_NANOS = 50_000_000;
     private static final int WORKERS = 4;
+    private static final Path SYSTEMD_ROOT = Path.of("/proc/1/root");
 
     private final Path root;
     private final Path stopCommands;
@@ -294,12 +295,12 @@ public final class Containment implements AutoCloseable {
         slices.ifPresent(it -> checkMasks(it, cgroup));
     }
 
-    /// `fci-unit` runs a unit even where it may not mount anything, but then its group cannot be suspended.
+    /// `fci-unit` runs a unit even where it cannot mask the freezers, but then its group cannot be suspended.
     private void checkMasks(GroupSlices units, Path cgroup) {
         thawable.removeIf(Files::notExists);
         var slice = cgroup.getParent();
         if (units.isInUnit(cgroup) && slice.getParent().equals(units.parent())
-                && !(units.isMasked(slice) && units.isMasked(units.parent())) && Files.exists(cgroup)) {
+                && !units.isProtected(slice, SYSTEMD_ROOT) && Files.exists(cgroup)) {
             var group = root.resolve(GroupSlices.groupOf(slice).orElseThrow());
             if (thawable.add(group)) {
                 listener.accept(group);

@@ -28,7 +28,15 @@ public record GroupSlices(Path parent, Path unmasked) {
         return Files.exists(unmasked) ? unmasked.resolve(parent.relativize(slice)) : slice;
     }
 
-    /// Whether systemd cannot write the slice's freezer.
+    /// Whether systemd can write neither freezer above the units of this slice. Its own view counts: with a sandbox
+    /// option such as `PrivateTmp=` on `fci.service`, the masks do not reach it.
+    ///
+    /// @param systemdRoot its root directory, with its mounts
+    boolean isProtected(Path slice, Path systemdRoot) {
+        return isMasked(Path.of(systemdRoot + "/" + slice)) && isMasked(Path.of(systemdRoot + "/" + parent));
+    }
+
+    /// Whether something is mounted over the slice's freezer.
     boolean isMasked(Path slice) {
         var file = slice.resolve("cgroup.freeze");
         return Files.exists(file) && !Files.isRegularFile(file);

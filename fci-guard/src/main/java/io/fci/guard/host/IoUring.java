@@ -39,15 +39,36 @@ record IoUring(Path requestCache) {
     }
 
     private static boolean hasRing(Path process) throws IOException {
+        var threads = list(process.resolve("task"));
+        if (threads.length > 1 && hasKernelThread(process, threads)) {
+            return true;
+        }
         var maps = maps(process);
         if (!maps.isEmpty()) {
             return maps.contains(RING) || hasRingDescriptor(process);
         }
         // The main thread has exited, and only the others still show the mappings and descriptors.
-        for (var name : list(process.resolve("task"))) {
+        for (var name : threads) {
             var thread = process.resolve("task").resolve(name);
             if (maps(thread).contains(RING) || hasRingDescriptor(thread)) {
                 return true;
+            }
+        }
+        return false;
+    }
+
+    /// The workers and the polling thread of a ring reveal it even if it is only registered.
+    private static boolean hasKernelThread(Path process, String[] threads) throws IOException {
+        for (var name : threads) {
+            var thread = process.resolve("task").resolve(name);
+            try {
+                if (Files.readString(thread.resolve("comm"), StandardCharsets.ISO_8859_1).startsWith("iou-")) {
+                    return true;
+                }
+            } catch (IOException e) {
+                if (Files.exists(thread)) {
+                    throw e;
+                }
             }
         }
         return false;

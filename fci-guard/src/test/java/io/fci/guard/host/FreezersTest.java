@@ -55,9 +55,15 @@ class FreezersTest {
             os.splice(source, full.fileno(), 1)
             """;
     private static final String RING = """
-            import ctypes, mmap, os, sys, time
+            import ctypes, glob, mmap, os, sys, time
             libc = ctypes.CDLL(None)
-            ring = libc.syscall(425, 4, ctypes.create_string_buffer(120))
+            polled = sys.argv[1] == 'thread'
+            ring = libc.syscall(425, 4, (ctypes.c_uint * 30)(0, 0, 2 if polled else 0))
+            if ring >= 0 and polled:
+                if libc.syscall(427, ring, 20, (ctypes.c_int * 4)(-1, 0, ring, 0), 1) == 1:
+                    os.close(ring)
+                while not any(open(name).read().startswith('iou-') for name in glob.glob('/proc/self/task/*/comm')):
+                    time.sleep(0.01)
             if ring >= 0 and sys.argv[1] == 'mapping':
                 libc.mmap(None, ctypes.c_size_t(64), mmap.PROT_READ, mmap.MAP_SHARED, ring, ctypes.c_long(0))
                 os.close(ring)
@@ -316,9 +322,9 @@ class FreezersTest {
     }
 
     @Test
-    void aRingIsFoundByItsDescriptorOrItsMapping() throws Exception {
+    void aRingIsFoundByItsDescriptorMappingOrThread() throws Exception {
         resource(OTHER, IDLE);
-        for (var kind : List.of("descriptor", "mapping")) {
+        for (var kind : List.of("descriptor", "mapping", "thread")) {
             var user = new ProcessBuilder(
                     processes.joining(ORDERS, "db", List.of("/usr/bin/python3", "-c", RING, kind))).start();
             assumeTrue(user.inputReader().readLine().equals("True"), "needs io_uring");
