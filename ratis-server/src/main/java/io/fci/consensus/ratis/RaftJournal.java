@@ -392,7 +392,14 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
 
     @Override
     public Leadership leadership() {
-        return role.leadership();
+        var seen = role.leadership();
+        // Heartbeats still arrive, but they no longer show that the state is current.
+        return isStalledAlone() ? new Leadership(seen.leader(), seen.mine(), seen.term(), -1) : seen;
+    }
+
+    /// Whether the other nodes commit entries that this one cannot write, so that its state may be outdated.
+    public boolean isStalledAlone() {
+        return stalls.ownStall().isPresent();
     }
 
     @Override
@@ -405,6 +412,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         return member().filter(present -> present.leader().isEmpty())
                 .flatMap(present -> present.recovery().missingEntries())
                 .map(text -> "node " + config.node() + " " + text)
+                .or(() -> stalls.ownStall().map(why -> "on node " + config.node() + ", " + why + "; try another node"))
                 .or(lostLogs::known)
                 .or(() -> MemberList.mismatch(state(), config.nodes().keySet().stream().map(NodeName::value).toList())
                         .filter(_ -> !role.votersMayChange())

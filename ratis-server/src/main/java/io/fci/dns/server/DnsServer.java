@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -47,6 +48,7 @@ public final class DnsServer implements AutoCloseable {
     private final FurtherAddresses further;
     private final Supplier<State> state;
     private volatile boolean ready;
+    private volatile BooleanSupplier outdated = () -> false;
 
     /// Listens when it returns. Port 0: any free one.
     ///
@@ -97,6 +99,11 @@ public final class DnsServer implements AutoCloseable {
         ready = true;
     }
 
+    /// Says SERVFAIL again whenever this holds, so that resolvers ask a node that knows where the groups are.
+    public void failWhile(BooleanSupplier stateIsOutdated) {
+        outdated = stateIsOutdated;
+    }
+
     @Override
     public void close() {
         loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_SECONDS,
@@ -104,7 +111,7 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private Optional<State> known() {
-        return ready ? Optional.of(state.get()) : Optional.empty();
+        return ready && !outdated.getAsBoolean() ? Optional.of(state.get()) : Optional.empty();
     }
 
     private Bootstrap udp(DnsAnswers answers, Clock clock, RateLimit limit) {

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -132,6 +133,17 @@ class DnsServerTest {
         assertThat(overTcp(query("orders.fci.test.", Type.A)).getSection(Section.ANSWER)).hasSize(1);
         lab.offline().released().delete();
         assertThat(overUdp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+    }
+
+    @Test
+    void servesFailureWhileTheStateIsOutdated() throws IOException {
+        lab.create("orders.fci.test", 5, Desired.ONLINE, "10.77.0.50");
+        var outdated = new AtomicBoolean(true);
+        server.failWhile(outdated::get);
+        server.ready();
+        assertThat(overUdp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.SERVFAIL);
+        outdated.set(false);
+        assertThat(overUdp(query("orders.fci.test.", Type.A)).getSection(Section.ANSWER)).hasSize(1);
     }
 
     @Test
