@@ -9,6 +9,7 @@ import io.fci.core.liveness.GroupHandoverPlanner.Epoch;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.StopReason;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
@@ -59,7 +60,8 @@ final class LivenessWiring implements DiskStallListener {
         news.on(ToDaemon.Unattended.class, m -> handover.unattended(
                 new Command.ReportUnattended(new NodeName(m.node()), m.incarnation(), reason(m.reason()), m.why())));
         news.on(ToDaemon.Released.class, m -> handover.released(new Epoch(new NodeName(m.node()),
-                m.group().incarnation(), new GroupName(m.group().group()), m.group().epoch())));
+                m.group().incarnation(), new GroupName(m.group().group()), m.group().epoch()),
+                StopReason.valueOf(m.reason().name())));
     }
 
     private void askForGroup(Epoch epoch) {

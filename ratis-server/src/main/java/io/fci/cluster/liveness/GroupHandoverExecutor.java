@@ -7,6 +7,7 @@ import io.fci.core.liveness.GroupHandoverPlanner;
 import io.fci.core.liveness.GroupHandoverPlanner.Action;
 import io.fci.core.liveness.GroupHandoverPlanner.Epoch;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.StopReason;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -46,11 +47,11 @@ public final class GroupHandoverExecutor {
         actions.forEach(this::perform);
     }
 
-    public void released(Epoch epoch) {
+    public void released(Epoch epoch, StopReason reason) {
         var state = journal.state();
         List<Action> actions;
         synchronized (planner) {
-            actions = planner.released(state, epoch, now());
+            actions = planner.released(state, epoch, reason, now());
         }
         actions.forEach(this::perform);
     }

@@ -65,7 +65,11 @@ public final class GroupHandoverPlanner {
         }
     }
 
-    private record Stop(Epoch epoch, long heardAt, boolean proposing) {}
+    private record Stop(Epoch epoch, StopReason reason, long heardAt, boolean proposing) {
+        Stop withProposing(boolean next) {
+            return new Stop(epoch, reason, heardAt, next);
+        }
+    }
 
     /// @param canCommit this node leads, and has lately heard from a quorum
     public List<Action> unattended(State state, Command.ReportUnattended report, boolean canCommit, long now) {
@@ -116,16 +120,18 @@ public final class GroupHandoverPlanner {
     }
 
     /// The guard has stopped the group and closed the epoch. That stays true, so any node may propose it at any time.
-    public List<Action> released(State state, Epoch epoch, long now) {
+    ///
+    /// @param reason the guard also reports, unasked, a group that it has killed during a suspension
+    public List<Action> released(State state, Epoch epoch, StopReason reason, long now) {
         if (!isCurrent(state, epoch) || isStopped(epoch)) {
             return List.of();
         }
-        return List.of(propose(state, new Stop(epoch, now, false), now));
+        return List.of(propose(state, new Stop(epoch, reason, now, false), now));
     }
 
     public void answered(Action.Propose proposal) {
         if (proposal.command() instanceof Command.Released released) {
-            stops.computeIfPresent(released.group(), (_, stop) -> new Stop(stop.epoch(), stop.heardAt(), false));
+            stops.computeIfPresent(released.group(), (_, stop) -> stop.withProposing(false));
         } else if (proposal.command() instanceof Command.ReportUnattended report) {
             Optional.ofNullable(troubles.get(report.node())).ifPresent(trouble -> trouble.waiting = false);
         }
@@ -142,11 +148,12 @@ public final class GroupHandoverPlanner {
 
     private Action propose(State state, Stop stop, long now) {
         var epoch = stop.epoch();
-        stops.put(epoch.group(), new Stop(epoch, stop.heardAt(), true));
-        var reason = state.node(epoch.node()).flatMap(Node::unattended).map(Node.Unattended::reason)
-                .orElse(LossReason.UNKNOWN);
+        stops.put(epoch.group(), stop.withProposing(true));
+        // Why the daemon is missing does not explain an expiry.
+        var cause = state.node(epoch.node()).flatMap(Node::unattended).map(Node.Unattended::reason)
+                .filter(_ -> stop.reason() == StopReason.HANDED_OVER).orElse(LossReason.UNKNOWN);
         return new Action.Propose(new Command.Released(epoch.node(), epoch.incarnation(), epoch.group(), epoch.epoch(),
-                new Command.GuardStop(StopReason.HANDED_OVER, reason, now - stop.heardAt())));
+                new Command.GuardStop(stop.reason(), cause, now - stop.heardAt())));
     }
 
     private List<Epoch> due(State state, NodeName node, long now) {

@@ -105,11 +105,13 @@ public final class ReplacementPlanner {
     /// One node at a time, so that two of them do not count on each other.
     private boolean canLeave(State state) {
         return state.nodes().values().stream().noneMatch(other -> other.isUp() && Shutdown.isMarked(state, other))
+                && state.nodes().get(self).maintenance().isEmpty()
                 && state.groups().ownedBy(self).allMatch(group -> canMove(state, group));
     }
 
     private boolean canMove(State state, Group group) {
-        return group.holds().locked().isEmpty() && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
+        return group.spec().startsByItself() && group.holds().maintenance().isEmpty()
+                && group.holds().locked().isEmpty() && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
                 && Placement.best(state, group.name(), group.spec(), List.of(self)).isPresent();
     }
 

@@ -10,8 +10,10 @@ import io.fci.core.command.Command;
 import io.fci.core.liveness.GroupHandoverPlanner;
 import io.fci.core.liveness.GroupHandoverPlanner.Epoch;
 import io.fci.core.liveness.ThreeNodeLog;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.StopReason;
 import io.fci.time.ManualClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +40,7 @@ class GroupHandoverTest {
         assertThat(asked).singleElement().extracting(epoch -> epoch.group().value()).isEqualTo("free");
         assertThat(log.owner("free").node()).as("until the guard has stopped it").isEqualTo(N2);
 
-        handover.released(asked.getFirst());
+        handover.released(asked.getFirst(), StopReason.HANDED_OVER);
         report(20, N2);
         assertThat(log.owner("free").node()).isEqualTo(N3);
         assertThat(log.owner("pinned")).isEqualTo(pinned);
@@ -100,10 +102,22 @@ class GroupHandoverTest {
         log.create("free", N2, N1);
         report(SETTLING_REPORTS + 1, N2);
         log.journal.failWith(Optional.of(new NotDone("no leader")));
-        handover.released(asked.getFirst());
+        handover.released(asked.getFirst(), StopReason.HANDED_OVER);
         log.journal.failWith(Optional.empty());
         report(1, N2);
         assertThat(log.owner("free").node()).isEqualTo(N1);
+    }
+
+    @Test
+    void aGroupThatASuspensionKilledIsRecordedAlthoughNobodyAsked() {
+        log.create("free", N2, N3);
+        report(SETTLING_REPORTS, N2);
+        handover.released(new Epoch(N2, log.incarnation(N2), new GroupName("free"), log.owner("free").epoch()),
+                StopReason.LIMIT_EXCEEDED);
+        assertThat(asked).isEmpty();
+        assertThat(log.owner("free").node()).isEqualTo(N3);
+        assertThat(log.proposed(Command.Released.class).getFirst().byGuard())
+                .contains(new Command.GuardStop(StopReason.LIMIT_EXCEEDED, LossReason.UNKNOWN, 0));
     }
 
     @Test

@@ -10,10 +10,13 @@ import io.fci.core.liveness.ReplacementPlanner.Action;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Ownership.Intent;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /// n3 refuses the incarnation of n1.
 class ReplacementPlannerTest {
+    private static final Command.Terms TERMS = new Command.Terms("upgrade", OptionalLong.empty());
+
     private final ThreeNodeLog log = new ThreeNodeLog();
     private final ReplacementPlanner planner = new ReplacementPlanner(N1);
     private long now;
@@ -37,6 +40,28 @@ class ReplacementPlannerTest {
         log.create("pinned", N1);
         assertThat(refusedAgain()).isEmpty();
         assertThat(planner.warning(log.incarnation(N1), now)).get().asString().startsWith("voter n3 refuses");
+    }
+
+    @Test
+    void nothingLeavesANodeInMaintenance() {
+        log.create("orders", N1, N2);
+        log.decide(new Command.Maintain(new Command.Maintain.Subject.OfNode(N1), Optional.of(TERMS)));
+        assertThat(refusedAgain()).isEmpty();
+    }
+
+    @Test
+    void aGroupInMaintenanceStays() {
+        log.create("orders", N1, N2);
+        log.decide(new Command.Maintain(new Command.Maintain.Subject.OfGroup(new GroupName("orders")),
+                Optional.of(TERMS)));
+        assertThat(refusedAgain()).isEmpty();
+    }
+
+    @Test
+    void aGroupOfPriorityZeroStays() {
+        log.create("orders", 0, N1, N2);
+        assertThat(log.owner("orders").node()).isEqualTo(N1);
+        assertThat(refusedAgain()).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.fci.consensus.FakeJournal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Failback;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -20,6 +21,7 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,10 +48,15 @@ public final class ThreeNodeLog {
 
     /// @param possible the first one becomes the owner
     public void create(String group, NodeName... possible) {
+        create(group, GroupSpec.DEFAULT_PRIORITY, possible);
+    }
+
+    public void create(String group, int priority, NodeName... possible) {
         var process = new ResourceKind.Process(List.of("/bin/" + group), Sorted.empty(), Optional.empty(),
                 Optional.empty(), 15);
         var spec = new GroupSpec(List.of(possible), List.of(possible), FailoverPolicy.DEFAULT,
-                List.of(new ResourceSpec(new ResourceName("main"), List.of(), ResourcePolicy.DEFAULT, process)), "");
+                List.of(new ResourceSpec(new ResourceName("main"), List.of(), ResourcePolicy.DEFAULT, process)), "",
+                Takeover.LEASE, Failback.NEVER, GroupSpec.Apart.NONE, priority);
         decide(new Command.CreateGroup(new GroupName(group), spec, Sorted.empty(), Group.Desired.ONLINE));
     }
 
