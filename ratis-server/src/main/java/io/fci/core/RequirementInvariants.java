@@ -63,7 +63,7 @@ final class RequirementInvariants {
     }
 
     private static boolean isOnline(State state, GroupName name) {
-        return state.group(name).filter(group -> GroupStates.of(state, group) == GroupState.ONLINE).isPresent();
+        return state.group(name).filter(group -> GroupStates.shown(state, group) == GroupState.ONLINE).isPresent();
     }
 
     private static Optional<Long> epoch(State state, GroupName name) {

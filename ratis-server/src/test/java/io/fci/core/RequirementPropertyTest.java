@@ -21,6 +21,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.RequirementResult;
+import io.fci.core.state.RequirementState.Awaits;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import java.util.ArrayList;
@@ -74,7 +75,10 @@ class RequirementPropertyTest {
             state.groups().values().forEach(group -> StartOrder.deadline(state, group).ifPresent(due -> {
                 assertThat(Deadlines.next(state).orElseThrow()).isLessThanOrEqualTo(due);
                 var later = apply(state, due, new Command.TimePassed(new TreeSet<>())).after();
-                assertThat(later.group(group.name()).orElseThrow().deferredStart()).as(moment::toString).isEmpty();
+                // The wait for requirements has its own deadline, and may follow another kind of wait once.
+                boolean last = group.deferredStart().orElseThrow().awaits() == Awaits.REQUIREMENTS;
+                assertThat(later.group(group.name()).orElseThrow().deferredStart()
+                        .filter(next -> last || next.awaits() != Awaits.REQUIREMENTS)).as(moment::toString).isEmpty();
             }));
         }
     }

@@ -35,7 +35,7 @@ public final class RequirementResults {
 
     /// Whether a required group is known to be online. While a loss is applied, it may still name the lost owner.
     public static boolean isOnline(State state, GroupName required) {
-        return state.group(required).filter(group -> GroupStates.of(state, group) == GroupState.ONLINE)
+        return state.group(required).filter(group -> GroupStates.shown(state, group) == GroupState.ONLINE)
                 .flatMap(Group::owner)
                 .filter(owner -> state.nodes().get(owner.node()).life().equals(new Life.Up(owner.incarnation())))
                 .isPresent();

@@ -74,6 +74,8 @@ public final class InterruptionRules {
         turn.event(Severity.ERROR, "NODE_UNATTENDED", "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UNATTENDED.of(c.node(), c.reason().message(detail)), OptionalLong.empty(), "cause",
                 c.reason().name());
+        // Its groups count as online again, if its silence had made them unknown.
+        WaitingGroups.place(turn);
     }
 
     private static void attended(Turn turn, Node node, Command.ReportAttended c) {

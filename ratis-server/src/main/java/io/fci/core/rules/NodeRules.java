@@ -13,7 +13,6 @@ import io.fci.core.rules.TakeoverRules.Loss;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupTable;
-import io.fci.core.state.Interruption;
 import io.fci.core.state.Life;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Message;
@@ -130,7 +129,7 @@ public final class NodeRules {
                         ? MessageCode.NO_HEARTBEAT_FOR.of(attests.silentMillis(), witnesses)
                         : MessageCode.NO_HEARTBEAT.of(witnesses), attests.silentMillis());
             }
-            case Evidence.Dead dead when node.isUp() && isCommon(turn.state(), dead) -> {
+            case Evidence.Dead dead when node.isUp() && isCommon(turn, node, dead) -> {
                 InterruptionEvents.leaseEnded(turn, c.node(), dead.reason());
                 yield new Loss(c.node(), c.incarnation(), Proof.STOPPED,
                         MessageCode.SEQUENCE.of(MessageCode.LEASE_ENDED.of(c.node()),
@@ -151,10 +150,12 @@ public final class NodeRules {
         FencingRules.reassign(turn, c.node());
     }
 
-    /// The proposer may not know that other nodes have just reported the same.
-    private static boolean isCommon(State state, Evidence.Dead dead) {
-        return dead.reason().isExpiry() && (dead.common() || state.suspensions().pending().stream()
-                .anyMatch(other -> other.kind() != Interruption.Kind.LOG_DISK_STALLED));
+    /// The proposer may not know that other nodes have just reported the same. A node without a daemon cannot
+    /// rejoin, so it is lost whatever the cause.
+    private static boolean isCommon(Turn turn, Node node, Evidence.Dead dead) {
+        boolean shared = turn.state().suspensions().pending().stream().anyMatch(
+                other -> !other.node().equals(node.name()) && other.reason() == dead.reason() && turn.now() < other.due());
+        return dead.reason().isExpiry() && node.unattended().isEmpty() && (dead.common() || shared);
     }
 
     /// One that persons keep free of groups is about to be switched off, or was told to end.

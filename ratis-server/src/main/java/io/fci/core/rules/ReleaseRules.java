@@ -74,6 +74,10 @@ public final class ReleaseRules {
     }
 
     private static Optional<NodeName> successor(State state, Group group, NodeName owner, StopReason reason) {
+        // As after the loss of its owner, a group of priority 0 waits for an operator.
+        if (reason != StopReason.HANDED_OVER && !group.spec().startsByItself()) {
+            return Optional.empty();
+        }
         var same = Optional.of(owner).filter(node -> Placement.eligible(state, group.name(), group.spec(), node));
         var other = Placement.afterFailure(state, group.name(), group.spec(), owner, true)
                 .filter(_ -> group.spec().startsByItself());

@@ -66,7 +66,7 @@ public final class GroupStates {
     }
 
     /// What users and clients see. The guard of an unattended owner keeps the group running, perhaps for hours, and
-    /// clients that took it for blocked would stop using it. Rules must not count on such a group.
+    /// clients that took it for blocked would stop using it. For the same reason, groups that require it may start.
     public static GroupState shown(State state, Group group) {
         return isUnattended(state, group) ? of(group) : of(state, group);
     }
