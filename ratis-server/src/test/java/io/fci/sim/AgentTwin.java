@@ -231,7 +231,23 @@ final class AgentTwin {
         return new Doing() {
             @Override
             void run() {
-                end(ended ? FAILED : new Result.Answered(passes(check), "port 1"));
+                if (!ended && daemon.host.kernel.isFreezerSet(key)) {
+                    daemon.alive.after(this, check.timeoutMillis() * Timeline.MILLI, this::timedOut);
+                } else {
+                    end(ended ? FAILED : new Result.Answered(passes(check), "port 1"));
+                }
+            }
+
+            /// A frozen process does not answer. That counts only if the guard confirms the lease.
+            private void timedOut() {
+                var failure = new Result.Answered(false, "no answer");
+                if (world.keeps(Rule.TIMERS_PAUSE_WITH_THE_LEASE)) {
+                    call(daemon, (hands, reply) -> hands.confirmLease(incarnation, key, reply),
+                            (refused, _) -> end(refused.isPresent() ? result(refused) : failure),
+                            () -> end(UNREACHABLE));
+                } else {
+                    end(failure);
+                }
             }
         };
     }

@@ -3,28 +3,41 @@ package io.fci.sim;
 import io.fci.core.state.NodeName;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.LeaseState;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.Profile;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// What a guard hears instead of what it was told, where a rule of the lease plane is left undone. The guard itself follows the
 /// rules: it is deceived.
-record Bending(World world, LeaseKeeper keeper) {
+record Bending(World world, LeaseKeeper keeper, SortedMap<String, Datagram.Ack> stale) {
     /// How much too early an acceptor of a broken cluster speaks.
     private static final double SHORTER = 0.55;
     private static final int LEAST_LEASE = 100;
     private static final int LEAST_REACTION = 50;
     private static final int RENEWALS = 4;
 
+    Bending(World world, LeaseKeeper keeper) {
+        this(world, keeper, new TreeMap<>());
+    }
+
     /// Empty: it hears nothing.
-    Optional<Datagram> of(Datagram message) {
+    Optional<Datagram> of(NodeName from, Datagram message, long now) {
         if (world.keepsAll()) {
             return Optional.of(message);
         }
+        if (message instanceof Datagram.Ack ack && !world.keeps(Rule.ONLY_RENEWALS_AFTER_A_CLOCK_STOP_COUNT)
+                && (!stale.isEmpty() || keeper.clocks().stoodStillNanos(now, from.value(), ack).isPresent())) {
+            stale.put(from.value(), ack);
+        }
         return switch (message) {
+            case Datagram.Refused _ when !world.keeps(Rule.A_REFUSAL_ENDS_A_SUSPENSION)
+                    && keeper.holder().state() == LeaseState.SUSPENDED ->
+                Optional.empty();
             case Datagram.Renew m when !world.keeps(Rule.THE_WAIT_COVERS_THE_LEASE) ->
                 Optional.of(new Datagram.Renew(m.incarnation(), m.seq(), m.sentNanos(), shorter(m.profile())));
             case Datagram.Refused _ when !world.keeps(Rule.REFUSALS_ARE_ANSWERED) -> Optional.empty();
@@ -48,7 +61,7 @@ record Bending(World world, LeaseKeeper keeper) {
                 .map(m -> new GuardRoster.Member(m.standing(), m.voter(),
                         m.revoked() && world.keeps(Rule.A_REVOKED_LEASE_ENDS), m.minAcceptor(), m.addresses(),
                         m.guardKey()))
-                .toList());
+                .toList(), roster.rules());
     }
 
     /// By voter: answers that make the holder count the voters it is still trying.
@@ -61,6 +74,38 @@ record Bending(World world, LeaseKeeper keeper) {
                             holder.incarnation(), holder.seq(), holder.sent().getLast(), 0)));
         }
         return acks;
+    }
+
+    /// By voter: the acknowledgements that came with a clock stop, as if they answered the renewal after its detection.
+    SortedMap<String, Datagram> replayedAcks() {
+        if (stale.isEmpty()) {
+            return Collections.emptySortedMap();
+        }
+        var acks = new TreeMap<String, Datagram>();
+        var holder = keeper.holder();
+        if (holder.state() == LeaseState.SUSPENDED && !holder.sent().isEmpty()) {
+            stale.forEach((voter, ack) -> acks.put(voter, new Datagram.Ack(ack.acceptorIncarnation(), ack.holder(),
+                    ack.incarnation(), holder.seq(), holder.sent().getLast(), ack.clockNanos())));
+        }
+        stale.clear();
+        return acks;
+    }
+
+    /// By voter: datagrams without an effect, which make the guard believe that it hears a quorum.
+    SortedMap<String, Datagram> forgedContacts(Host host) {
+        if (world.keepsAll()) {
+            return Collections.emptySortedMap();
+        }
+        var contacts = new TreeMap<String, Datagram>();
+        boolean renews = !world.keeps(Rule.A_SUSPENDED_HOLDER_ONLY_PROBES)
+                && keeper.holder().state() == LeaseState.SUSPENDED;
+        for (var voter : keeper.holder().acceptors()) {
+            if (renews || !world.keeps(Rule.AN_OUTAGE_GRANTS_A_GRACE)
+                    && !world.wire.carries(host.name, new NodeName(voter))) {
+                contacts.put(voter, new Datagram.HandOver(new Claim(Long.MAX_VALUE, "none", 1)));
+            }
+        }
+        return contacts;
     }
 
     private Datagram acknowledged(Datagram.Ack m) {

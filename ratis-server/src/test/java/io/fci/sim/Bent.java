@@ -5,6 +5,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.State;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,7 +28,7 @@ record Bent(Set<Rule> broken) {
                 state.group(r.group()).map(g -> g.ownership()).filter(Owned.class::isInstance).map(Owned.class::cast)
                         .filter(owned -> owned.node().equals(r.node()))
                         .<Command>map(owned -> new Command.Released(r.node(), owned.incarnation(), r.group(),
-                                owned.epoch()))
+                                owned.epoch(), List.of(), r.byGuard()))
                         .orElse(r);
             default -> command;
         };

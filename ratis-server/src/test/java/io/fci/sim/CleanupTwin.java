@@ -3,8 +3,14 @@ package io.fci.sim;
 import io.fci.core.state.ResourceName;
 import io.fci.guard.executor.ownership.CleanupRecords;
 import io.fci.guard.executor.ownership.CleanupSchedule;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.StopCommands;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.host.Authorizer;
+import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.host.RefusedException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Runs modelled stop commands for the real [CleanupRecords], when the daemon or the real [CleanupSchedule] says so.
-final class CleanupTwin {
+final class CleanupTwin implements StopCommands {
     private static final String THREAD = "cleanup";
     private static final long POLL = 50 * Timeline.MILLI;
 
@@ -56,6 +62,26 @@ final class CleanupTwin {
             }
             running.remove(entry.number()).forEach(each -> each.accept(stopped));
         });
+    }
+
+    @Override
+    public void stopGracefully(OpenEpoch open, CleanupRecords.Entry entry, int limitMillis, Authorizer authorizer,
+            Consumer<StopResult> done) {
+        try {
+            authorizer.perform(() -> cleanUp(entry, done));
+        } catch (IOException | RefusedException e) {
+            done.accept(result(false));
+        }
+    }
+
+    @Override
+    public void cleanUp(CleanupRecords.Entry entry, Consumer<StopResult> done) {
+        stop(entry, stops.isConclusive(entry), stopped -> done.accept(result(stopped)));
+    }
+
+    @Override
+    public long extensionMillis(GroupEpoch of, String resource) {
+        return 0;
     }
 
     /// @param then is told whether everything is proven to be stopped

@@ -2,14 +2,20 @@ package io.fci.sim;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.LossReason;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
+import io.fci.time.Clock;
+import io.fci.time.PausableClock;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// One life of a daemon: its replica, its connection to the guard, and the loops that live on both.
 public final class DaemonTwin {
     private static final long HEARTBEAT = Timeline.SECOND;
+    private static final int STALLED_BEATS = 3;
     private static final long RECONNECT = 100 * Timeline.MILLI;
 
     private final World world;
@@ -20,7 +26,11 @@ public final class DaemonTwin {
     public final MonitorTwin monitor;
     final LossesTwin losses;
     final FencerTwin fencer;
+    final PausableClock timers;
     private final DepartureTwin departure;
+    private final HandoverTwin handover;
+    private int stalledBeats;
+    private boolean unavailable;
     private Optional<Line> line = Optional.empty();
     private final LinkedHashSet<Runnable> unanswered = new LinkedHashSet<>();
     private boolean announced;
@@ -30,6 +40,18 @@ public final class DaemonTwin {
         this.host = host;
         this.alive = alive;
         this.replica = world.log.join(host, alive);
+        this.timers = new PausableClock(new Clock() {
+            @Override
+            public long monotonicNanos() {
+                return host.clock.now();
+            }
+
+            @Override
+            public long wallMillis() {
+                return world.time.now() / Timeline.MILLI;
+            }
+        });
+        this.handover = new HandoverTwin(this);
         this.life = new LifeTwin(world, host, this);
         this.monitor = new MonitorTwin(world, host, this);
         this.losses = new LossesTwin(world, host, this);
@@ -87,7 +109,42 @@ public final class DaemonTwin {
 
     private void beat() {
         line.ifPresent(to -> to.toGuard(() -> {}));
+        watchDisk();
         alive.after("heartbeat", HEARTBEAT, this::beat);
+    }
+
+    /// The guard hears of a stalled disk only once the other nodes commit without this one.
+    private void watchDisk() {
+        if (world.log.isDiskStalled(host.name)) {
+            life.diskStalled(true);
+            if (++stalledBeats >= STALLED_BEATS && world.log.commits()) {
+                unavailable = true;
+                tellGuard(to -> to.guard.diskStalled(to));
+            }
+        } else if (stalledBeats > 0) {
+            if (unavailable) {
+                tellGuard(to -> to.guard.available(to));
+            }
+            stalledBeats = 0;
+            unavailable = false;
+            life.diskStalled(false);
+        }
+    }
+
+    void tellGuard(Consumer<Line> what) {
+        line.ifPresent(to -> to.toGuard(() -> what.accept(to)));
+    }
+
+    private void report(Command command) {
+        replica.propose(Proposal.of(command), outcome -> {
+            if (outcome.isEmpty()) {
+                alive.after("reports", HEARTBEAT, () -> report(command));
+            }
+        });
+    }
+
+    static LossReason reason(LeaseLossReason reason) {
+        return LossReason.valueOf(reason.name());
     }
 
     boolean uses(Line candidate) {
@@ -108,6 +165,7 @@ public final class DaemonTwin {
             return;
         }
         line = Optional.empty();
+        timers.resume();
         for (var answer : List.copyOf(unanswered)) {
             answer.run();
         }
@@ -130,14 +188,23 @@ public final class DaemonTwin {
 
     /// What the guard says.
     void hear(ToDaemon message) {
+        if (message instanceof ToDaemon.Suspended) {
+            timers.suspend();
+        } else if (message instanceof ToDaemon.Resumed || message instanceof ToDaemon.LeaseLost
+                || message instanceof ToDaemon.TornDown) {
+            timers.resume();
+        }
+        timers.heard(host.profile.leaseNanos());
         switch (message) {
             case ToDaemon.Welcome m -> life.welcome(m.guard(), m.holds(), m.voters());
             case ToDaemon.LeaseHeld m -> {
                 monitor.leaseHeld(m.incarnation());
+                losses.ownLeaseHeld();
                 departure.back();
             }
             case ToDaemon.LeaseLost m -> {
                 monitor.leaseLost();
+                losses.ownLeaseExpired(reason(m.reason()));
                 life.leaseLost(m.incarnation());
             }
             case ToDaemon.TornDown m -> {
@@ -152,12 +219,29 @@ public final class DaemonTwin {
             case ToDaemon.Dead m -> losses.dead(m);
             case ToDaemon.Superseded _ -> life.superseded();
             case ToDaemon.Counts m -> life.counts(m);
-            case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.SuspensionObstacle _,ToDaemon.RefusedBy _,ToDaemon.Unattended _,ToDaemon.Released _,ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {
+            case ToDaemon.Suspended m -> {
+                monitor.suspension(reason(m.reason()), m.elapsedMillis());
+                losses.ownLeaseExpired(reason(m.reason()));
+            }
+            case ToDaemon.Resumed m -> {
+                monitor.suspension(reason(m.reason()), m.millis());
+                losses.ownLeaseHeld();
+                report(new Command.ReportSuspension(host.name, m.incarnation(), world.time.now(), reason(m.reason()),
+                        m.millis(), m.frozen()));
+            }
+            case ToDaemon.GroupStopped m -> monitor.stoppedByGuard(m);
+            case ToDaemon.RefusedBy m -> life.refusedBy(m);
+            case ToDaemon.Unattended m -> handover.unattended(m);
+            case ToDaemon.Released m -> handover.released(m);
+            case ToDaemon.SuspensionObstacle _,ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {
                 // Nothing is decided by it.
             }
             case ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.TimeoutExtended _,ToDaemon.AddressLost _,ToDaemon.Reply _ ->
                 throw new IllegalStateException("the modelled hands speak for themselves: " + message);
-            case ToDaemon.ShutDown m -> departure.begin(m.millis());
+            case ToDaemon.ShutDown m -> {
+                life.shuttingDown();
+                departure.begin(m.millis());
+            }
         }
     }
 

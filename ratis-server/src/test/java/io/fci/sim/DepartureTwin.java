@@ -33,7 +33,7 @@ final class DepartureTwin {
     void begin(long withinMillis) {
         if (!begun) {
             begun = true;
-            daemon.monitor.endsAt(host.clock.millis() + withinMillis);
+            daemon.monitor.endsIn(withinMillis);
             round(host.clock.millis());
         }
     }

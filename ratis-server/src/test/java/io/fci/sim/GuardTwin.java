@@ -1,17 +1,20 @@
 package io.fci.sim;
 
 import io.fci.core.state.NodeName;
+import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.lease.Acceptor;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
 import io.fci.guard.lease.LeaseState;
 import io.fci.guard.lease.MachineEffect;
-import io.fci.guard.lease.OpenGroups;
+import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.lease.Vitals;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -61,7 +64,7 @@ public final class GuardTwin {
         this.looked = now();
         this.keeper = new LeaseKeeper(host.name.value(), uuid, host.profile, names,
                 new Vitals(host.name.value(), host.profile, others),
-                Optional.empty(), OpenGroups.NONE, looked);
+                Optional.empty(), hands.suspension, looked);
         this.bending = new Bending(world, keeper);
         alive.now(LEASE, this::round);
     }
@@ -117,8 +120,14 @@ public final class GuardTwin {
         drain();
         while (!orders.isEmpty()) {
             orders.remove().run();
+            if (!alive.acts()) {
+                alive.now(LEASE, this::round);
+                return;
+            }
         }
+        bending.forgedContacts(host).forEach((voter, message) -> perform(keeper.receive(now(), voter, message)));
         perform(keeper.round(now()));
+        bending.replayedAcks().forEach((voter, ack) -> perform(keeper.receive(now(), voter, ack)));
         looked = now();
         plan();
     }
@@ -155,9 +164,23 @@ public final class GuardTwin {
             var next = inbox.remove();
             if (peers.admits(keeper.roster(), next.from(), next.message())) {
                 witness(next.from(), next.message());
-                bending.of(next.message()).ifPresent(message -> receive(next.from(), message));
+                boolean ends = endsSuspension(next.from(), next.message());
+                bending.of(next.from().name, next.message(), now())
+                        .ifPresent(message -> receive(next.from(), message));
+                if (ends && keeper.holder().state().hasGroups()) {
+                    throw new Violation(host + " stays suspended although " + next.from() + " has refused it");
+                }
             }
         }
+    }
+
+    /// Whether it is the refusal of an acceptor that has acknowledged the suspended lease before.
+    private boolean endsSuspension(Host sender, Datagram message) {
+        var from = sender.name.value();
+        var holder = keeper.holder();
+        return message instanceof Datagram.Refused refusal && holder.state() == LeaseState.SUSPENDED
+                && holder.counts(now(), from, refusal) && holder.acked().containsKey(from) && keeper.roster()
+                        .member(from).filter(it -> it.minAcceptor() <= refusal.acceptorIncarnation()).isPresent();
     }
 
     /// What an answer shows of this machine's clock it shows from now on, whatever the guard makes of it.
@@ -204,13 +227,31 @@ public final class GuardTwin {
         if (message instanceof Datagram.Probe probe && !world.keeps(Rule.A_LIFE_IS_FOR_WHO_CAN_HOLD_IT)) {
             inbox.add(new Received(to, new Datagram.Here(probe.sentNanos())));
         }
+        if (message instanceof Datagram.Renew) {
+            host.renewalSent();
+        }
         world.wire.datagram(host.name, to.name, () -> to.arrive(host, message));
     }
 
     private void perform(List<Effect> effects) {
         // Nearly always there is nothing; and what is done may ask the keeper something else.
         if (!effects.isEmpty()) {
-            List.copyOf(effects).forEach(this::perform);
+            performInOrder(List.copyOf(effects));
+        }
+    }
+
+    private void performInOrder(List<Effect> effects) {
+        for (int i = 0; i < effects.size(); i++) {
+            var effect = effects.get(i);
+            if (effect instanceof MachineEffect.Thaw) {
+                world.reached(Moment.GUARD_THAWS, host);
+                if (!alive.acts()) {
+                    var rest = effects.subList(i, effects.size());
+                    alive.now(LEASE, () -> rest.forEach(this::perform));
+                    return;
+                }
+            }
+            perform(effect);
         }
     }
 
@@ -222,27 +263,37 @@ public final class GuardTwin {
                 if (world.outfit == Outfit.MEMBERSHIP && holds(incarnation)) {
                     world.oracle.membership.leased(host, keeper.holder());
                 }
-                hands.permit(incarnation, until);
+                if (holds(incarnation)) {
+                    world.oracle.suspension.leased(host, incarnation);
+                } else if (keeper.holder().sent().isEmpty()) {
+                    host.clockStopDetected();
+                }
+                hands.changeLease(lease -> lease.until(incarnation, until));
             }
             case Effect.OpenUntil(var nanos) -> host.openUntil(nanos);
             case Effect.PetUntil(var nanos) -> host.petUntil(nanos, keeper.holder().state() == LeaseState.HELD);
             case Effect.TearDown down -> tearDown(down);
-            case MachineEffect _ -> throw new IllegalStateException("not simulated: " + effect);
+            case MachineEffect.RemoveAddresses removal when !world.keeps(Rule.SUSPENDED_IS_NOT_STOPPED) -> {
+                hands.suspension.apply(removal);
+                announceDeath(keeper.holder().incarnation());
+            }
+            case MachineEffect onMachine -> hands.suspension.apply(onMachine);
             case Effect.Reply(var to, var answer) -> to.accept(answer);
             case Effect.Tell(var daemon, var message) -> daemon.send(message);
             case Effect.Welcome(var daemon, var untold, var holds) -> daemon.welcome(untold, holds);
             case Effect.SignOfLife(var daemon) -> daemon.alive();
             case Effect.Supersede(var daemon) -> daemon.supersede();
             case Effect.HangUp(var daemon, var why) -> daemon.close(why);
-            case Effect.Log _ -> {
+            case Effect.Log(var message, _, var reason) -> {
+                world.note(host + ": " + message + ": " + reason);
+                world.oracle.suspension.count(holds(keeper.holder().incarnation()) ? "resumptions" : "suspensions");
             }
-            case Effect.Plain.FREEZE_VERIFIED -> {
-            }
-            case Effect.Plain.WITHDRAW -> hands.withdraw();
+            case Effect.Plain.FREEZE_VERIFIED -> host.freezeVerified();
+            case Effect.Plain.WITHDRAW -> hands.changeLease(LeaseGrant::withdraw);
             case Effect.Plain.STARVE -> {
                 // Whoever pets says until when; nobody does now.
             }
-            case Effect.Plain.KILL_ALL -> host.kernel.killAll();
+            case Effect.Plain.KILL_ALL -> hands.kernel.killAll();
             case Effect.Plain.CLOSE_GATE -> host.kernel.gateUntil(Long.MIN_VALUE);
             case Effect.Plain.NOTHING_HELD -> host.nothingHeld();
             case Effect.Plain.REPLACE_DAEMON -> host.replaceDaemon();
@@ -257,14 +308,40 @@ public final class GuardTwin {
         var report = new ToDaemon.TornDown(down.incarnation(), down.reason(), down.why(), List.of());
         hands.tearDown(() -> tell(() -> perform(keeper.tornDown(now(), report))));
         if (!world.keeps(Rule.DEAD_FOLLOWS_THE_TEARDOWN)) {
-            world.names().forEach(peer -> send(peer.value(), new Datagram.Dead(down.incarnation())));
+            announceDeath(down.incarnation());
         }
         if (!world.keeps(Rule.LIFE_FOLLOWS_THE_TEARDOWN)) {
             tell(() -> perform(keeper.tornDown(now(), report)));
         }
     }
 
+    private void announceDeath(long incarnation) {
+        world.names().forEach(peer -> send(peer.value(), new Datagram.Dead(incarnation)));
+    }
+
+    /// From a worker of the executor.
+    void report(MachineEvent event) {
+        orders.add(() -> perform(keeper.onMachineEvent(now(), event)));
+        alive.after(LEASE, world.dice.between(20 * Timeline.MICRO, 300 * Timeline.MICRO), this::round);
+    }
+
     // ---- what the daemon's connection brings
+
+    void giveUp(Line from, LeaseLossReason reason, String why) {
+        tell(() -> perform(keeper.giveUp(now(), from, reason, why)));
+    }
+
+    void diskStalled(Line from) {
+        tell(() -> perform(keeper.unavailable(now(), from, LeaseLossReason.LOG_DISK_STALLED, "its disk is stalled")));
+    }
+
+    void available(Line from) {
+        tell(() -> perform(keeper.available(now(), from)));
+    }
+
+    void askForHandOver(Line from, NodeName node, Claim group) {
+        tell(() -> perform(keeper.askForHandOver(now(), from, node.value(), group)));
+    }
 
     void connected(Line line) {
         newest = Optional.of(line);
@@ -315,7 +392,7 @@ public final class GuardTwin {
 
     /// Lets the daemon stop the groups under the lease, at most until `deadline`.
     void drain(long deadline, Runnable then) {
-        if (emptied || now() >= deadline || keeper.holder().state() != LeaseState.HELD
+        if (emptied || now() >= deadline || !keeper.holder().state().hasGroups()
                 || !world.keeps(Rule.A_SHUTDOWN_DRAINS_THE_NODE)) {
             then.run();
         } else {

@@ -14,6 +14,8 @@ import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.EpochTable;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.ownership.PendingStarts;
+import io.fci.guard.executor.ownership.Requester;
 import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
@@ -31,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The threads of one guard's hands: brings the real [AuthorizedSteps] to a modelled machine, each request on a thread of its own that may be
 /// late between any two steps, also between the check and what it was for.
@@ -53,21 +57,29 @@ final class HandsTwin {
         void take() throws IOException, RefusedException;
     }
 
-    private interface Work {
-        void on(OpenEpoch open) throws IOException, RefusedException;
+    private interface Attempt {
+        void run(Authorization authorization, Reply reply) throws IOException, RefusedException;
     }
+
+    private interface Work {
+        void on(OpenEpoch open, Authorization authorization, Reply reply) throws IOException, RefusedException;
+    }
+
+    private record Request(Supplier<Authorization> authority, Attempt attempt, Reply reply) {}
 
     private final World world;
     private final Host host;
     private final GuardTwin guard;
-    private final LeaseGrant permission;
-    private final Authority authority;
     private final EpochTable ledger = new EpochTable();
-    private final KernelCalls kernel;
-    private final AuthorizedSteps steps;
-    private final StopSteps stops;
-    private final CleanupTwin cleanup;
+    private final PendingStarts pending = new PendingStarts();
+    private final List<Request> held = new ArrayList<>();
     private final DaemonChange daemonChange;
+    final Authority authority;
+    final KernelCalls kernel;
+    final AuthorizedSteps steps;
+    final StopSteps stops;
+    final CleanupTwin cleanup;
+    final SuspensionTwin suspension;
     /// How many addresses are being added: whoever takes any away waits for that.
     private int adding;
 
@@ -76,25 +88,37 @@ final class HandsTwin {
         this.host = host;
         this.guard = guard;
         this.kernel = new KernelCalls(world, host);
-        this.permission = new LeaseGrant(guard::now);
-        this.authority = new Authority(permission, ledger, _ -> {});
-        this.stops = new StopSteps(kernel, Optional.empty(), kernel, ledger);
+        this.authority = new Authority(new LeaseGrant(guard::now), ledger, this::readKillRecord);
+        this.stops = new StopSteps(kernel, Optional.of(kernel), kernel, ledger);
         this.steps = new AuthorizedSteps(kernel, kernel, ledger, stops);
         this.cleanup = new CleanupTwin(world, host, guard.alive, stops);
         this.daemonChange = new DaemonChange(ledger, stops, cleanup.records, _ -> {});
+        this.suspension = new SuspensionTwin(world, host, guard, this);
     }
 
-    void permit(long incarnation, long until) {
-        permission.until(incarnation, until);
+    private void readKillRecord(OpenEpoch open) {
+        suspension.readKillRecord(open);
     }
 
-    void withdraw() {
-        permission.withdraw();
+    void changeLease(Consumer<LeaseGrant> change) {
+        change.accept(authority.lease());
+        retryHeld();
     }
 
-    private Authorizer check(long incarnation, EpochKey of) {
+    boolean isAdding() {
+        return adding > 0;
+    }
+
+    /// An address of the group that belongs on the machine and is not there.
+    Optional<String> missingAddress(EpochKey of) {
+        return ledger.find(KernelCalls.epoch(of)).filter(_ -> !isAdding()).stream()
+                .flatMap(open -> open.addresses().keySet().stream()).map(InetAddress::getHostAddress)
+                .filter(ip -> !host.kernel.has(ip)).findFirst();
+    }
+
+    private Requester requester() {
         var by = guard.newest();
-        return authority.forRequest(claim(incarnation, of), () -> guard.newest().equals(by), Optional.empty());
+        return () -> guard.newest().equals(by);
     }
 
     private static Claim claim(long incarnation, EpochKey of) {
@@ -111,17 +135,78 @@ final class HandsTwin {
         }
     }
 
-    private void perform(long incarnation, EpochKey of, Reply reply, Step step) {
-        var by = guard.newest();
-        guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
-                () -> attempt(reply, () -> {
-                    authority.forRequest(claim(incarnation, of), () -> guard.newest().equals(by), Optional.empty())
-                            .perform(step::take);
-                }));
+    /// As `RequestQueue`: a request that fails during an interruption is held, and repeated after it.
+    private void submit(Request request) {
+        guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI), () -> {
+            var authorization = request.authority().get();
+            Reply reply = (refused, process) -> {
+                if (refused.filter(why -> why == HandsReason.NO_LEASE || authorization.isInterrupted()).isPresent()) {
+                    held.add(request);
+                    retryHeld();
+                } else {
+                    request.reply().accept(refused, process);
+                }
+            };
+            attempt(reply, () -> authorization.perform(() -> request.attempt().run(authorization, reply)));
+        });
+    }
+
+    void retryHeld() {
+        for (var each = held.iterator(); each.hasNext();) {
+            var request = each.next();
+            if (!request.authority().get().isInterrupted()) {
+                each.remove();
+                submit(request);
+            }
+        }
+    }
+
+    private void perform(Claim claim, Optional<PendingStarts.Start> start, Reply reply, Attempt attempt) {
+        var from = requester();
+        submit(new Request(() -> authority(claim).forRequest(claim, from, start), (authorization, answer) -> {
+            world.oracle.suspension.authorised(host, guard, claim);
+            attempt.run(authorization, answer);
+        }, reply));
+    }
+
+    private Authority authority(Claim claim) {
+        if (world.keeps(Rule.STARTS_CHECK_THE_LEASE)) {
+            return authority;
+        }
+        var endless = new LeaseGrant(guard::now);
+        endless.until(claim.incarnation(), Long.MAX_VALUE);
+        return new Authority(endless, ledger, this::readKillRecord);
+    }
+
+    private Attempt inEpoch(EpochKey of, Work work) {
+        return (authorization, reply) -> work.on(ledger.get(KernelCalls.epoch(of)), authorization, reply);
     }
 
     private void within(long incarnation, EpochKey of, Reply reply, Work work) {
-        perform(incarnation, of, reply, () -> work.on(ledger.get(KernelCalls.epoch(of))));
+        perform(claim(incarnation, of), Optional.empty(), reply, inEpoch(of, work));
+    }
+
+    /// A later [#stop] of the resource cancels it.
+    private void start(long incarnation, EpochKey of, ResourceName resource, Reply reply, Work work) {
+        var start = pending.register(claim(incarnation, of), resource.value());
+        perform(claim(incarnation, of), Optional.of(start), (refused, process) -> {
+            start.answered();
+            reply.accept(refused, process);
+        }, inEpoch(of, work));
+    }
+
+    private void stop(long incarnation, EpochKey of, ResourceName resource, Reply reply, Work work) {
+        daemonChange.stopRequested(claim(incarnation, of), resource.value());
+        pending.cancel(claim(incarnation, of), resource.value());
+        within(incarnation, of, reply, work);
+    }
+
+    /// The request `Left`, which is never held.
+    void confirmLease(long incarnation, EpochKey of, Reply reply) {
+        attempt(reply, () -> {
+            ledger.get(KernelCalls.epoch(of));
+            authority.forUpkeep(claim(incarnation, of)).perform(reply::done);
+        });
     }
 
     /// Goes on after a while; nobody closes the epoch meanwhile.
@@ -133,16 +218,16 @@ final class HandsTwin {
         });
     }
 
-    void open(long incarnation, EpochKey of, Reply reply) {
-        perform(incarnation, of, reply, () -> {
-            steps.open(claim(incarnation, of), GroupTerms.KILL_AT_EXPIRY, check(incarnation, of));
+    void open(long incarnation, EpochKey of, GroupTerms terms, Reply answer) {
+        perform(claim(incarnation, of), Optional.empty(), answer, (authorization, reply) -> {
+            suspension.opened(steps.open(claim(incarnation, of), terms, authorization));
             reply.done();
         });
     }
 
-    void spawn(long incarnation, EpochKey of, ResourceSpec spec, ResourceKind.Program program, Reply reply) {
+    void spawn(long incarnation, EpochKey of, ResourceSpec spec, ResourceKind.Program program, Reply answer) {
         var resource = spec.name();
-        within(incarnation, of, reply, it -> {
+        start(incarnation, of, resource, answer, (it, _, reply) -> {
             steps.requireFree(it, resource.value());
             if (program.outlivesProcesses()) {
                 var start = new HandsRequest.Spawn(claim(incarnation, of), resource.value(),
@@ -150,7 +235,7 @@ final class HandsTwin {
                 cleanup.records.add(KernelCalls.epoch(of), start, program.process().stopCommand(),
                         Math.toIntExact(spec.policy().stopTimeoutMillis()));
             }
-            world.betweenCheckAndDeed(host);
+            world.reached(Moment.STEP_AUTHORISED, host);
             busy(it, world.dice.delay(60 * Timeline.MICRO, 3 * Timeline.MILLI), () -> {
                 // Nothing but the place itself stands between this and a start that is late.
                 if (!host.kernel.isOpen(of)) {
@@ -166,10 +251,16 @@ final class HandsTwin {
         });
     }
 
+    /// The end of a group that the guard or the launcher has killed is no news of its resources.
     void ended(Kernel.Process process) {
-        ledger.find(KernelCalls.epoch(process.of)).ifPresent(it -> it.mains().remove(process.resource.value(),
-                new KernelCalls.Main(world, host, process)));
-        guard.event(daemon -> daemon.monitor.exited(process));
+        var open = ledger.find(KernelCalls.epoch(process.of));
+        open.ifPresent(it -> {
+            it.mains().remove(process.resource.value(), new KernelCalls.Main(world, host, process));
+            readKillRecord(it);
+        });
+        if (open.filter(OpenEpoch::isStopping).isEmpty()) {
+            guard.event(daemon -> daemon.monitor.exited(process));
+        }
     }
 
     // ---- what one daemon leaves to the next
@@ -187,18 +278,20 @@ final class HandsTwin {
     }
 
     void takeOver(long incarnation, Found found) {
-        var by = guard.newest();
-        var check = authority.forTakeover(incarnation, () -> guard.newest().equals(by));
-        guard.alive.after(new Object(), world.dice.delay(100 * Timeline.MICRO, 30 * Timeline.MILLI),
-                () -> takeOver(incarnation, check, found, 0));
+        var from = requester();
+        retryHeld();
+        submit(new Request(() -> authority.forTakeover(incarnation, from),
+                (authorization, reply) -> settle(incarnation, authorization, found, reply, 0),
+                (refused, _) -> found.accept(refused, List.of(), List.of())));
     }
 
-    private void takeOver(long incarnation, Authorization check, Found found, long waited) {
+    /// @param refusal is told only of a refusal
+    private void settle(long incarnation, Authorization authorization, Found found, Reply refusal, long waited) {
         try {
-            check.require();
-            if (!daemonChange.settle(incarnation, adding == 0 && waited >= DaemonChange.SETTLE_NANOS, check)) {
+            authorization.require();
+            if (!daemonChange.settle(incarnation, adding == 0 && waited >= DaemonChange.SETTLE_NANOS, authorization)) {
                 guard.alive.after(new Object(), Timeline.MILLI,
-                        () -> takeOver(incarnation, check, found, waited + Timeline.MILLI));
+                        () -> settle(incarnation, authorization, found, refusal, waited + Timeline.MILLI));
                 return;
             }
             var page = daemonChange.page(new HandsRequest.TakeOver(incarnation, 0));
@@ -208,7 +301,7 @@ final class HandsTwin {
             }
             found.accept(Optional.empty(), page.open().stream().map(HandsTwin::key).toList(), left);
         } catch (RefusedException e) {
-            found.accept(Optional.of(e.answer().reason()), List.of(), List.of());
+            refusal.no(e.answer().reason());
         } catch (IOException | CodecException e) {
             throw new IllegalStateException("a modelled guard can always list what runs", e);
         }
@@ -230,15 +323,15 @@ final class HandsTwin {
     }
 
     /// Runs the recorded stop command, after it has killed a start that is still running.
-    void undo(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        daemonChange.stopRequested(claim(incarnation, of), resource.value());
-        Runnable stop = () -> cleanup.records.find(KernelCalls.epoch(of), resource.value()).ifPresentOrElse(
-                entry -> cleanup.stop(entry, true, stopped -> reply
-                        .accept(stopped ? Optional.empty() : Optional.of(HandsReason.SYSTEM), Optional.empty())),
-                reply::done);
-        within(incarnation, of, reply, it -> {
+    void undo(long incarnation, EpochKey of, ResourceName resource, Reply answer) {
+        stop(incarnation, of, resource, answer, (it, _, reply) -> {
+            Runnable stop = () -> cleanup.records.find(KernelCalls.epoch(of), resource.value()).ifPresentOrElse(entry -> {
+                world.reached(Moment.STOP_COMMAND, host);
+                cleanup.stop(entry, true, stopped -> reply
+                        .accept(stopped ? Optional.empty() : Optional.of(HandsReason.SYSTEM), Optional.empty()));
+            }, reply::done);
             if (mainProcess(it, resource.value()).filter(process -> !process.completed()).isPresent()) {
-                killed(of, resource, it, (refused, _) -> refused.ifPresentOrElse(reply::no, stop),
+                killed(resource, it, (refused, _) -> refused.ifPresentOrElse(reply::no, stop),
                         host.clock.now() + CLOSING);
             } else {
                 stop.run();
@@ -246,20 +339,20 @@ final class HandsTwin {
         });
     }
 
-    void signal(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
+    void signal(long incarnation, EpochKey of, ResourceName resource, Reply answer) {
         daemonChange.stopRequested(claim(incarnation, of), resource.value());
-        within(incarnation, of, reply, it -> {
-            steps.signal(it, resource.value(), TERM, check(incarnation, of));
+        within(incarnation, of, answer, (it, authorization, reply) -> {
+            steps.signal(it, resource.value(), TERM, authorization);
             reply.done();
         });
     }
 
-    void kill(long incarnation, EpochKey of, ResourceName resource, Reply reply) {
-        daemonChange.stopRequested(claim(incarnation, of), resource.value());
-        within(incarnation, of, reply, it -> killed(of, resource, it, reply, host.clock.now() + CLOSING));
+    void kill(long incarnation, EpochKey of, ResourceName resource, Reply answer) {
+        stop(incarnation, of, resource, answer,
+                (it, _, reply) -> killed(resource, it, reply, host.clock.now() + CLOSING));
     }
 
-    private void killed(EpochKey of, ResourceName resource, OpenEpoch it, Reply reply, long end) {
+    private void killed(ResourceName resource, OpenEpoch it, Reply reply, long end) {
         attempt(reply, () -> {
             stops.kill(it, resource.value());
             if (stops.isGone(it, resource.value())) {
@@ -267,15 +360,15 @@ final class HandsTwin {
             } else if (host.clock.now() > end) {
                 reply.no(HandsReason.NOT_STOPPED);
             } else {
-                busy(it, Timeline.MILLI, () -> killed(of, resource, it, reply, end));
+                busy(it, Timeline.MILLI, () -> killed(resource, it, reply, end));
             }
         });
     }
 
     /// The wire is asked first, unless the last owner gave the address up; then the lease, then the kernel.
-    void addAddress(long incarnation, EpochKey of, ResourceName resource, String ip, boolean ask, Reply reply) {
+    void addAddress(long incarnation, EpochKey of, ResourceName resource, String ip, boolean ask, Reply answer) {
         var address = InetAddress.ofLiteral(ip);
-        within(incarnation, of, reply, it -> {
+        start(incarnation, of, resource, answer, (it, authorization, reply) -> {
             if (!steps.isMissing(it, resource.value(), address)) {
                 reply.done();
                 return;
@@ -285,23 +378,26 @@ final class HandsTwin {
                     reply.no(HandsReason.ADDRESS_IN_USE);
                     return;
                 }
-                steps.addAddress(it, resource.value(), address, KernelCalls.LINK, host.addressSeconds(),
-                        check(incarnation, of));
+                steps.addAddress(it, resource.value(), address, KernelCalls.LINK, host.addressSeconds(), authorization);
                 adding++;
-                world.betweenCheckAndDeed(host);
+                world.reached(Moment.STEP_AUTHORISED, host);
                 busy(it, world.dice.delay(30 * Timeline.MICRO, Timeline.MILLI), () -> {
                     adding--;
-                    host.kernel.add(ip, new Kernel.Address(of, resource,
-                            host.steered.now() + host.addressSeconds() * Timeline.SECOND));
+                    added(of, resource, ip);
                     reply.done();
                 });
             }));
         });
     }
 
-    void removeAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
-        daemonChange.stopRequested(claim(incarnation, of), resource.value());
-        within(incarnation, of, reply, it -> removed(it, resource, InetAddress.ofLiteral(ip), reply));
+    /// The kernel's part of adding an address.
+    void added(EpochKey of, ResourceName resource, String ip) {
+        host.kernel.add(ip,
+                new Kernel.Address(of, resource, host.steered.now() + host.addressSeconds() * Timeline.SECOND));
+    }
+
+    void removeAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply answer) {
+        stop(incarnation, of, resource, answer, (it, _, reply) -> removed(it, resource, InetAddress.ofLiteral(ip), reply));
     }
 
     /// Adding one excludes it, too.
@@ -316,8 +412,8 @@ final class HandsTwin {
         });
     }
 
-    void confirmAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
-        within(incarnation, of, reply, it -> busy(it, world.dice.between(0, 50 * Timeline.MILLI), () -> {
+    void confirmAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply answer) {
+        within(incarnation, of, answer, (it, _, reply) -> busy(it, world.dice.between(0, 50 * Timeline.MILLI), () -> {
             if (it.hasAddress(resource.value(), InetAddress.ofLiteral(ip)) && world.answers(host, ip)) {
                 reply.no(HandsReason.ADDRESS_IN_USE);
             } else {
@@ -326,8 +422,8 @@ final class HandsTwin {
         }));
     }
 
-    void checkAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply reply) {
-        within(incarnation, of, reply, it -> {
+    void checkAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply answer) {
+        within(incarnation, of, answer, (it, _, reply) -> {
             if (it.hasAddress(resource.value(), InetAddress.ofLiteral(ip)) && host.kernel.has(ip)) {
                 reply.done();
             } else {
@@ -336,14 +432,16 @@ final class HandsTwin {
         });
     }
 
-    void keepAddresses() {
+    /// Twice a second.
+    void chores() {
+        suspension.poll();
         ledger.all().forEach(it -> {
             var check = authority.forUpkeep(it.claim());
             for (var address : it.addresses().keySet()) {
                 try {
                     steps.keepAddress(it, address, host.addressSeconds(), check);
                 } catch (RefusedException e) {
-                    return; // The lease is lost: the teardown removes them.
+                    return; // The suspension or the teardown removes them.
                 } catch (IOException e) {
                     throw new IllegalStateException("a modelled kernel keeps every address", e);
                 }
@@ -352,16 +450,20 @@ final class HandsTwin {
     }
 
     /// Nobody else is in the epoch while its end is verified.
-    void close(long incarnation, EpochKey of, Reply reply) {
-        perform(incarnation, of, reply, () -> closed(incarnation, of, check(incarnation, of), reply, host.clock.now() + CLOSING));
+    void close(long incarnation, EpochKey of, Reply answer) {
+        Reply closing = (refused, process) -> answer.accept(
+                refused.filter(why -> why != HandsReason.RELEASED || !ledger.wasClosedByGuard(KernelCalls.epoch(of))),
+                process);
+        perform(claim(incarnation, of), Optional.empty(), closing,
+                (authorization, reply) -> closed(of, authorization, reply, host.clock.now() + CLOSING));
     }
 
-    private void closed(long incarnation, EpochKey of, Authorizer commands, Reply reply, long end) {
+    private void closed(EpochKey of, Authorizer authorizer, Reply reply, long end) {
         var it = ledger.find(KernelCalls.epoch(of));
         var lock = it.map(open -> open.lock().writeLock());
         if (lock.isPresent() && !lock.get().tryLock()) {
             if (host.clock.now() <= end) {
-                guard.alive.after(new Object(), Timeline.MILLI, () -> closed(incarnation, of, commands, reply, end));
+                guard.alive.after(new Object(), Timeline.MILLI, () -> closed(of, authorizer, reply, end));
             } else {
                 reply.no(HandsReason.BUSY);
             }
@@ -370,7 +472,8 @@ final class HandsTwin {
         attempt(reply, () -> {
             try {
                 if (world.keeps(Rule.A_RELEASE_CLOSES_THE_EPOCH)) {
-                    steps.close(KernelCalls.epoch(of), cleanup.records, commands);
+                    steps.close(KernelCalls.epoch(of), cleanup.records, authorizer);
+                    suspension.closed(KernelCalls.epoch(of));
                 } else if (it.isPresent()) {
                     stops.requireStopped(it.get());
                 }
@@ -405,6 +508,7 @@ final class HandsTwin {
 
     private void tornDown(boolean stopped, Runnable done) {
         if (stopped) {
+            ledger.all().forEach(open -> suspension.closed(open.id()));
             ledger.clear();
             done.run();
         } else {

@@ -11,7 +11,6 @@ import io.fci.guard.lease.LauncherDeadlines;
 import io.fci.guard.lease.Walls;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.Profile;
-import io.fci.guard.protocol.Steering;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,11 +19,8 @@ import java.util.UUID;
 /// One machine: its kernel, and which lives of launcher, guard and daemon are on it. The launcher is what remains when the
 /// guard is gone or asleep: it ends the groups.
 public final class Host {
-    private static final long HUNDREDTH = 10 * Timeline.MILLI;
-    private static final long TICK = 3 * HUNDREDTH;
     static final long SHUTDOWN = 20 * Timeline.SECOND;
     private static final long KILL_TIMEOUT = 10 * Timeline.SECOND;
-    private static final long WALL_LATE = 4 * Timeline.MILLI;
     /// A datagram and its answer are never under way for longer; a clock that stood still for less may go unnoticed.
     private static final long LONGEST_WAY = 1_500 * Timeline.MILLI;
 
@@ -52,9 +48,15 @@ public final class Host {
     private int guards;
     private long daemonPause = 200 * Timeline.MILLI;
     private long guardPause;
-    private OptionalLong deadline = OptionalLong.empty();
-    private boolean walled;
-    private int walls;
+    private Optional<LauncherTwin> deadlines = Optional.empty();
+    private long leaseEnd;
+    private boolean daemonCannotStart;
+    private Optional<Runnable> afterRenewal = Optional.empty();
+    private boolean pausedWithClock;
+    /// A reply has shown the guard that the clock stopped, and it has not stopped again since.
+    private boolean stopDetected;
+    /// By its clock: M after the guard and the launcher last hung together.
+    private long hungUntil = Long.MIN_VALUE;
     private OptionalLong restartsAt = OptionalLong.empty();
     private OptionalLong unaware = OptionalLong.empty();
     private long sleptAt;
@@ -75,6 +77,12 @@ public final class Host {
             @Override
             public void begins(EpochKey what) {
                 world.oracle.begins(Host.this, what);
+            }
+
+            @Override
+            public void runs(Kernel.Process process, boolean thawed) {
+                world.oracle.suspension.runs(Host.this, process, thawed);
+                begins(process.of);
             }
 
             @Override
@@ -109,6 +117,10 @@ public final class Host {
         return up && launcher.acts();
     }
 
+    boolean isLauncherFrozen() {
+        return up && launcher.frozen() && !launcher.dead();
+    }
+
     /// Something that happens on this machine unless it crashes before.
     void later(long nanos, Runnable what) {
         int boot = boots;
@@ -120,7 +132,13 @@ public final class Host {
     }
 
     void child(long nanos, Kernel.Process process) {
-        later(nanos, () -> kernel.join(process));
+        later(nanos, () -> {
+            if (world.keeps(Rule.A_LATE_START_FINDS_NO_PLACE)) {
+                kernel.join(process);
+            } else {
+                kernel.joinUnfrozen(process);
+            }
+        });
     }
 
     void arrive(Host from, Datagram message) {
@@ -203,9 +221,8 @@ public final class Host {
         starting.die();
         guard = Optional.empty();
         daemon = Optional.empty();
-        deadline = OptionalLong.empty();
-        walled = false;
-        walls++;
+        deadlines = Optional.empty();
+        pausedWithClock = false;
         restartsAt = OptionalLong.empty();
         boots++;
         kernel.crash();
@@ -242,8 +259,7 @@ public final class Host {
     void steer(double rate) {
         world.note(String.format(Locale.ROOT, "%s: its clock is steered by %.0f ppm", name, rate * 1e6));
         steered.steer(rate);
-        walled = false;
-        watchDeadline();
+        deadlines.ifPresent(LauncherTwin::wake);
     }
 
     // ---- the machine under the machine
@@ -252,6 +268,8 @@ public final class Host {
     void sleep() {
         if (up && !clock.stopped()) {
             world.note(this + " is frozen with its clock");
+            pausedWithClock = true;
+            stopDetected = false;
             sleptAt = clock.now();
             sleptFrom = world.time.now();
             clock.stop();
@@ -259,16 +277,84 @@ public final class Host {
         }
     }
 
+    /// Paused while its clock runs, as on an overloaded hypervisor.
+    void pause() {
+        if (up && !clock.stopped()) {
+            world.note(this + " is paused");
+            clock.pause();
+            steered.pause();
+        }
+    }
+
+    /// Runs once, when the guard has sent its next renewal.
+    void afterRenewal(Runnable what) {
+        afterRenewal = Optional.of(what);
+    }
+
+    void renewalSent() {
+        afterRenewal.ifPresent(what -> world.time.after(0, what));
+        afterRenewal = Optional.empty();
+    }
+
+    void freezeLauncher(long nanos) {
+        var frozen = launcher;
+        world.note(this + ": its launcher is frozen");
+        frozen.freeze();
+        world.time.after(nanos, () -> thaw(frozen));
+    }
+
+    /// Lets the guard or the launcher continue.
+    void thaw(Alive process) {
+        if (bothHang()) {
+            excuseHang();
+        }
+        process.thaw();
+    }
+
+    void thawAll() {
+        thaw(launcher);
+        guard().ifPresent(g -> thaw(g.alive));
+        daemon().ifPresent(d -> d.alive.thaw());
+    }
+
+    private boolean bothHang() {
+        return launcher.frozen() && !launcher.dead() && guard().filter(g -> !g.alive.frozen()).isEmpty();
+    }
+
+    private void excuseHang() {
+        hungUntil = clock.now() + profile.reactionNanos();
+        later(profile.reactionNanos(), world.oracle::look);
+    }
+
+    /// The two limits in docs/ownership.md: a stopped clock, and a guard and a launcher that both hang.
+    boolean isExcused() {
+        return unaware() || bothHang() || clock.now() < hungUntil;
+    }
+
+    void clockStopDetected() {
+        stopDetected = true;
+    }
+
+    boolean hasDetectedClockStop() {
+        return stopDetected;
+    }
+
     /// It believes what it believed before, until somebody answers it; no rule can help that.
     void wake() {
         if (!clock.stopped()) {
             return;
         }
-        sleptFor = world.time.now() - sleptFrom;
-        wokeAt = world.time.now();
-        world.note(this + " wakes after " + sleptFor / Timeline.MILLI + " ms");
-        unaware = OptionalLong.of(clock.now() + profile.leaseNanos() + profile.reactionNanos());
-        awareIn(profile.leaseNanos() + profile.reactionNanos());
+        if (pausedWithClock) {
+            pausedWithClock = false;
+            sleptFor = world.time.now() - sleptFrom;
+            wokeAt = world.time.now();
+            world.note(this + " wakes after " + sleptFor / Timeline.MILLI + " ms");
+            unaware = OptionalLong.of(clock.now() + profile.leaseNanos() + profile.reactionNanos());
+            awareIn(profile.leaseNanos() + profile.reactionNanos());
+        } else {
+            world.note(this + " continues");
+            excuseHang();
+        }
         clock.go();
         steered.go();
     }
@@ -305,13 +391,18 @@ public final class Host {
 
     private void keepAddresses() {
         later(500 * Timeline.MILLI, () -> {
-            guard().ifPresent(g -> g.alive.now("chores", g.hands::keepAddresses));
+            guard().ifPresent(g -> g.alive.now("chores", g.hands::chores));
+            world.oracle.suspension.checkLimits(this);
             keepAddresses();
         });
     }
 
     /// The guard cleans first, says who it is afterwards.
     private void startGuard() {
+        kernel.killAll();
+        kernel.thawNode();
+        run.suspendable.clear();
+        run.killed.clear();
         var alive = life();
         alive.after("main", world.dice.delay(500 * Timeline.MILLI, 2 * Timeline.SECOND),
                 () -> clean(alive, clock.now() + KILL_TIMEOUT));
@@ -330,7 +421,7 @@ public final class Host {
             return;
         }
         var calls = new KernelCalls(world, this);
-        var stops = new StopSteps(calls, Optional.empty(), calls, new EpochTable());
+        var stops = new StopSteps(calls, Optional.of(calls), calls, new EpochTable());
         new CleanupTwin(world, this, alive, stops).stopAll(stopped -> {
             if (killed && stopped) {
                 cleaned(alive);
@@ -346,6 +437,7 @@ public final class Host {
         clean();
         endDaemon();
         guards++;
+        deadlines = Optional.of(new LauncherTwin(world, this, launcher, alive));
         var uuid = world.keeps(Rule.A_NEW_GUARD_IS_A_NEW_ACCEPTOR) ? this + "-" + guards : toString();
         guard = Optional.of(new GuardTwin(world, this, alive, UUID.nameUUIDFromBytes(uuid.getBytes(UTF_8))));
         world.note(this + " has a new guard");
@@ -443,9 +535,7 @@ public final class Host {
                 guard = Optional.empty();
                 daemon().ifPresent(DaemonTwin::guardIsGone);
                 kernel.killAll();
-                if (launcher.acts()) {
-                    startGuard();
-                }
+                launcher.now("loop", this::startGuard);
             }
         }));
     }
@@ -454,9 +544,24 @@ public final class Host {
         if (guard().isEmpty() || daemon().isPresent()) {
             return;
         }
+        if (daemonCannotStart) {
+            guard().get().alive.after("keeper", Timeline.SECOND, this::startDaemon);
+            return;
+        }
         var alive = life();
         daemon = Optional
                 .of(new DaemonTwin(world, this, alive, world.dice.delay(900 * Timeline.MILLI, 3 * Timeline.SECOND)));
+    }
+
+    /// The daemon exits, and no other starts until [#repairDaemon].
+    void breakDaemon() {
+        world.note(this + ": its daemon cannot start");
+        daemonCannotStart = true;
+        endDaemon();
+    }
+
+    void repairDaemon() {
+        daemonCannotStart = false;
     }
 
     /// The daemon lives, and connects again.
@@ -497,14 +602,35 @@ public final class Host {
     void endAt(long nanos) {
         long left = nanos - leaseClock().now();
         long now = steered.now();
-        deadline = OptionalLong.of(world.keeps(Rule.A_SLOW_LAUNCHER_ENDS_IN_TIME)
-                ? LauncherDeadlines.of(now, left, profile.reactionNanos()).kill() * HUNDREDTH
-                : now + left + profile.reactionNanos() / 10);
-        watchDeadline();
+        var times = LauncherDeadlines.of(now, left, profile.reactionNanos());
+        long unslewed = (now + left) / LauncherTwin.HUNDREDTH;
+        leaseEnd = clock.now() + left;
+        deadlines.orElseThrow().deadline(world.keeps(Rule.A_SLOW_LAUNCHER_ENDS_IN_TIME)
+                ? times
+                : new LauncherDeadlines(unslewed, unslewed, unslewed + times.window(), times.window()));
+    }
+
+    void freezeVerified() {
+        deadlines.orElseThrow().freezeVerified();
     }
 
     void nothingHeld() {
-        deadline = OptionalLong.empty();
+        deadlines.orElseThrow().nothingHeld();
+    }
+
+    /// By how much the last deadline that a guard of this machine has named is over.
+    long overdueNanos() {
+        return clock.now() - leaseEnd;
+    }
+
+    /// One write to `cgroup.kill`, by the guard or the launcher.
+    void killGroup(EpochKey of) {
+        if (!world.keeps(Rule.A_KILL_NEVER_THAWS)) {
+            kernel.thawNode();
+            kernel.thaw(of);
+        }
+        world.oracle.suspension.killed(this, of);
+        kernel.kill(of);
     }
 
     /// The kernel's timers are steered, too.
@@ -525,55 +651,6 @@ public final class Host {
             if (!running) {
                 watch();
             }
-        }
-    }
-
-    private void watchDeadline() {
-        if (walled || deadline.isEmpty() || !world.keeps(Rule.THE_LAUNCHER_WATCHES_THE_DEADLINE)) {
-            return;
-        }
-        walled = true;
-        long left = deadline.getAsLong() - steered.now() + world.dice.between(Timeline.MILLI, WALL_LATE);
-        int wall = ++walls;
-        steered.after(Math.max(0, left), () -> {
-            if (wall != walls) {
-                return;
-            }
-            walled = false;
-            if (!up || deadline.isEmpty() || !launcher.acts()) {
-                return;
-            }
-            if (steered.now() < deadline.getAsLong()) {
-                watchDeadline();
-            } else {
-                passed();
-            }
-        });
-    }
-
-    /// The guard sleeps past its deadline. Places are removed as well, so that nothing can be started in them when it wakes.
-    private void passed() {
-        world.note(this + ": its guard is past the deadline; the launcher ends the groups");
-        // The limit in docs/ownership.md: the launcher's delay and the exits together take half of the reaction time.
-        kernel.killAllWithin(profile.reactionNanos() / 2 - Steering.longest(WALL_LATE));
-        end();
-        again(deadline);
-    }
-
-    /// By its own clock the guard may have its lease a little longer, and start something: nothing lives before it says a new deadline.
-    private void again(OptionalLong passed) {
-        launcher.after("loop", TICK, () -> {
-            if (deadline.isPresent() && deadline.equals(passed)) {
-                kernel.killAll();
-                again(passed);
-            }
-        });
-    }
-
-    private void end() {
-        kernel.killAll();
-        if (world.keeps(Rule.A_LATE_START_FINDS_NO_PLACE) && !kernel.removePlaces()) {
-            launcher.after("loop", Timeline.MILLI, this::end);
         }
     }
 

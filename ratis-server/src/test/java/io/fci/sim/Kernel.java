@@ -6,6 +6,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,6 +24,14 @@ public final class Kernel {
         private boolean dying;
         private boolean gone;
         private boolean stuck;
+        /// It is in a system call that yields to a kill but not to a freeze, such as a wait for NFS.
+        private boolean blocked;
+        /// False while it has joined a frozen cgroup and not yet executed its program.
+        private boolean begun;
+        /// After a kill: until when a system call in progress can take effect. It may exit much later.
+        private long actsUntil = Long.MAX_VALUE;
+        /// What it does next, once it is thawed.
+        private final List<Runnable> onThaw = new ArrayList<>();
 
         Process(EpochKey of, ResourceName resource, ResourceKind.Program program) {
             this.program = program;
@@ -41,6 +50,14 @@ public final class Kernel {
         boolean gone() {
             return gone;
         }
+
+        boolean hasBegun() {
+            return begun;
+        }
+
+        boolean isAlive() {
+            return !gone && !dying;
+        }
     }
 
     record Address(EpochKey of, ResourceName resource, long expires) {}
@@ -48,6 +65,9 @@ public final class Kernel {
     /// Told about every start and every end, at the moment it happens.
     interface Watcher {
         void begins(EpochKey what);
+
+        /// A process executes its program, or continues after a freeze.
+        void runs(Process process, boolean thawed);
 
         void ended(Process process);
     }
@@ -63,6 +83,10 @@ public final class Kernel {
     private final SortedMap<EpochKey, List<Process>> places = new TreeMap<>();
     private final SortedMap<String, Address> addresses = new TreeMap<>();
     private long gateUntil = Long.MIN_VALUE;
+    /// The launcher's freezer.
+    private boolean nodeFrozen;
+    /// The guard's freezers.
+    private final Set<EpochKey> frozen = new TreeSet<>();
 
     Kernel(Dice dice, MachineClock clock, MachineClock steered, Watcher watcher, boolean gated,
             long slowestDeath) {
@@ -95,13 +119,37 @@ public final class Kernel {
             return;
         }
         place.add(process);
+        if (!isFreezerSet(process.of)) {
+            run(process);
+        }
+    }
+
+    /// As [#join], in a kernel that would let a newcomer run in a frozen cgroup.
+    void joinUnfrozen(Process process) {
+        join(process);
+        if (!process.begun) {
+            run(process);
+        }
+    }
+
+    private void run(Process process) {
+        if (!process.isAlive()) {
+            return;
+        }
+        watcher.runs(process, process.begun);
+        if (process.begun) {
+            var next = List.copyOf(process.onThaw);
+            process.onThaw.clear();
+            next.forEach(step -> clock.after(0, step));
+            return;
+        }
+        process.begun = true;
         if (process.program.outlivesProcesses()) {
             effects.add(process);
         }
         if (process.completes()) {
-            complete(process, place);
+            complete(process, places.get(process.of));
         }
-        watcher.begins(process.of);
     }
 
     private void complete(Process process, List<Process> place) {
@@ -109,7 +157,7 @@ public final class Kernel {
             if (process.gone || process.dying) {
                 return;
             }
-            if (process.stuck) {
+            if (process.stuck || isFreezerSet(process.of)) {
                 complete(process, place);
             } else {
                 process.gone = true;
@@ -144,31 +192,28 @@ public final class Kernel {
         places.getOrDefault(of, List.of()).stream().filter(p -> p.resource.equals(resource)).forEach(this::kill);
     }
 
-    void killAll() {
-        killAllWithin(slowestDeath);
+    void kill(EpochKey of) {
+        places.getOrDefault(of, List.of()).forEach(this::kill);
     }
 
-    void killAllWithin(long nanos) {
-        places.values().forEach(place -> place.forEach(process -> killWithin(process, nanos)));
+    void killAll() {
+        places.keySet().forEach(this::kill);
     }
 
     void kill(Process process) {
-        killWithin(process, slowestDeath);
-    }
-
-    private void killWithin(Process process, long nanos) {
         if (!process.dying) {
+            process.actsUntil = clock.now() + (acts(process) ? dice.between(0, slowestDeath / 4) : 0);
             process.dying = true;
             if (process.stuck) {
                 return;
             }
-            clock.after(Math.min(nanos, dice.delay(slowestDeath / 8, slowestDeath)), () -> end(process));
+            clock.after(dice.delay(slowestDeath / 8, slowestDeath), () -> end(process));
         }
     }
 
     /// It waits for a device that does not answer: no signal reaches it.
     void stick(Process process) {
-        process.stuck = !process.gone;
+        process.stuck = !process.gone && acts(process);
     }
 
     void unstick(Process process) {
@@ -178,9 +223,72 @@ public final class Kernel {
         }
     }
 
-    /// The process ends by itself, or as it was asked to.
+    /// A frozen process cannot enter a system call.
+    void block(Process process) {
+        process.blocked = process.begun && !isFreezerSet(process.of);
+    }
+
+    void unblock(Process process) {
+        process.blocked = false;
+    }
+
+    /// Whether the process can still change anything.
+    private boolean acts(Process process) {
+        return process.begun && (process.stuck
+                || clock.now() < process.actsUntil && (process.blocked || !isFreezerSet(process.of)));
+    }
+
+    // ---- the two freezers
+
+    boolean isNodeFrozen() {
+        return nodeFrozen;
+    }
+
+    boolean isFreezerSet(EpochKey of) {
+        return nodeFrozen || frozen.contains(of);
+    }
+
+    /// Whether the guard's freezer has stopped every process of the group.
+    boolean isFrozen(EpochKey of) {
+        return !running(of) || frozen.contains(of) && places.get(of).stream().noneMatch(this::acts);
+    }
+
+    void freezeNode() {
+        nodeFrozen = true;
+    }
+
+    void thawNode() {
+        if (nodeFrozen) {
+            nodeFrozen = false;
+            open().forEach(this::resume);
+        }
+    }
+
+    void freeze(EpochKey of) {
+        if (isOpen(of)) {
+            frozen.add(of);
+        }
+    }
+
+    void thaw(EpochKey of) {
+        if (frozen.remove(of)) {
+            resume(of);
+        }
+    }
+
+    private void resume(EpochKey of) {
+        if (!isFreezerSet(of)) {
+            List.copyOf(places.get(of)).forEach(this::run);
+        }
+    }
+
+    /// The process ends by itself, or as it was asked to. Only a kill ends a frozen one.
     void end(Process process) {
         if (process.gone || process.stuck) {
+            return;
+        }
+        if (!process.dying && isFreezerSet(process.of) && processes().contains(process)) {
+            process.onThaw.add(() -> end(process));
             return;
         }
         process.gone = true;
@@ -193,7 +301,7 @@ public final class Kernel {
 
     /// Removes every place that nothing runs in; whether none is left.
     boolean removePlaces() {
-        places.values().removeIf(List::isEmpty);
+        open().forEach(this::removePlace);
         return places.isEmpty();
     }
 
@@ -202,6 +310,7 @@ public final class Kernel {
             return false;
         }
         places.remove(of);
+        frozen.remove(of);
         return true;
     }
 
@@ -259,7 +368,7 @@ public final class Kernel {
             return acting;
         }
         places.forEach((of, place) -> {
-            if (!place.isEmpty()) {
+            if (place.stream().anyMatch(this::acts)) {
                 acting.add(of);
             }
         });
@@ -277,6 +386,8 @@ public final class Kernel {
     void crash() {
         places.values().forEach(place -> place.forEach(process -> process.gone = true));
         places.clear();
+        frozen.clear();
+        nodeFrozen = false;
         effects.clear();
         addresses.clear();
         gateUntil = Long.MIN_VALUE;

@@ -3,6 +3,7 @@ package io.fci.sim;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.ResourceName;
+import io.fci.guard.host.Freezers;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.HostAddresses;
 import io.fci.guard.host.Places;
@@ -14,9 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// A modelled kernel as the hands of a guard see one.
-final class KernelCalls implements Places, HostAddresses {
+final class KernelCalls implements Places, HostAddresses, Freezers {
     static final Target LINK = new Target(1, "eth0");
 
     private static final int KILL = 9;
@@ -70,7 +72,7 @@ final class KernelCalls implements Places, HostAddresses {
 
     @Override
     public void killAll() {
-        host.kernel.killAll();
+        host.kernel.open().forEach(host::killGroup);
     }
 
     @Override
@@ -129,6 +131,67 @@ final class KernelCalls implements Places, HostAddresses {
         if (!host.kernel.removePlace(key(of))) {
             throw new IOException("somebody has just joined a place of " + of);
         }
+    }
+
+    // ---- the guard's freezers
+
+    @Override
+    public void freeze(GroupEpoch of) {
+        host.kernel.freeze(key(of));
+    }
+
+    @Override
+    public void thaw(GroupEpoch of) {
+        if (!world.keeps(Rule.THE_LAUNCHER_HAS_ITS_OWN_FREEZER)) {
+            host.kernel.thawNode();
+        }
+        host.kernel.thaw(key(of));
+    }
+
+    @Override
+    public void kill(GroupEpoch of) {
+        freeze(of);
+        host.killGroup(key(of));
+    }
+
+    @Override
+    public void killUngrouped() {
+        // No modelled process leaves its group's cgroup.
+    }
+
+    @Override
+    public void killSpawnedWhileFrozen(GroupEpoch of) {
+        // No systemd is modelled.
+    }
+
+    @Override
+    public boolean isFrozen(GroupEpoch of) {
+        return host.kernel.isFrozen(key(of)) || !world.keeps(Rule.A_FREEZE_IS_VERIFIED);
+    }
+
+    @Override
+    public boolean isEmpty(GroupEpoch of) {
+        return !host.kernel.running(key(of));
+    }
+
+    @Override
+    public boolean usesIoUring(GroupEpoch of) {
+        return false;
+    }
+
+    @Override
+    public boolean hasForeignCgroup(GroupEpoch of) {
+        return false;
+    }
+
+    @Override
+    public void onForeignCgroup(Consumer<GroupEpoch> listener) {
+        // There are none.
+    }
+
+    @Override
+    public boolean isNodeFrozen() {
+        return host.kernel.isNodeFrozen();
     }
 
     // ---- addresses

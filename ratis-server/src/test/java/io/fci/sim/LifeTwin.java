@@ -8,12 +8,15 @@ import io.fci.core.liveness.OwnLife.Answer;
 import io.fci.core.liveness.OwnLife.Deed;
 import io.fci.core.liveness.OwnLife.Guard;
 import io.fci.core.liveness.OwnLife.Reach;
+import io.fci.core.liveness.ReplacementPlanner;
 import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.node.RosterMessages;
 import java.util.ArrayDeque;
@@ -29,6 +32,7 @@ final class LifeTwin {
     private final Host host;
     private final DaemonTwin daemon;
     private final OwnLife life;
+    private final ReplacementPlanner replacement;
     private final ArrayDeque<Runnable> news = new ArrayDeque<>();
     /// By the guard, when it said welcome.
     private long held;
@@ -41,6 +45,7 @@ final class LifeTwin {
         this.host = host;
         this.daemon = daemon;
         this.life = new OwnLife(host.name);
+        this.replacement = new ReplacementPlanner(host.name);
         daemon.replica.follow(_ -> news(() -> {}));
     }
 
@@ -60,7 +65,7 @@ final class LifeTwin {
     }
 
     void tornDown(ToDaemon.TornDown m) {
-        news(() -> life.tornDown(new Teardown(m.incarnation(), m.why(), List.of())));
+        news(() -> life.tornDown(new Teardown(m.incarnation(), m.why(), List.of(), DaemonTwin.reason(m.reason()))));
     }
 
     void reach(ToDaemon.Reach m) {
@@ -69,6 +74,18 @@ final class LifeTwin {
 
     void counts(ToDaemon.Counts m) {
         news(() -> life.counts(m.incarnation(), m.version()));
+    }
+
+    void refusedBy(ToDaemon.RefusedBy m) {
+        news(() -> replacement.refused(new NodeName(m.acceptor()), m.incarnation(), host.clock.millis()));
+    }
+
+    void shuttingDown() {
+        news(replacement::shuttingDown);
+    }
+
+    void diskStalled(boolean stalled) {
+        news(() -> life.diskStalled(stalled));
     }
 
     void superseded() {
@@ -133,6 +150,9 @@ final class LifeTwin {
             }
             case Deed.Live(var incarnation, var counts) -> {
                 counts.ifPresent(report -> deliver(() -> daemon.replica.propose(Proposal.of(report), _ -> {})));
+                life.attended(state(), host.clock.millis())
+                        .ifPresent(report -> daemon.replica.propose(Proposal.of(report), _ -> {}));
+                replacement.next(state(), incarnation, host.clock.millis()).ifPresent(this::replace);
                 if (!world.keeps(Rule.A_REPORT_FOLLOWS_THE_LEASE) && reportedEarly != state().voterVersion()) {
                     reportedEarly = state().voterVersion();
                     daemon.replica.propose(Proposal.of(new Command.Counts(host.name, incarnation, reportedEarly)),
@@ -165,6 +185,15 @@ final class LifeTwin {
                 nap(OwnLife.IDLE_MILLIS);
             }
             case Deed.End() -> host.replaceDaemon();
+        }
+    }
+
+    private void replace(ReplacementPlanner.Action action) {
+        switch (action) {
+            case ReplacementPlanner.Action.Propose(var command) ->
+                daemon.replica.propose(Proposal.of(command), _ -> {});
+            case ReplacementPlanner.Action.GiveUp(var why) ->
+                daemon.tellGuard(to -> to.guard.giveUp(to, LeaseLossReason.REFUSED_BY_VOTER, why));
         }
     }
 

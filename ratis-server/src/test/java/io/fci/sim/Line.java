@@ -53,7 +53,10 @@ final class Line implements Daemon {
 
     @Override
     public void alive() {
-        // Nobody here watches for it.
+        // It only moves the daemon's timers on, so it needs no event of its own.
+        if (!closed && daemon.alive.acts() && daemon.uses(this)) {
+            daemon.timers.heard(daemon.host.profile.leaseNanos());
+        }
     }
 
     @Override

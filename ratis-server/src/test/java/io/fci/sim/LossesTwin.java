@@ -5,6 +5,7 @@ import io.fci.core.liveness.Doubts;
 import io.fci.core.liveness.Doubts.Deed;
 import io.fci.core.liveness.Doubts.Said;
 import io.fci.core.liveness.Doubts.Subject;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
@@ -50,11 +51,19 @@ final class LossesTwin {
     }
 
     void tornDown(ToDaemon.TornDown m) {
-        doubts.tornDown(m.incarnation(), m.why());
+        doubts.tornDown(m.incarnation(), DaemonTwin.reason(m.reason()), m.why());
+    }
+
+    void ownLeaseExpired(LossReason reason) {
+        doubts.ownLeaseExpired(reason);
+    }
+
+    void ownLeaseHeld() {
+        doubts.ownLeaseHeld(host.clock.now());
     }
 
     void dead(ToDaemon.Dead m) {
-        doubts.dead(state(), subject(m.node(), m.incarnation()));
+        doubts.dead(state(), subject(m.node(), m.incarnation()), DaemonTwin.reason(m.reason()));
         look(state());
     }
 

@@ -13,6 +13,8 @@ public final class MachineClock {
     private double rate;
     private long stood;
     private long stoppedAt = -1;
+    /// The machine is paused, and this clock counts that time.
+    private boolean counting;
     private final List<Runnable> onWake = new ArrayList<>();
 
     MachineClock(Timeline time, long offset, double rate) {
@@ -26,7 +28,7 @@ public final class MachineClock {
     }
 
     private long running() {
-        return (stopped() ? stoppedAt : time.now()) - stood;
+        return (stopped() && !counting ? stoppedAt : time.now()) - stood;
     }
 
     /// From now on it runs at this rate.
@@ -60,6 +62,7 @@ public final class MachineClock {
         });
     }
 
+    /// Whether the machine is paused, with or without this clock.
     public boolean stopped() {
         return stoppedAt >= 0;
     }
@@ -74,11 +77,20 @@ public final class MachineClock {
         }
     }
 
+    /// Nothing on the machine runs, but the clock does.
+    void pause() {
+        if (!stopped()) {
+            stop();
+            counting = true;
+        }
+    }
+
     void go() {
         if (!stopped()) {
             return;
         }
-        stood += time.now() - stoppedAt;
+        stood += counting ? 0 : time.now() - stoppedAt;
+        counting = false;
         stoppedAt = -1;
         var waiting = List.copyOf(onWake);
         onWake.clear();

@@ -4,12 +4,19 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.reconcile.Deed;
+import io.fci.core.reconcile.GuardTerms;
 import io.fci.core.reconcile.Memo;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.reconcile.Result;
 import io.fci.core.reconcile.Step;
 import io.fci.core.reconcile.Subject;
 import io.fci.core.reconcile.Upkeep;
+import io.fci.core.state.LossReason;
+import io.fci.core.state.StopReason;
+import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.node.Refusals;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.ArrayList;
@@ -60,7 +67,11 @@ public final class MonitorTwin {
         queued = Math.max(queued + 1_000, due);
         daemon.alive.after(THREAD, queued - host.clock.now(), () -> {
             take.run();
+            boolean gaveUp = upkeep.needsNewIncarnation();
             upkeep.round(daemon.replica.state(), now()).forEach(this::perform);
+            if (upkeep.needsNewIncarnation() && !gaveUp) {
+                daemon.tellGuard(to -> to.guard.giveUp(to, LeaseLossReason.UNKNOWN, "a group was killed"));
+            }
             living.keySet().removeIf(subject -> !upkeep.has(subject));
             if (!world.keeps(Rule.RELEASE_FOLLOWS_THE_STOP)) {
                 releaseAtOnce();
@@ -73,7 +84,7 @@ public final class MonitorTwin {
         long next = upkeep.nextLook(now());
         if (next < planned) {
             planned = next;
-            daemon.alive.after(THREAD, Math.max(1, next - now()) * Timeline.MILLI, () -> {
+            daemon.alive.after(THREAD, daemon.timers.blockingNanos(Math.max(1, next - now()) * Timeline.MILLI), () -> {
                 if (planned == next) {
                     planned = Long.MAX_VALUE;
                 }
@@ -83,7 +94,18 @@ public final class MonitorTwin {
     }
 
     private long now() {
-        return host.clock.millis();
+        return world.keeps(Rule.TIMERS_PAUSE_WITH_THE_LEASE)
+                ? daemon.timers.monotonicNanos() / Timeline.MILLI
+                : host.clock.millis();
+    }
+
+    void suspension(LossReason reason, long millis) {
+        input(() -> upkeep.suspension(reason, millis));
+    }
+
+    void stoppedByGuard(ToDaemon.GroupStopped m) {
+        input(() -> upkeep.stoppedByGuard(KernelCalls.key(OpenEpoch.id(m.group())),
+                StopReason.valueOf(m.reason().name())));
     }
 
     /// Whether this daemon has taken over what runs under that incarnation.
@@ -134,8 +156,8 @@ public final class MonitorTwin {
         })));
     }
 
-    void endsAt(long millis) {
-        input(() -> upkeep.endsAt(millis));
+    void endsIn(long millis) {
+        input(() -> upkeep.endsAt(now() + millis));
     }
 
     void stopAll() {
@@ -188,8 +210,8 @@ public final class MonitorTwin {
 
     private void perform(Deed deed) {
         switch (deed) {
-            case Deed.Open(var number, var s) -> begin(number,
-                    AgentTwin.Doing.of(daemon, (hands, reply) -> hands.open(s.incarnation(), s.owned(), reply)));
+            case Deed.Open(var number, var s) -> begin(number, AgentTwin.Doing.of(daemon,
+                    (hands, reply) -> hands.open(s.incarnation(), s.owned(), wire(s.terms()), reply)));
             case Deed.Start(var number, var s, _) -> {
                 var agent = new AgentTwin(world, daemon, s.incarnation(), s.owned(), s.resource(), s.vacated());
                 living.put(Subject.of(s), new Living(s.attempt(), agent));
@@ -218,10 +240,23 @@ public final class MonitorTwin {
 
     private void begin(long number, AgentTwin.Doing doing) {
         work.put(number, doing);
-        doing.begin(result -> input(() -> {
-            work.remove(number);
-            upkeep.ended(number, bent(result), 1, daemon.replica.state(), now());
-        }));
+        long mark = daemon.timers.pausedNanos();
+        doing.begin(result -> {
+            boolean discarded = result.isFailure() && daemon.timers.pausedSince(mark)
+                    && world.keeps(Rule.TIMERS_PAUSE_WITH_THE_LEASE);
+            input(() -> {
+                work.remove(number);
+                upkeep.ended(number, discarded ? Refusals.of(Reason.NO_LEASE, "it overlapped a pause") : bent(result),
+                        1, daemon.replica.state(), now());
+            });
+        });
+    }
+
+    private static GroupTerms wire(GuardTerms terms) {
+        return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
+                .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
+                        Math.toIntExact(stop.timeoutMillis())))
+                .toList());
     }
 
     private Result bent(Result result) {

@@ -3,26 +3,32 @@ package io.fci.sim;
 import io.fci.core.state.NodeName;
 import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// Breaks things, each for a while, as long as it is let. What it never does is what the cluster has nothing against:
-/// launcher and guard of one machine at once, or a process that nothing ends, where no machine is turned off for it.
+/// killing launcher and guard of one machine at once, or a process that nothing ends, where no machine is turned off for it.
 final class Nemesis {
     private final World world;
     private final Dice dice;
     private final long pause;
     private final List<Stuck> stuck = new ArrayList<>();
+    private final Set<Ambush> ambushes = new HashSet<>();
     private boolean active = true;
 
     private record Stuck(Host host, Kernel.Process process) {}
+
+    /// A fault that waits for its moment.
+    private record Ambush(Moment moment, Host host) {}
 
     Nemesis(World world) {
         this.world = world;
         this.dice = world.dice;
         // Members change only while the log works, and those runs have further faults of their own.
         this.pause = dice.between(150 * Timeline.MILLI, (world.outfit == Outfit.MEMBERSHIP ? 6 : 3) * Timeline.SECOND);
-        world.betweenCheckAndDeed(this::betweenCheckAndDeed);
+        world.onMoment(this::reached);
         next();
     }
 
@@ -48,6 +54,11 @@ final class Nemesis {
     }
 
     private void strike() {
+        var focus = world.focus().filter(_ -> world.pauses.oneIn(2));
+        if (focus.isPresent() || world.pauses.oneIn(4)) {
+            arrange(focus.orElseGet(() -> world.pauses.pick(List.of(Situation.values()))));
+            return;
+        }
         if (world.services && world.extras.oneIn(2)) {
             strikeService(world.extras.pick(world.hosts()));
             return;
@@ -61,10 +72,10 @@ final class Nemesis {
             return;
         }
         if (world.isSteered() && world.extras.oneIn(5)) {
-            slowAndAlone();
+            slowAndAlone(world.extras.pick(world.hosts()));
             return;
         }
-        switch (dice.roll(22)) {
+        switch (dice.roll(24)) {
             case 0 -> crash(host());
             case 1, 2 -> isolate(host().name, dice.roll(3));
             case 3, 4 -> cutSome();
@@ -87,6 +98,13 @@ final class Nemesis {
             case 15, 16 -> freezeMachine(host());
             case 17, 18 -> echo();
             case 19 -> takeTurns(host());
+            case 21 -> {
+                var host = host();
+                if (host.hasLauncher()) {
+                    host.freezeLauncher(guardStall(host));
+                }
+            }
+            case 22 -> pauseMachine(host());
             case 20 -> silence(host().name, dice.roll(3));
             default -> {
                 if (dice.oneIn(6)) {
@@ -133,12 +151,12 @@ final class Nemesis {
 
     /// Only its launcher and its kernel know the end of the lease, by clocks that are as slow as can be, and nobody who asks the wire
     /// hears it.
-    private void slowAndAlone() {
-        var host = world.extras.pick(world.hosts());
-        host.steer(-Steering.BOUND);
-        long takenOver = host.profile.acceptorWaitNanos() + 2 * Timeline.SECOND;
-        freezeGuard(host, () -> takenOver);
-        isolate(host.name, 0, takenOver);
+    private void slowAndAlone(Host host) {
+        if (world.isSteered()) {
+            host.steer(-Steering.BOUND);
+        }
+        freezeGuard(host, () -> takeover(host));
+        isolate(host.name, 0, takeover(host));
     }
 
     private void neededProcessDies() {
@@ -277,21 +295,106 @@ final class Nemesis {
         });
     }
 
-    /// Something is about to happen on a machine that was just permitted: the worst moment to stand still, and for longer
-    /// than the others wait.
-    void betweenCheckAndDeed(Host host) {
-        if (active && dice.oneIn(60)) {
-            freezeGuard(host);
+    /// The worst moment to stand still, and for longer than the others wait.
+    private void reached(Moment moment, Host host) {
+        boolean awaited = ambushes.remove(new Ambush(moment, host));
+        if (!active || !awaited && !dice.oneIn(60)) {
+            return;
+        }
+        switch (moment) {
+            case STEP_AUTHORISED -> freezeGuard(host, () -> awaited ? takeover(host) : guardStall(host));
+            case GUARD_THAWS -> freezeGuard(host, () -> takeover(host));
+            case LAUNCHER_THAWS -> {
+                host.freezeLauncher(takeover(host));
+                if (dice.oneIn(2)) {
+                    isolate(host.name, 0, takeover(host) + Timeline.SECOND);
+                }
+            }
+            case STOP_COMMAND -> lasting(dice.between(0, 100 * Timeline.MILLI), host::killDaemon);
         }
     }
 
+    /// Long enough for another node to start the groups.
+    private static long takeover(Host host) {
+        return host.profile.acceptorWaitNanos() + 2 * Timeline.SECOND;
+    }
+
+    private void arrange(Situation situation) {
+        var busy = world.hosts().stream().filter(each -> !each.kernel.processes().isEmpty()).toList();
+        var host = busy.isEmpty() ? host() : dice.pick(busy);
+        long lease = host.profile.leaseNanos();
+        switch (situation) {
+            case LATE_GUARD_THAW -> suspendBriefly(host, Moment.GUARD_THAWS);
+            case LATE_LAUNCHER_THAW -> suspendBriefly(host, Moment.LAUNCHER_THAWS);
+            case SLOW_FREEZE -> slowFreeze(host);
+            case DOUBLE_CLOCK_STOP -> stopClockTwice(host);
+            case LATE_GUARD -> freezeGuard(host, () -> dice.oneIn(3)
+                    ? lease + dice.between(0, 5 * Timeline.SECOND)
+                    : dice.between(lease - 2 * host.profile.renewNanos(), lease + host.profile.reactionNanos()));
+            case SLOW_AND_ALONE -> slowAndAlone(host);
+            case INTERRUPTED_STOP -> world.hosts().forEach(each -> ambushes.add(new Ambush(Moment.STOP_COMMAND, each)));
+            case LATE_START -> {
+                ambushes.add(new Ambush(Moment.STEP_AUTHORISED, host));
+                processDies(host);
+            }
+            case COMMON_PAUSE -> new CommonFault(world).pause(dice.delay(2 * Timeline.SECOND, 8 * Timeline.SECOND));
+            case ALTERNATING_SILENCE -> takeTurns(host);
+            case DAEMON_TROUBLE -> {
+                long nanos = dice.between(2 * Timeline.SECOND, 18 * Timeline.SECOND);
+                if (dice.oneIn(8)) {
+                    new CommonFault(world).stopLog(nanos);
+                } else {
+                    new CommonFault(world).stopLog(host, dice.oneIn(2), nanos);
+                }
+            }
+        }
+    }
+
+    /// The node is heard and hears nothing, so its lease expires and no acceptor suspects it yet.
+    private void suspendBriefly(Host host, Moment moment) {
+        ambushes.add(new Ambush(moment, host));
+        isolate(host.name, 2, host.profile.leaseNanos() + dice.between(0, 2 * host.profile.reactionNanos()));
+    }
+
+    private void slowFreeze(Host host) {
+        for (var process : host.kernel.processes()) {
+            world.note(host + ": a process of " + process.of + " cannot be frozen");
+            host.kernel.block(process);
+            world.time.after(dice.between(0, 2 * takeover(host)), () -> host.kernel.unblock(process));
+        }
+        if (dice.oneIn(3)) {
+            freezeGuard(host, () -> takeover(host));
+        } else {
+            isolate(host.name, 0, dice.between(host.profile.leaseNanos(), takeover(host)));
+        }
+    }
+
+    private void stopClockTwice(Host host) {
+        if (world.outfit == Outfit.WATCHED) {
+            return;
+        }
+        host.sleep();
+        world.time.after(dice.between(0, host.profile.leaseNanos() / 2), () -> {
+            host.wake();
+            host.afterRenewal(() -> {
+                if (active) {
+                    host.sleep();
+                    world.time.after(takeover(host), host::wake);
+                }
+            });
+        });
+    }
+
+    private long guardStall(Host host) {
+        return dice.delay(host.profile.leaseNanos() * 2, host.profile.leaseNanos() / 4 + 8 * Timeline.SECOND);
+    }
+
     private void freezeGuard(Host host) {
-        long least = host.profile.leaseNanos() / 4;
-        freezeGuard(host, () -> dice.delay(host.profile.leaseNanos() * 2, least + 8 * Timeline.SECOND));
+        freezeGuard(host, () -> guardStall(host));
     }
 
     private void freezeGuard(Host host, LongSupplier nanos) {
-        if (!host.hasLauncher()) {
+        if (!host.hasLauncher() && !host.isLauncherFrozen()) {
             return;
         }
         host.guard().ifPresent(g -> {
@@ -300,7 +403,7 @@ final class Nemesis {
             world.time.after(nanos.getAsLong(), () -> {
                 if (g.alive.frozen() && !g.alive.dead()) {
                     world.note(host + ": its guard thaws");
-                    g.alive.thaw();
+                    host.thaw(g.alive);
                 }
             });
         });
@@ -317,6 +420,13 @@ final class Nemesis {
         world.time.after(dice.oneIn(2)
                 ? dice.between(2 * Timeline.SECOND, 8 * Timeline.SECOND)
                 : dice.delay(host.profile.leaseNanos(), 12 * Timeline.SECOND), host::wake);
+    }
+
+    private void pauseMachine(Host host) {
+        if (world.outfit != Outfit.WATCHED) {
+            host.pause();
+            world.time.after(guardStall(host), host::wake);
+        }
     }
 
     private void weather() {
@@ -355,8 +465,9 @@ final class Nemesis {
             host.kernel.effects.all().forEach(effect -> effect.fault = LastingEffects.StopFault.NONE);
             host.wake();
             host.boot();
-            host.guard().ifPresent(g -> g.alive.thaw());
-            host.daemon().ifPresent(d -> d.alive.thaw());
+            host.thawAll();
+            host.repairDaemon();
+            world.log.stallDisk(host.name, false);
         }
     }
 

@@ -1,8 +1,11 @@
 package io.fci.sim;
 
+import io.fci.core.Beginning;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.ClusterSetting;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
@@ -20,6 +23,7 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Takeover;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -43,6 +47,9 @@ public final class Operator {
     }
 
     public void begin() {
+        if (Feature.SUSPENSION.isIn(Beginning.STATE)) {
+            ask(setLimit(world.suspendLimitMillis), 30);
+        }
         if (world.outfit == Outfit.FENCED) {
             var devices = new ArrayList<Fencing.Device>();
             if (world.ports) {
@@ -56,8 +63,19 @@ public final class Operator {
         }
     }
 
+    private static Command setLimit(long millis) {
+        return new Command.ChangeSettings(new TreeMap<>(Map.of(ClusterSetting.SUSPEND_LIMIT, millis)));
+    }
+
     private static Fencing.Device device(String id, String agent, int level) {
         return new Fencing.Device(id, agent, new TreeMap<>(), List.of(), 10_000, level, false);
+    }
+
+    /// Whether the log has what [#begin] asked for.
+    boolean hasBegun() {
+        var state = world.log.newest();
+        return state.groups().size() == groups.size()
+                && state.settings().millis(ClusterSetting.SUSPEND_LIMIT) == world.suspendLimitMillis;
     }
 
     int groupCount() {
@@ -99,6 +117,9 @@ public final class Operator {
     }
 
     private Command command() {
+        if (world.pauses.oneIn(30)) {
+            return setLimit(world.someLimit());
+        }
         if (world.outfit == Outfit.ECHOING && world.extras.oneIn(3)) {
             return onNodesAndResources();
         }
@@ -162,11 +183,14 @@ public final class Operator {
 
     /// Without them there is nothing to look at.
     private static boolean isFirst(Command command) {
-        return command instanceof Command.CreateGroup || command instanceof Command.ConfigureFencing;
+        return command instanceof Command.CreateGroup || command instanceof Command.ConfigureFencing
+                || command instanceof Command.ChangeSettings;
     }
 
     private GroupSpec spec(int i) {
-        return baseSpec(i).withRequires(world.requirements ? RequirementTwin.of(groups, i) : List.of());
+        boolean ownLimit = world.pauses.oneIn(4) && Feature.SUSPENSION.isIn(Beginning.STATE);
+        return baseSpec(i).withRequires(world.requirements ? RequirementTwin.of(groups, i) : List.of())
+                .withSuspendLimit(ownLimit ? OptionalLong.of(world.someLimit()) : OptionalLong.empty());
     }
 
     private GroupSpec baseSpec(int i) {
@@ -188,8 +212,12 @@ public final class Operator {
     /// Without an address, which would be a second line of defence.
     private List<ResourceSpec> services(int i) {
         if (i % 3 == 0) {
-            return List.of(
-                    resource("disk", List.of(), new FileSystem("/dev/d" + i, "/srv/" + i, "ext4", "", true, false)),
+            var disk = resource("disk", List.of(), new FileSystem("/dev/d" + i, "/srv/" + i, "ext4", "", true, false));
+            // Without an agent the group can be suspended, and its mount stays meanwhile.
+            if (world.pauses.oneIn(2)) {
+                return List.of(disk, process("app", needs("disk")));
+            }
+            return List.of(disk,
                     resource("db", needs("disk"),
                             new OcfAgent("heartbeat:mysql", new TreeMap<>(), List.of(), 1_000, List.of(), false)),
                     process("app", needs("db")));

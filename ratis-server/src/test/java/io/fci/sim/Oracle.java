@@ -28,6 +28,7 @@ public final class Oracle {
 
     private final World world;
     final MembershipOracle membership;
+    final SuspensionOracle suspension;
     private final Map<GroupName, Last> newest = new TreeMap<>();
     private final Map<String, Outcome> acknowledged = new TreeMap<>();
     private boolean changed;
@@ -37,6 +38,7 @@ public final class Oracle {
     public Oracle(World world) {
         this.world = world;
         this.membership = new MembershipOracle(world);
+        this.suspension = new SuspensionOracle(world);
     }
 
     public long failovers() {
@@ -53,7 +55,7 @@ public final class Oracle {
         var node = host.name;
         changed = true;
         var last = newest.get(what.group());
-        if (host.unaware() && last != null && what.epoch() < last.epoch()) {
+        if (host.isExcused() && last != null && what.epoch() < last.epoch()) {
             return;
         }
         if (last != null
@@ -85,7 +87,7 @@ public final class Oracle {
         changed = false;
         var runs = new TreeMap<GroupName, Host>();
         for (var host : world.hosts()) {
-            if (host.unaware()) {
+            if (host.isExcused()) {
                 continue;
             }
             for (var key : host.kernel.acting()) {
@@ -221,7 +223,10 @@ public final class Oracle {
             if (!(node.life() instanceof Life.Up) && !apart.equals(Optional.of(node.name()))) {
                 return Optional.of("node " + node.name() + " is " + node.life());
             }
-            // Its guard would give everything up within seconds, however well it looks until then.
+            if (node.unattended().isPresent() && !apart.equals(Optional.of(node.name()))) {
+                return Optional.of("node " + node.name() + " is marked as unattended");
+            }
+            // Its groups would be handed over within seconds, however well it looks until then.
             if (node.life() instanceof Life.Up(var incarnation) && !apart.equals(Optional.of(node.name())) && world
                     .host(node.name()).daemon().filter(daemon -> daemon.monitor.attends(incarnation)).isEmpty()) {
                 return Optional.of("no daemon looks after node " + node.name());

@@ -63,7 +63,7 @@ public enum Rule {
     THE_LAUNCHER_WATCHES_THE_DEADLINE,
     /// Past the deadline the kernel lets no address answer.
     THE_GATE_CLOSES_IN_TIME,
-    /// A launcher that ends the groups removes their places too: a guard that was frozen between check and start would start.
+    /// A start that a stalled guard completes after the deadline finds its cgroup removed or frozen.
     A_LATE_START_FINDS_NO_PLACE,
     /// What a guard finds running at the end of an epoch is stopped once more: a start that was given up may have come true
     /// after its stop. Without it a group can stay "stopping" for ever.
@@ -97,6 +97,32 @@ public enum Rule {
     A_NEW_DAEMON_FINISHES_STOPS,
     /// A node that shuts down stops its groups before it gives up its lease.
     A_SHUTDOWN_DRAINS_THE_NODE,
+    /// The launcher's thaw leaves the guard's freezers set (S2).
+    THE_GUARD_HAS_ITS_OWN_FREEZER,
+    /// The guard's thaw leaves the launcher's freezer set (S2).
+    THE_LAUNCHER_HAS_ITS_OWN_FREEZER,
+    /// A node whose groups are only frozen does not send DEAD (S3).
+    SUSPENDED_IS_NOT_STOPPED,
+    /// Under the policy `lease`, a group is killed unless all its processes are seen frozen (S4).
+    A_FREEZE_IS_VERIFIED,
+    /// An acknowledgement that reveals a stopped clock may have waited throughout a takeover, and renews nothing (S7).
+    ONLY_RENEWALS_AFTER_A_CLOCK_STOP_COUNT,
+    /// A frozen group is killed as it is (S8).
+    A_KILL_NEVER_THAWS,
+    /// The launcher kills a group at its limit if the guard hangs (S8).
+    THE_LAUNCHER_ENFORCES_THE_LIMITS,
+    /// The launcher records a kill, so that the guard closes the epoch (S9).
+    A_KILLED_GROUP_GETS_A_NEW_EPOCH,
+    /// A suspended lease ends when an acceptor refuses it (S10).
+    A_REFUSAL_ENDS_A_SUSPENSION,
+    /// An acceptor that heard no quorum gives the holders time to return (S11).
+    AN_OUTAGE_GRANTS_A_GRACE,
+    /// A suspended holder that hears no quorum does not renew (S12). Without it the failover waits for the whole limit.
+    A_SUSPENDED_HOLDER_ONLY_PROBES,
+    /// A group is thawed after its addresses are restored (S13).
+    ADDRESSES_RETURN_BEFORE_THE_THAW,
+    /// The daemon's timers stop during a suspension, and a check that overlaps one does not fail (S15).
+    TIMERS_PAUSE_WITH_THE_LEASE,
     /// The next change of the voters waits until every holder counts the present ones (L2).
     A_CHANGE_WAITS_FOR_EVERY_HOLDER,
     /// A guard ignores a roster that is older than the one it has (L3).
@@ -118,9 +144,33 @@ public enum Rule {
     /// The log records that a node is a witness, and places no group on it.
     A_WITNESS_GETS_NO_GROUP;
 
-    /// Whether only runs with [Outfit#MEMBERSHIP] can show that it is broken.
-    boolean concernsMembership() {
-        return EnumSet.range(A_CHANGE_WAITS_FOR_EVERY_HOLDER, A_WITNESS_GETS_NO_GROUP).contains(this);
+    /// Whether a run in this cluster is worth trying with the rule broken.
+    boolean showsIn(World world) {
+        boolean membership = world.outfit == Outfit.MEMBERSHIP;
+        boolean suspends = world.suspendLimitMillis > 0 && world.outfit != Outfit.WATCHED && !membership;
+        if (isBetween(A_CHANGE_WAITS_FOR_EVERY_HOLDER, A_WITNESS_GETS_NO_GROUP)) {
+            return membership;
+        }
+        if (isBetween(A_TEARDOWN_RUNS_STOP_COMMANDS, A_SHUTDOWN_DRAINS_THE_NODE)) {
+            return world.services;
+        }
+        return switch (this) {
+            case THE_LEASE_HAS_A_CLOCK_OF_ITS_OWN, A_SLOW_LAUNCHER_ENDS_IN_TIME, A_SLOW_GATE_CLOSES_IN_TIME ->
+                world.isSteered() && world.outfit != Outfit.FENCED;
+            case A_FENCED_GROUP_WAITS, A_DEVICE_IS_ASKED_FOR_THE_STATE, WHO_IS_AWAITED_SAYS_THAT_IT_IS_OVER ->
+                world.outfit == Outfit.FENCED;
+            case A_CLOSED_PORT_PROVES_NOTHING -> world.ports;
+            case A_WATCHDOG_ENDS_WHAT_IS_STUCK -> world.outfit == Outfit.WATCHED;
+            case THE_LAUNCHER_HAS_ITS_OWN_FREEZER, THE_LAUNCHER_ENFORCES_THE_LIMITS ->
+                suspends && world.outfit == Outfit.FENCED;
+            case AN_OUTAGE_GRANTS_A_GRACE -> suspends && world.ridesThrough;
+            case TIMERS_PAUSE_WITH_THE_LEASE -> suspends && world.ridesThrough && world.hasChecks();
+            default -> suspends || !isBetween(THE_GUARD_HAS_ITS_OWN_FREEZER, TIMERS_PAUSE_WITH_THE_LEASE);
+        };
+    }
+
+    private boolean isBetween(Rule first, Rule last) {
+        return EnumSet.range(first, last).contains(this);
     }
 
     static Optional<Rule> ofWord(String word) {

@@ -13,16 +13,18 @@ import java.util.TreeMap;
 /// @param violation what must never happen and did; empty: nothing
 /// @param notes the last transitions
 /// @param digest of all transitions: equal for equal runs
-/// @param changes of members and voters, by kind
+/// @param changes of members and voters, and suspensions, by kind
 record Run(long seed, RunOptions options, Optional<String> violation, List<String> notes, long digest, long events,
         long nanos, long failovers, long starts, SortedMap<String, Long> changes) {
-    private static final long FAULTS = 40 * Timeline.SECOND;
+    private static final long FAULTS = 32 * Timeline.SECOND;
     /// A cold acceptor waits 10 s, an operation that was not decided is asked for again after 10 s, and what failed rests.
     private static final long REST = 60 * Timeline.SECOND;
     private static final long STEADY = 3 * Timeline.SECOND;
     /// A lease of the slowest profile and its wait, and a start. Much less than the 10 s for which a holder is awaited that was
     /// never heard.
     private static final long ELSEWHERE = 9 * Timeline.SECOND;
+    /// A lease that ends so soon after another node's is taken for the same outage, and its groups wait for their owner.
+    private static final long COMMON_CAUSE = 5 * Timeline.SECOND;
     /// And somebody has to notice, go there, and find a node that answers; devices may have to be asked again.
     private static final long WITH_A_PERSON = 30 * Timeline.SECOND;
 
@@ -52,8 +54,10 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
         } catch (Violation e) {
             violation = Optional.of(e.getMessage());
         }
+        var counts = new TreeMap<>(world.oracle.membership.changes());
+        counts.putAll(world.oracle.suspension.counts());
         return new Run(seed, options, violation, world.notes(), world.digest(), world.time.events(), world.time.now(),
-                world.oracle.failovers(), world.oracle.starts(), world.oracle.membership.changes());
+                world.oracle.failovers(), world.oracle.starts(), counts);
     }
 
     private static void play(World world) {
@@ -62,10 +66,13 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
         var operator = new Operator(world);
         world.time.after(5 * Timeline.SECOND, operator::begin);
         pass(world, 8 * Timeline.SECOND);
+        if (world.ridesThrough) {
+            rideThrough(world, operator);
+        }
         var nemesis = new Nemesis(world);
         new Caretaker(world);
         work(world, operator, nemesis);
-        pass(world, FAULTS);
+        pass(world, world.time.now() + FAULTS);
         nemesis.heal();
         world.mend();
         operator.tidy();
@@ -80,6 +87,17 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
         rest(world, Optional.empty(), REST);
         withoutLeasePlane(world, world.dice.pick(world.names()));
         world.oracle.nothingLost();
+    }
+
+    private static void rideThrough(World world, Operator operator) {
+        world.mend();
+        long end = world.time.now() + REST;
+        while (world.time.now() < end && !operator.hasBegun()) {
+            pass(world, world.time.now() + Timeline.SECOND);
+        }
+        rest(world, Optional.empty(), REST);
+        new RideThrough(world).play();
+        world.makeFragile();
     }
 
     static void work(World world, Operator operator, Nemesis nemesis) {
@@ -102,6 +120,7 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
 
     /// The log works everywhere, and one guard alone is not heard, hears nothing, or both: its groups are soon online elsewhere.
     static void withoutLeasePlane(World world, NodeName node) {
+        pass(world, world.time.now() + COMMON_CAUSE - STEADY);
         int how = world.dice.roll(3);
         world.note(node + "'s guard is cut off while all else is well");
         world.wire.silence(node, world.names(), how != 2, how != 1);

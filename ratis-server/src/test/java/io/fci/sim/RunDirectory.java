@@ -1,18 +1,25 @@
 package io.fci.sim;
 
+import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.protocol.GroupTerms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The cleanup records of a machine: they outlive a guard, but not a reboot.
+/// The files that guard and launcher share, and the cleanup records, which outlive a guard but not a reboot.
 final class RunDirectory implements CleanupRecords.Store {
     private final SortedMap<Long, byte[]> files = new TreeMap<>();
     private final Set<Long> unreadable = new TreeSet<>();
+    /// Written by the guard, for the launcher.
+    final Map<EpochKey, GroupTerms> suspendable = new TreeMap<>();
+    /// Written by the launcher, for the guard.
+    final Set<EpochKey> killed = new TreeSet<>();
 
     /// The records as a new guard reads them.
     CleanupRecords open() {

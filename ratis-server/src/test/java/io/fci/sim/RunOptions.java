@@ -17,7 +17,7 @@ record RunOptions(Set<Rule> broken, OptionalInt nodes) {
 
     /// Whether a run of the seed can show the broken rules at all.
     boolean suits(long seed) {
-        return nodes.isPresent() || World.changesMembers(seed) || broken.stream().noneMatch(Rule::concernsMembership);
+        return nodes.isPresent() || broken.isEmpty() || broken.stream().anyMatch(rule -> rule.showsIn(world(seed)));
     }
 
     String arguments() {

@@ -12,6 +12,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +84,8 @@ public final class SharedLog {
 
         /// The Raft ID under which a node answers this one; empty if it does not.
         private Optional<String> answersAs(NodeName node) {
-            return Optional.ofNullable(replicas.get(node)).filter(other -> other.alive.acts() && connected(name, node))
+            return Optional.ofNullable(replicas.get(node))
+                    .filter(other -> other.alive.acts() && connected(name, node) && !isDiskStalled(node))
                     .flatMap(Replica::raftId);
         }
 
@@ -200,7 +202,7 @@ public final class SharedLog {
             alive.after("apply", lag, () -> {
                 pulling = false;
                 if (!host.isRemoved() && (this == leading || (leading != null && leading.alive.acts()
-                        && connected(leading.name, name) && faults.get(name) != ReplicaFault.STALLED))) {
+                        && connected(leading.name, name) && faults.get(name) != ReplicaFault.STALLED && !isDiskStalled(name)))) {
                     catchUp();
                 }
             });
@@ -238,6 +240,7 @@ public final class SharedLog {
     private final Map<NodeName, Replica> replicas = new TreeMap<>();
     private final Map<Host, Integer> stored = new HashMap<>();
     private final Map<NodeName, ReplicaFault> faults = new HashMap<>();
+    private final Set<NodeName> stalledDisks = new HashSet<>();
     private Replica leading;
     private long terms;
     private long patience;
@@ -263,6 +266,23 @@ public final class SharedLog {
 
     void setFault(NodeName node, ReplicaFault fault) {
         faults.put(node, fault);
+    }
+
+    /// A node with a stalled disk acknowledges no entry, applies none and cannot lead.
+    void stallDisk(NodeName node, boolean stalled) {
+        if (stalled) {
+            stalledDisks.add(node);
+        } else {
+            stalledDisks.remove(node);
+        }
+    }
+
+    boolean isDiskStalled(NodeName node) {
+        return stalledDisks.contains(node);
+    }
+
+    boolean commits() {
+        return leading != null && leads(leading);
     }
 
     boolean hasVoters(Map<NodeName, String> raftIds) {
@@ -376,7 +396,8 @@ public final class SharedLog {
     }
 
     private boolean leads(Replica candidate) {
-        return candidate.alive.acts() && quorum.includes(candidate.name) && candidate.raftId().isPresent()
+        return candidate.alive.acts() && !isDiskStalled(candidate.name)
+                && quorum.includes(candidate.name) && candidate.raftId().isPresent()
                 && quorum.isReached(candidate::answersAs);
     }
 

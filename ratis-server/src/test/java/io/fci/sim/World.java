@@ -2,6 +2,7 @@ package io.fci.sim;
 
 import io.fci.core.Beginning;
 import io.fci.core.command.Command.ClusterInit;
+import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /// One cluster with everything around it, as one seed makes it.
@@ -31,6 +32,7 @@ public final class World {
     private static final int PORTS = 7_919;
     private static final int STEERING = 104_729;
     private static final int CHECKS = 424;
+    private static final int PAUSES = 65_537;
     /// Numbers of its own: so long a lease for so short an end of everything that a clock's rate shows.
     private static final Profile LONG_LEASE = new Profile("relaxed", 100, 4_000, 60);
 
@@ -38,6 +40,12 @@ public final class World {
     public final Dice dice;
     /// For everything that not every run has, so that the others stay as they are.
     public final Dice extras;
+    /// For suspension limits, and the faults that concern them.
+    final Dice pauses;
+    /// The cluster's first suspension limit.
+    final long suspendLimitMillis;
+    /// Whether the run begins with a fault that must end nothing.
+    final boolean ridesThrough;
     public final Outfit outfit;
     /// Whether groups have file systems, OCF agents, units and one-shots, and nodes shut down gracefully. The lease
     /// does not cover such resources, so these clusters are fenced.
@@ -66,7 +74,7 @@ public final class World {
     private final Deque<String> notes = new ArrayDeque<>();
     private boolean fragile = true;
     private boolean deserted;
-    private Consumer<Host> moment = _ -> {};
+    private BiConsumer<Moment, Host> onMoment = (_, _) -> {};
     private long digest = 1;
 
     /// A cluster with [Outfit#MEMBERSHIP] whose size is not left to the seed.
@@ -86,6 +94,9 @@ public final class World {
         this.dice = new Dice(seed);
         this.broken = broken;
         this.extras = new Dice(seed * 31 + EXTRAS);
+        this.pauses = new Dice(seed * 31 + PAUSES);
+        this.suspendLimitMillis = someLimit();
+        this.ridesThrough = pauses.oneIn(3) && Feature.SUSPENSION.isIn(Beginning.STATE);
         this.shape = shape;
         this.services = shape.isEmpty() && hasServices(seed);
         this.requirements = shape.isEmpty() && hasRequirements(seed);
@@ -110,7 +121,7 @@ public final class World {
         if (outfit == Outfit.ECHOING) {
             log.doubleStops(extras);
         }
-        var picked = dice.pick(List.of(Profile.FAST, Profile.LAN, Profile.LAN, Profile.RELAXED));
+        var picked = dice.pick(List.of(Profile.FAST, Profile.LAN, Profile.VM, Profile.RELAXED));
         this.profile = longLease ? LONG_LEASE : picked;
         founders.forEach(name -> add(new MachineIdentity(hosts.size() + 1, name, true, false)));
     }
@@ -211,13 +222,31 @@ public final class World {
                 && wire.bothWays(asking.name, other.name));
     }
 
-    void betweenCheckAndDeed(Consumer<Host> then) {
-        moment = then;
+    void onMoment(BiConsumer<Moment, Host> then) {
+        onMoment = then;
     }
 
-    /// The machine was permitted something and has not done it yet.
-    void betweenCheckAndDeed(Host host) {
-        moment.accept(host);
+    void reached(Moment moment, Host host) {
+        onMoment.accept(moment, host);
+    }
+
+    /// How long the launcher's child takes to remove the addresses: the kernel may be busy with its interfaces.
+    long addressRemovalNanos() {
+        return fragile && dice.oneIn(2) ? dice.between(0, 3 * Timeline.SECOND) : 10 * Timeline.MILLI;
+    }
+
+    /// A suspension limit in milliseconds: none, a short one, or that of a new cluster.
+    long someLimit() {
+        return switch (pauses.roll(4)) {
+            case 0 -> 0;
+            case 1 -> pauses.between(200, 4_000);
+            default -> ClusterSetting.SUSPEND_LIMIT.newClusterMillis();
+        };
+    }
+
+    /// The situation that shows a broken rule, if one is known.
+    Optional<Situation> focus() {
+        return broken.stream().flatMap(rule -> Situation.showing(rule).stream()).findFirst();
     }
 
     /// Whether time services correct the clocks of its machines.

@@ -1,0 +1,80 @@
+package io.fci.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// A fault that leaves no quorum, so that no node can take over from another. Each method starts one, and returns the
+/// time until it has ended everywhere.
+record CommonFault(World world) {
+    /// Half of the acceptors' grace.
+    static final long STAGGER = Timeline.SECOND;
+    /// An acceptor whose clock has stopped knows of no outage, and grants no grace.
+    private static final long STAGGER_WITH_CLOCKS = 20 * Timeline.MILLI;
+
+    /// A pause of the network or of machines.
+    long pause(long nanos) {
+        // A watchdog's timer would stop too; see Nemesis.
+        return switch (world.outfit == Outfit.WATCHED ? 0 : world.pauses.roll(3)) {
+            case 0 -> pauseNetwork(nanos);
+            case 1 -> pauseMachines(Host::pause, nanos, STAGGER);
+            default -> pauseMachines(Host::sleep, nanos, STAGGER_WITH_CLOCKS);
+        };
+    }
+
+    private long pauseNetwork(long nanos) {
+        world.note("the network pauses for " + nanos / Timeline.MILLI + " ms");
+        // The links of one node heal last, when the others already have a quorum.
+        var last = world.pauses.pick(world.names());
+        for (var one : world.names()) {
+            for (var other : world.names()) {
+                if (one.compareTo(other) < 0) {
+                    world.wire.cut(one, other);
+                    world.wire.cut(other, one);
+                    long least = one.equals(last) || other.equals(last) ? STAGGER / 2 : 0;
+                    world.time.after(nanos + world.pauses.between(least, least + STAGGER / 2), () -> {
+                        world.wire.join(one, other);
+                        world.wire.join(other, one);
+                    });
+                }
+            }
+        }
+        return nanos + STAGGER;
+    }
+
+    private long pauseMachines(Consumer<Host> pause, long nanos, long stagger) {
+        for (var host : most()) {
+            pause.accept(host);
+            world.time.after(nanos + world.pauses.between(0, stagger), host::wake);
+        }
+        return nanos + stagger;
+    }
+
+    /// Daemons that cannot start, or stalled disks under their logs.
+    long stopLog(long nanos) {
+        boolean disks = world.pauses.oneIn(2);
+        most().forEach(host -> stopLog(host, disks, nanos));
+        return nanos;
+    }
+
+    void stopLog(Host host, boolean disk, long nanos) {
+        if (disk) {
+            world.note(host + ": the disk of its log stalls");
+            world.log.stallDisk(host.name, true);
+            world.time.after(nanos, () -> world.log.stallDisk(host.name, false));
+        } else {
+            host.breakDaemon();
+            world.time.after(nanos, host::repairDaemon);
+        }
+    }
+
+    /// All machines, or so many that the rest is no majority.
+    private List<Host> most() {
+        var hosts = new ArrayList<>(world.members());
+        int spared = world.pauses.oneIn(2) ? 0 : world.pauses.roll(hosts.size() / 2 + 1);
+        for (int i = 0; i < spared; i++) {
+            hosts.remove(world.pauses.pick(hosts));
+        }
+        return hosts;
+    }
+}

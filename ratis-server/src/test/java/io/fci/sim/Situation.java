@@ -1,0 +1,45 @@
+package io.fci.sim;
+
+import java.util.Optional;
+
+/// Several faults that only together test a rule. Every run meets them at random; a run with a broken rule meets the
+/// one that shows it more often.
+enum Situation {
+    /// A node is cut off for about a lease, and the guard stalls before it thaws a group.
+    LATE_GUARD_THAW,
+    /// The same for the launcher.
+    LATE_LAUNCHER_THAW,
+    /// A node is cut off while one of its processes cannot be frozen.
+    SLOW_FREEZE,
+    /// A machine's clock stops briefly, and again until after a takeover while the replies that reveal it are on their way.
+    DOUBLE_CLOCK_STOP,
+    /// The guard hangs for about a lease or longer.
+    LATE_GUARD,
+    /// A guard hangs on a machine that is cut off and has the slowest clock.
+    SLOW_AND_ALONE,
+    /// The daemon exits while a stop command runs.
+    INTERRUPTED_STOP,
+    /// The guard stalls between an authorisation and its step.
+    LATE_START,
+    /// All or most machines, or the network, pause together.
+    COMMON_PAUSE,
+    /// Two acceptors in turn do not hear a node.
+    ALTERNATING_SILENCE,
+    /// Daemons cannot start, or their disks stall.
+    DAEMON_TROUBLE;
+
+    static Optional<Situation> showing(Rule rule) {
+        return Optional.ofNullable(switch (rule) {
+            case THE_LAUNCHER_HAS_ITS_OWN_FREEZER -> LATE_GUARD_THAW;
+            case THE_GUARD_HAS_ITS_OWN_FREEZER -> LATE_LAUNCHER_THAW;
+            case A_FREEZE_IS_VERIFIED -> SLOW_FREEZE;
+            case ONLY_RENEWALS_AFTER_A_CLOCK_STOP_COUNT -> DOUBLE_CLOCK_STOP;
+            case A_KILLED_GROUP_GETS_A_NEW_EPOCH, THE_LAUNCHER_ENFORCES_THE_LIMITS -> LATE_GUARD;
+            case A_SLOW_LAUNCHER_ENDS_IN_TIME, A_SLOW_GATE_CLOSES_IN_TIME, THE_GATE_CLOSES_IN_TIME -> SLOW_AND_ALONE;
+            case A_NEW_DAEMON_FINISHES_STOPS -> INTERRUPTED_STOP;
+            case A_LATE_START_FINDS_NO_PLACE -> LATE_START;
+            case AN_ATTESTATION_REFUSES, SILENCE_IS_NO_EVIDENCE -> ALTERNATING_SILENCE;
+            default -> null;
+        });
+    }
+}

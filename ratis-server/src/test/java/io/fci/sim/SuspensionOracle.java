@@ -1,0 +1,90 @@
+package io.fci.sim;
+
+import io.fci.core.reconcile.Orders.EpochKey;
+import io.fci.core.state.Life;
+import io.fci.guard.protocol.Claim;
+import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.Steering;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The checks that concern frozen and killed groups. It also counts suspensions, which shows that the runs have them.
+final class SuspensionOracle {
+    /// The launcher's clock may be a tenth slow, and it looks at a verified suspension twice a second.
+    private static final long LIMIT_SLACK = Timeline.SECOND;
+
+    private final World world;
+    private final Set<EpochKey> killed = new HashSet<>();
+    private final SortedMap<String, Long> counts = new TreeMap<>();
+
+    SuspensionOracle(World world) {
+        this.world = world;
+    }
+
+    SortedMap<String, Long> counts() {
+        return counts;
+    }
+
+    void count(String kind) {
+        counts.merge(kind, 1L, Long::sum);
+    }
+
+    /// The guard or the launcher kills a whole group.
+    void killed(Host host, EpochKey of) {
+        if (host.kernel.running(of)) {
+            killed.add(of);
+        }
+    }
+
+    /// A process executes its program, or continues after a freeze.
+    void runs(Host host, Kernel.Process process, boolean thawed) {
+        if (host.isExcused()) {
+            return;
+        }
+        if (killed.contains(process.of)) {
+            throw new Violation(host + " runs " + process.of + " again after it was killed");
+        }
+        if (!thawed) {
+            return;
+        }
+        if (host.overdueNanos() > host.profile.reactionNanos()) {
+            throw new Violation(host + " thaws " + process.of + " without a lease");
+        }
+        host.guard().flatMap(guard -> guard.hands.missingAddress(process.of)).ifPresent(ip -> {
+            throw new Violation(host + " thaws " + process.of + " without its address " + ip);
+        });
+    }
+
+    /// The executor begins a request of the daemon.
+    void authorised(Host host, GuardTwin guard, Claim claim) {
+        if (!guard.holds(claim.incarnation())) {
+            throw new Violation(host + " acts for " + claim + " without a lease");
+        }
+    }
+
+    /// The guard has got or extended a lease that is valid now. A stopped clock excuses that only until it is detected.
+    void leased(Host host, long incarnation) {
+        if (host.isRemoved() || host.unaware() && !host.hasDetectedClockStop()) {
+            return;
+        }
+        if (!world.log.newest().nodes().get(host.name).life().equals(new Life.Up(incarnation))) {
+            throw new Violation(host + " gets a lease for incarnation " + incarnation + ", which is over");
+        }
+    }
+
+    /// No process outlasts its group's limit while the launcher works.
+    void checkLimits(Host host) {
+        if (host.overdueNanos() < LIMIT_SLACK || !host.hasLauncher() || host.isExcused()) {
+            return;
+        }
+        for (var process : host.kernel.processes()) {
+            long limit = host.run.suspendable.getOrDefault(process.of, GroupTerms.KILL_AT_EXPIRY).suspendLimitMillis();
+            if (process.isAlive() && process.hasBegun()
+                    && host.overdueNanos() > Steering.longest(limit * Timeline.MILLI) + LIMIT_SLACK) {
+                throw new Violation(host + " keeps " + process.of + " for longer than its limit of " + limit + " ms");
+            }
+        }
+    }
+}
