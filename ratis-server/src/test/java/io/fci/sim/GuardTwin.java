@@ -288,6 +288,7 @@ public final class GuardTwin {
                 world.note(host + ": " + message + ": " + reason);
                 world.oracle.suspension.count(holds(keeper.holder().incarnation()) ? "resumptions" : "suspensions");
             }
+            case Effect.Plain.VERIFYING_FREEZE -> host.verifyingFreeze();
             case Effect.Plain.FREEZE_VERIFIED -> host.freezeVerified();
             case Effect.Plain.WITHDRAW -> hands.changeLease(LeaseGrant::withdraw);
             case Effect.Plain.STARVE -> {

@@ -610,6 +610,10 @@ public final class Host {
                 : new LauncherDeadlines(unslewed, unslewed, unslewed + times.window(), times.window()));
     }
 
+    void verifyingFreeze() {
+        deadlines.orElseThrow().verifyingFreeze();
+    }
+
     void freezeVerified() {
         deadlines.orElseThrow().freezeVerified();
     }

@@ -30,12 +30,14 @@ final class LauncherTwin {
     private Phase phase = Phase.NONE;
     private LauncherDeadlines times = new LauncherDeadlines(0, 0, 0, 0);
     private boolean frozen = true;
+    private boolean verifying;
     private boolean verified;
     private boolean escalated;
     private boolean removing;
     private long escalate;
     private long nextSweep;
     private long quiet;
+    private long removals;
     /// Numbers the waits, so that only the newest one ends in a round.
     private long waits;
 
@@ -59,8 +61,14 @@ final class LauncherTwin {
 
     private void hold(LauncherDeadlines next) {
         phase = Phase.HELD;
+        verifying = false;
         verified = false;
         times = next;
+    }
+
+    /// The line `S`.
+    void verifyingFreeze() {
+        write(() -> verifying = true);
     }
 
     /// The line `V`.
@@ -150,34 +158,37 @@ final class LauncherTwin {
                     ? now + times.window()
                     : Math.max(times.escalate(), now + times.window() / 2);
         }
-        boolean escalates = !verified && !escalated && now >= escalate;
+        long due = escalate + (verifying ? (times.window() + 1) / 2 : 0);
+        boolean escalates = !escalated && now >= due;
         escalated |= escalates;
-        if (escalates || now >= nextSweep) {
+        List<EpochKey> killed = List.of();
+        if (escalates && !verified || now >= nextSweep) {
             nextSweep = now + (verified ? IDLE : TICK);
-            var killed = enforceLimits(now);
-            if (escalates) {
-                world.note(host + ": its guard is past the deadline; the launcher kills " + killed);
-                removing = true;
-                host.later(world.dice.between(Timeline.MILLI, 5 * Timeline.MILLI), () -> remove(killed, REMOVAL_TRIES));
-            }
+            killed = enforceLimits(now, escalated && !verified);
         }
-        return verified && nextSweep - now > TICK
+        if (escalates && !verified) {
+            world.note(host + ": its guard is past the deadline; the launcher kills " + killed);
+            startRemoval(killed);
+        } else if (escalates && !host.kernel.addresses().isEmpty()) {
+            startRemoval(List.of());
+        }
+        return verified && escalated && nextSweep - now > TICK
                 ? Math.min(IDLE, nextSweep - now)
-                : Math.min(until(nextSweep, now), until(escalate, now));
+                : Math.min(until(nextSweep, now), until(due, now));
     }
 
     private static long until(long time, long now) {
         return time > now ? Math.min(TICK, time - now) : TICK;
     }
 
-    private List<EpochKey> enforceLimits(long now) {
+    private List<EpochKey> enforceLimits(long now, boolean unverified) {
         var killed = new ArrayList<EpochKey>();
         for (var of : host.kernel.open()) {
             var terms = host.run.suspendable.getOrDefault(of, GroupTerms.KILL_AT_EXPIRY);
             long end = times.kill() + Math.ceilDiv(terms.suspendLimitMillis(), 10);
             boolean withinLimit = terms.suspendLimitMillis() > 0
                     && (now < end || !world.keeps(Rule.THE_LAUNCHER_ENFORCES_THE_LIMITS));
-            if (withinLimit && (!escalated || terms.fenced()) && !host.run.killed.contains(of)) {
+            if (withinLimit && (!unverified || terms.fenced()) && !host.run.killed.contains(of)) {
                 nextSweep = Math.min(nextSweep, Math.max(end, now + 1));
             } else {
                 if (world.keeps(Rule.A_KILLED_GROUP_GETS_A_NEW_EPOCH)) {
@@ -190,22 +201,27 @@ final class LauncherTwin {
         return killed;
     }
 
-    /// The launcher's child, which continues while the launcher stalls: first the cgroups, then all addresses.
-    private void remove(List<EpochKey> places, int tries) {
+    /// The launcher's child, which continues while the launcher stalls: first the cgroups, then the addresses.
+    private void startRemoval(List<EpochKey> places) {
+        var addresses = host.kernel.addresses();
+        long number = ++removals;
+        removing = true;
+        host.later(world.dice.between(Timeline.MILLI, 5 * Timeline.MILLI), () -> removePlaces(places, REMOVAL_TRIES,
+                () -> host.later(world.addressRemovalNanos(), () -> {
+                    addresses.forEach(host.kernel::remove);
+                    // The launcher remembers only its newest child.
+                    removing &= number != removals;
+                })));
+    }
+
+    private void removePlaces(List<EpochKey> places, int tries, Runnable then) {
         places.forEach(host.kernel::kill);
         var left = places.stream()
                 .filter(of -> world.keeps(Rule.A_LATE_START_FINDS_NO_PLACE) && !host.kernel.removePlace(of)).toList();
-        if (!left.isEmpty() && tries > 1) {
-            host.later(50 * Timeline.MILLI, () -> remove(left, tries - 1));
-            return;
+        if (left.isEmpty() || tries == 1) {
+            then.run();
+        } else {
+            host.later(50 * Timeline.MILLI, () -> removePlaces(left, tries - 1, then));
         }
-        var addresses = host.kernel.addresses();
-        host.later(world.addressRemovalNanos(), () -> {
-            // A new guard needs longer to get a lease than any removal takes.
-            if (!guard.dead()) {
-                addresses.forEach(host.kernel::remove);
-            }
-            removing = false;
-        });
     }
 }
