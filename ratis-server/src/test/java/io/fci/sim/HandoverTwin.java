@@ -7,6 +7,7 @@ import io.fci.core.liveness.GroupHandoverPlanner.Action;
 import io.fci.core.liveness.GroupHandoverPlanner.Epoch;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.StopReason;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.ToDaemon;
 
@@ -29,7 +30,8 @@ final class HandoverTwin {
     void released(ToDaemon.Released m) {
         var group = m.group();
         var epoch = new Epoch(new NodeName(m.node()), group.incarnation(), new GroupName(group.group()), group.epoch());
-        planner.released(daemon.replica.state(), epoch, now()).forEach(this::perform);
+        planner.released(daemon.replica.state(), epoch, StopReason.valueOf(m.reason().name()), now())
+                .forEach(this::perform);
     }
 
     private void perform(Action action) {
