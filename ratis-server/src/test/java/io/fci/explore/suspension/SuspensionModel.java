@@ -11,6 +11,7 @@ import io.fci.explore.suspension.SuspensionWorld.Fact;
 import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseState;
 import io.fci.guard.protocol.Datagram;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
@@ -228,7 +229,9 @@ record SuspensionModel(SuspensionScope scope) {
 
     private void voter(SuspensionWorld w, Voter voter, BiConsumer<String, SuspensionWorld> out) {
         var lease = w.lease();
-        for (var renewal : lease.renewals()) {
+        // One reachable voter makes a quorum, and two clocks to compare would multiply the states.
+        boolean reachable = !scope.is(Option.CLOCK_STOPS) || voter.name().equals("b");
+        for (var renewal : reachable ? lease.renewals() : List.<Datagram.Renew>of()) {
             out.accept(voter.name() + " answers the renewal of " + (NOW - renewal.sentNanos()) / TICK + " ticks ago",
                     w.with(lease.with(voter.hears(renewal))));
         }
