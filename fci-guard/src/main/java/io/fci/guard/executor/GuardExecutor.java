@@ -222,7 +222,7 @@ public final class GuardExecutor {
         var page = daemonChange.page(request);
         reply.accept(page);
         if (!page.more()) {
-            suspension.repeatObstacles();
+            suspension.repeatReports(request.incarnation());
         }
     }
 

@@ -23,6 +23,8 @@ public final class DaemonCodec {
             case ToDaemon.Resumed m ->
                 out.tag(20).i64(m.incarnation()).tag(m.reason().code()).text(m.why()).i64(m.millis()).i32(m.frozen());
             case ToDaemon.GroupStopped m -> GuardCodec.claim(out.tag(21), m.group()).text(m.reason().name());
+            case ToDaemon.GroupStopping m ->
+                GuardCodec.claim(out.tag(26), m.group()).text(m.reason().name()).text(m.blocked());
             case ToDaemon.SuspensionObstacle m ->
                 GuardCodec.claim(out.tag(22), m.group()).text(m.obstacle().map(GroupStopReason::name));
             case ToDaemon.RefusedBy m -> out.tag(23).text(m.acceptor()).i64(m.incarnation());
@@ -71,6 +73,8 @@ public final class DaemonCodec {
             case 19 -> new ToDaemon.Suspended(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text(), in.i64());
             case 20 -> new ToDaemon.Resumed(in.i64(), LeaseLossReason.ofCode(in.tag()), in.text(), in.i64(), in.i32());
             case 21 -> new ToDaemon.GroupStopped(GuardCodec.claim(in), GroupStopReason.valueOf(in.text()));
+            case 26 ->
+                new ToDaemon.GroupStopping(GuardCodec.claim(in), GroupStopReason.valueOf(in.text()), in.optionalText());
             case 22 ->
                 new ToDaemon.SuspensionObstacle(GuardCodec.claim(in), in.optionalText().map(GroupStopReason::valueOf));
             case 23 -> new ToDaemon.RefusedBy(in.text(), in.i64());

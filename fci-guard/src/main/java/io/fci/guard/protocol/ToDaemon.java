@@ -50,6 +50,12 @@ public sealed interface ToDaemon {
     /// @param frozen how many groups were frozen and continue
     record Resumed(long incarnation, LeaseLossReason reason, String why, long millis, int frozen) implements ToDaemon {}
 
+    /// The guard has begun to kill or hand over a group. It is not stopped, and its requests wait, until [GroupStopped].
+    /// Sent when this changes, and to each new daemon.
+    ///
+    /// @param blocked why the stop has failed so far; the guard keeps trying
+    record GroupStopping(Claim group, GroupStopReason reason, Optional<String> blocked) implements ToDaemon {}
+
     /// The guard has stopped a group, verified that, and closed its epoch. The group can only start under a new epoch.
     record GroupStopped(Claim group, GroupStopReason reason) implements ToDaemon {}
 

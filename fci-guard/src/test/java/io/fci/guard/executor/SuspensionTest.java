@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -376,11 +377,15 @@ class SuspensionTest {
     }
 
     @Test
-    void aFrozenGroupThatGainsAForeignCgroupMustBeKilled() throws Exception {
+    void aFrozenGroupThatGainsAForeignCgroupIsUnsafeAndContinuesIfTheLeaseReturnsInTime() throws Exception {
         suspend();
         until("it is verified", () -> guard.isVerified(orders));
         machine.foreign.add(ordersId);
-        guard.await(new MachineEvent.MustKill(orders, GroupStopReason.FOREIGN_CGROUP));
+        guard.await(new MachineEvent.FreezeUnsafe(guard.suspension, orders, GroupStopReason.FOREIGN_CGROUP));
+        guard.resume(orders, other);
+        assertThat(machine.frozen).isEmpty();
+        assertThat(machine.present).contains(VIP);
+        assertThat(guard.events).noneMatch(MachineEvent.MustKill.class::isInstance);
     }
 
     @Test
@@ -457,18 +462,85 @@ class SuspensionTest {
     }
 
     @Test
-    void aKillThatIsNotVerifiedInTimeFencesTheNode() throws Exception {
+    void aKillThatIsNotVerifiedFencesTheNodeOnlyOnceTheLeaseHasExpired() throws Exception {
         var deadline = guard.mapLeaseFile(orders);
+        // A verification from before the last thaw proves nothing.
+        suspend();
+        until("it is verified", () -> guard.isVerified(orders));
+        guard.resume(orders, other);
         machine.hung.add(ordersId);
         kill(orders);
+        kill(other);
         until("the lease file says 0", () -> deadline.getAsLong() == 0);
+        guard.await(new MachineEvent.Stopped(other, LIMIT));
+        skipUntil(this::isBlocked);
+        assertThat(guard.fenced).isNotDone();
+
+        guard.expire();
         assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).startsWith(ordersId + " was not stopped within");
         assertThat(isStopped(orders)).isFalse();
     }
 
     @Test
+    void aGroupThatWasVerifiedFrozenMayExitSlowly() throws Exception {
+        suspend();
+        until("it is verified", () -> guard.isVerified(orders));
+        machine.hung.add(ordersId);
+        kill(orders);
+        skipUntil(this::isBlocked);
+        assertThat(guard.fenced).isNotDone();
+    }
+
+    @Test
+    void aVerifiedFreezeDoesNotExcuseAGroupThatAnotherProgramCanThaw() throws Exception {
+        suspend();
+        until("it is verified", () -> guard.isVerified(orders));
+        machine.hung.add(ordersId);
+        guard.executor.apply(new MachineEffect.KillGroup(orders, GroupStopReason.FOREIGN_CGROUP));
+        skipUntil(guard.fenced::isDone);
+        assertThat(guard.fenced.join()).startsWith(ordersId + " was not stopped within");
+    }
+
+    @Test
+    void aPauseBetweenTwoAttemptsDoesNotFenceTheNode() throws Exception {
+        guard.expire();
+        machine.hung.add(ordersId);
+        var attempts = new AtomicInteger();
+        machine.afterCall = call -> {
+            if (call.equals("freezers.isEmpty")) {
+                guard.skip(20 * SECOND);
+                if (attempts.incrementAndGet() == 3) {
+                    machine.hung.clear();
+                }
+            }
+        };
+        kill(orders);
+        guard.await(new MachineEvent.Stopped(orders, LIMIT));
+        assertThat(guard.fenced).isNotDone();
+    }
+
+    @Test
+    void eachDaemonLearnsThatAGroupIsBeingStoppedAndWhyThatIsBlocked() throws Exception {
+        guard.succeed(program(orders, "disk", new HandsRequest.Completed(
+                List.of("/bin/sh", "-c", "[ -e " + run.resolve("done") + " ]"), 1_000), "/bin/true"));
+        kill(orders);
+        Supplier<List<ToDaemon.GroupStopping>> reports = () -> guard.toDaemon.stream()
+                .filter(ToDaemon.GroupStopping.class::isInstance).map(ToDaemon.GroupStopping.class::cast).toList();
+        until("it is blocked", () -> reports.get().size() >= 2);
+        assertThat(reports.get().getFirst()).isEqualTo(new ToDaemon.GroupStopping(orders, LIMIT, Optional.empty()));
+        assertThat(reports.get().get(1).blocked().orElseThrow()).contains("resource 'disk' is not cleaned up");
+
+        guard.toDaemon.clear();
+        guard.succeed(new HandsRequest.TakeOver(incarnation, 0));
+        until("the new daemon learns it", () -> reports.get().stream().anyMatch(each -> each.blocked().isPresent()));
+        Files.createFile(run.resolve("done"));
+        skipUntil(() -> isStopped(orders));
+    }
+
+    @Test
     void underAFencedPolicyAHungGroupBlocksOnlyItself() throws Exception {
         guard.succeed(new HandsRequest.Open(orders, FENCED));
+        guard.expire();
         machine.hung.add(ordersId);
         kill(orders);
         kill(other);

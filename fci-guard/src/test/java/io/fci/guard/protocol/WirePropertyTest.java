@@ -251,6 +251,8 @@ class WirePropertyTest {
                 Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class)).as(ToDaemon.GroupStopped::new),
                 Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class).optional())
                         .as(ToDaemon.SuspensionObstacle::new),
+                Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class), texts().optional())
+                        .as(ToDaemon.GroupStopping::new),
                 Combinators.combine(names(), counts()).as(ToDaemon.RefusedBy::new),
                 Combinators.combine(names(), counts(), reasons(), texts()).as(ToDaemon.Unattended::new),
                 Combinators.combine(names(), claims(), Arbitraries.of(GroupStopReason.class)).as(ToDaemon.Released::new),

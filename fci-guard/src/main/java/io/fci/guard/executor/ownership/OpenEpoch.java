@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -42,6 +43,9 @@ public final class OpenEpoch {
     private final Map<String, SecretValues> secrets = new ConcurrentHashMap<>();
     private final Map<String, String> memos = new ConcurrentHashMap<>();
     private final AtomicReference<GroupStopReason> killed = new AtomicReference<>();
+    /// Increases with each freeze and thaw, so that a verification that was overtaken by either counts for nothing.
+    private final AtomicLong freezerWrites = new AtomicLong();
+    private volatile long verifiedAfterWrites = -1;
     private volatile boolean handingOver;
     private volatile GroupTerms terms;
 
@@ -124,6 +128,25 @@ public final class OpenEpoch {
 
     public Optional<GroupStopReason> killed() {
         return Optional.ofNullable(killed.get());
+    }
+
+    /// To be called before the group's freezer is written.
+    public void freezerChanges() {
+        freezerWrites.incrementAndGet();
+    }
+
+    /// To be read before a verification, and passed to [#markFreezeVerified].
+    public long freezerWrites() {
+        return freezerWrites.get();
+    }
+
+    public void markFreezeVerified(long writes) {
+        verifiedAfterWrites = writes;
+    }
+
+    /// Whether the group was verified to be safely frozen, and has not been thawed since.
+    public boolean isFreezeVerified() {
+        return verifiedAfterWrites == freezerWrites.get();
     }
 
     /// No request of a daemon is authorised for the epoch from now on.

@@ -60,6 +60,7 @@ public final class FreezeControl {
     public void freeze(Claim group) {
         epochs.find(OpenEpoch.id(group)).ifPresent(open -> {
             try {
+                open.freezerChanges();
                 freezers.freeze(open.id());
                 frozen.add(group);
             } catch (IOException e) {
@@ -74,6 +75,7 @@ public final class FreezeControl {
         frozen.remove(group);
         epochs.find(OpenEpoch.id(group)).filter(open -> open.killed().isEmpty()).ifPresent(open -> {
             try {
+                open.freezerChanges();
                 freezers.thaw(open.id());
             } catch (IOException e) {
                 failed(open, e);
@@ -154,6 +156,7 @@ public final class FreezeControl {
 
     /// io_uring is checked after the freeze, because until then a process can still submit requests.
     private boolean isVerified(OpenEpoch open) {
+        long writes = open.freezerWrites();
         try {
             // First, because it processes the kernel's pending events.
             boolean isFrozen = freezers.isFrozen(open.id());
@@ -166,6 +169,10 @@ public final class FreezeControl {
             if (!open.terms().fenced() && freezers.usesIoUring(open.id())) {
                 return unsafe(open, GroupStopReason.IO_URING);
             }
+            // A thaw that began before the count was read has unlisted the group.
+            if (frozen.contains(open.claim())) {
+                open.markFreezeVerified(writes);
+            }
             return true;
         } catch (IOException e) {
             warn(open, e);
@@ -175,6 +182,7 @@ public final class FreezeControl {
 
     private boolean unsafe(OpenEpoch open, GroupStopReason reason) {
         unverified.remove(open.claim());
+        open.markFreezeVerified(-1);
         events.accept(new MachineEvent.FreezeUnsafe(suspension, open.claim(), reason));
         return false;
     }
@@ -194,8 +202,9 @@ public final class FreezeControl {
     }
 
     private void sweep(OpenEpoch open) {
-        if (freezers.hasForeignCgroup(open.id())) {
-            mustKill.accept(open, GroupStopReason.FOREIGN_CGROUP);
+        // This withdraws a verification. For other groups, the lease thread finds the obstacle in its list.
+        if (open.isFreezeVerified() && freezers.hasForeignCgroup(open.id())) {
+            unsafe(open, GroupStopReason.FOREIGN_CGROUP);
         }
         try {
             freezers.killSpawnedWhileFrozen(open.id());

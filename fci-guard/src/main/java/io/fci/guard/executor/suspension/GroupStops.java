@@ -15,12 +15,14 @@ import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.log.Log;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
+import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -29,12 +31,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// independently. The lease thread calls [#kill] and [#handOver], and one worker calls [#step], which never waits.
 ///
 /// A group is reported as stopped only when its processes and addresses are gone, its stop actions have succeeded and
-/// its epoch is closed. If a killed group cannot be verified within the reaction time while a successor may start
-/// without fencing, the node fences itself. Any other failure blocks only that group, and is retried; a node that is
-/// configured to reboot when a kill fails does so.
+/// its epoch is closed. The node fences itself only if a successor could start beside processes that can still act: the
+/// lease has expired, the policy waits for no fencing, the freeze was not verified, and the kill is not verified within
+/// the reaction time. Any other failure blocks only that group, and is retried; a node that is configured to reboot
+/// when a kill fails does so.
 public final class GroupStops {
     /// What else belongs to a stop. Called by the worker.
     public interface Listener {
+        /// A stop has begun or is blocked. Only the daemon's status depends on it.
+        default void stopping(ToDaemon.GroupStopping state) {}
+
         /// The group's ownership has ended, and its stop actions are about to run.
         void ownershipEnded(GroupEpoch of);
 
@@ -49,6 +55,8 @@ public final class GroupStops {
     private static final long VERIFY_NANOS = 500_000;
     private static final long POLL_NANOS = 10_000_000;
     private static final long RETRY_NANOS = 5_000_000_000L;
+    private static final long MAX_GAP_NANOS = 1_000_000_000;
+    private static final int MAX_REASON_CHARACTERS = 1_000;
 
     private enum Phase {
         GRACEFUL, PROCESSES, ADDRESSES, STOP_ACTIONS, AWAIT_STOP_ACTIONS, CLOSE
@@ -60,10 +68,13 @@ public final class GroupStops {
         Phase phase = Phase.GRACEFUL;
         /// Whether a successor may start by time alone.
         boolean urgent;
-        /// When the present phase first failed to verify.
-        long failingSince = Long.MAX_VALUE;
+        long lastAttemptNanos = Long.MAX_VALUE;
+        /// How long the present phase has failed to verify, and how much of that a successor may have been waiting.
+        long failingNanos;
+        long exposedNanos;
         long dueNanos = Long.MIN_VALUE;
-        boolean blocked;
+        Optional<String> blocked = Optional.empty();
+        Optional<ToDaemon.GroupStopping> reported = Optional.empty();
 
         Stop(OpenEpoch open, GracefulStop graceful) {
             this.open = open;
@@ -72,7 +83,9 @@ public final class GroupStops {
 
         void enter(Phase next) {
             phase = next;
-            failingSince = Long.MAX_VALUE;
+            lastAttemptNanos = Long.MAX_VALUE;
+            failingNanos = 0;
+            exposedNanos = 0;
             dueNanos = Long.MIN_VALUE;
         }
     }
@@ -135,7 +148,7 @@ public final class GroupStops {
         // Kills come first: only they have a deadline, and the other phases may wait for the kernel.
         var all = List.copyOf(underWay.values());
         all.stream().filter(stop -> stop.phase == Phase.PROCESSES).forEach(this::advance);
-        if (all.stream().anyMatch(stop -> stop.urgent && stop.phase == Phase.PROCESSES)) {
+        if (now() >= authority.lease().state().deadlineNanos() && all.stream().anyMatch(GroupStops::canOverlap)) {
             return VERIFY_NANOS;
         }
         for (var stop : all) {
@@ -179,10 +192,12 @@ public final class GroupStops {
             // The epoch may have been opened since the lease thread looked for it.
             stop.open.markKilled(reason);
             stop.urgent = !stop.open.terms().fenced();
-            if (stop.phase == Phase.GRACEFUL || stop.blocked && stop.phase == Phase.PROCESSES) {
-                stop.enter(Phase.PROCESSES);
+            if (stop.phase == Phase.GRACEFUL || stop.phase == Phase.PROCESSES) {
+                stop.phase = Phase.PROCESSES;
+                stop.dueNanos = Long.MIN_VALUE;
             }
         }
+        report(stop);
     }
 
     private void closeUnopened(Claim group) {
@@ -244,34 +259,58 @@ public final class GroupStops {
         }
     }
 
-    /// @param begun the time before the attempt, so that a stall of this thread alone never fences the node
+    /// @param begun the time before the attempt
     private boolean isVerified(Stop stop, long begun, StopResult result) {
         if (!(result instanceof StopResult.NotStopped(var reason))) {
             return true;
         }
-        stop.failingSince = Math.min(stop.failingSince, begun);
-        boolean urgent = stop.urgent && stop.phase != Phase.CLOSE;
-        long waited = begun - stop.failingSince;
-        if (waited < (urgent ? reactionNanos : PATIENT_NANOS)) {
-            stop.dueNanos = now() + VERIFY_NANOS + (urgent ? 0 : waited / 16);
-        } else if (urgent && isCurrent(stop.open.claim())) {
-            safeguards.selfFence().accept(stop.open.id() + " was not stopped within " + reactionNanos / 1_000_000
-                    + " ms: " + reason);
-        } else {
+        // A long gap between two attempts is a pause of the machine, in which no process could exit either.
+        long gap = Math.max(0, begun - stop.lastAttemptNanos);
+        stop.lastAttemptNanos = begun;
+        stop.failingNanos += Math.min(gap, MAX_GAP_NANOS);
+        long overdue = begun - authority.lease().state().deadlineNanos();
+        boolean exposed = canOverlap(stop) && isCurrent(stop.open.claim()) && overdue >= 0;
+        stop.exposedNanos = exposed ? stop.exposedNanos + Math.min(Math.min(gap, overdue), reactionNanos / 4) : 0;
+        stop.dueNanos = now() + VERIFY_NANOS + (exposed ? 0 : stop.failingNanos / 16);
+        if (stop.exposedNanos >= reactionNanos) {
+            safeguards.selfFence()
+                    .accept(stop.open.id() + " was not stopped within " + reactionNanos / 1_000_000 + " ms: " + reason);
+        } else if (!exposed && stop.failingNanos >= PATIENT_NANOS) {
             block(stop, reason);
+        }
+        if (canOverlap(stop)) {
+            // The lease may expire at any time, and nothing wakes this worker then.
+            stop.dueNanos = Math.min(stop.dueNanos, now() + reactionNanos / 4);
         }
         return false;
     }
 
+    /// Whether the group may have processes that can still act, with a successor that waits only for the lease. A freeze
+    /// does not hold a group that is killed for its io_uring or for a cgroup that another program can thaw.
+    private static boolean canOverlap(Stop stop) {
+        return stop.urgent && stop.phase == Phase.PROCESSES && (!stop.open.isFreezeVerified() || stop.open.killed()
+                .filter(why -> why == GroupStopReason.IO_URING || why == GroupStopReason.FOREIGN_CGROUP).isPresent());
+    }
+
     private void block(Stop stop, String reason) {
-        if (!stop.blocked) {
+        if (stop.blocked.isEmpty()) {
             log.warn("Cannot stop a group, so it stays on this node; trying again", "group", stop.open.id().group(),
                     "epoch", stop.open.id().epoch(), "error", reason);
         }
-        stop.blocked = true;
+        stop.blocked = Optional.of(reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARACTERS)));
         stop.dueNanos = now() + RETRY_NANOS;
+        report(stop);
         if (safeguards.reboots()) {
             safeguards.selfFence().accept(stop.open.id() + " is not stopped: " + reason);
+        }
+    }
+
+    private void report(Stop stop) {
+        var state = new ToDaemon.GroupStopping(stop.open.claim(),
+                stop.open.killed().orElse(GroupStopReason.HANDED_OVER), stop.blocked);
+        if (!stop.reported.equals(Optional.of(state))) {
+            stop.reported = Optional.of(state);
+            listener.stopping(state);
         }
     }
 

@@ -21,6 +21,8 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -33,7 +35,10 @@ public final class Suspension {
             LeaseFiles leaseFiles, LauncherFiles launcherFiles, KillReports kills) {}
 
     private final Parts parts;
+    private final Consumer<ToDaemon> daemon;
     private final Log log;
+    /// The latest report of each stop in progress. Guarded by its own monitor, which orders the messages.
+    private final Map<GroupEpoch, ToDaemon.GroupStopping> stopping = new HashMap<>();
     private final Obstacles obstacles;
     private final Optional<FreezeControl> freezes;
     private final GroupStops groupStops;
@@ -48,6 +53,7 @@ public final class Suspension {
     public Suspension(Parts parts, Safeguards safeguards, long reactionNanos, Consumer<MachineEvent> events,
             Consumer<ToDaemon> daemon, Log log) {
         this.parts = parts;
+        this.daemon = daemon;
         this.log = log;
         var authority = parts.authority();
         var freezers = parts.machine().freezers();
@@ -57,6 +63,11 @@ public final class Suspension {
                 parts.kills()::mustKill, events, log));
         groupStops = new GroupStops(authority, parts.steps(), parts.stops(), parts.records(), parts.commands(),
                 safeguards, reactionNanos, new GroupStops.Listener() {
+                    @Override
+                    public void stopping(ToDaemon.GroupStopping state) {
+                        Suspension.this.stopping(state);
+                    }
+
                     @Override
                     public void ownershipEnded(GroupEpoch of) {
                         parts.leaseFiles().end(of);
@@ -151,6 +162,9 @@ public final class Suspension {
     public void closed(GroupEpoch of) {
         parts.leaseFiles().end(of);
         obstacles.forget(of);
+        synchronized (stopping) {
+            stopping.remove(of);
+        }
         try {
             parts.launcherFiles().forbidSuspension(of);
             parts.launcherFiles().deleteKillRecord(LauncherFiles.name(of));
@@ -159,8 +173,20 @@ public final class Suspension {
         }
     }
 
+    private void stopping(ToDaemon.GroupStopping state) {
+        synchronized (stopping) {
+            // The teardown may have overtaken the stop.
+            stopping.values().removeIf(old -> old.group().incarnation() < state.group().incarnation());
+            stopping.put(OpenEpoch.id(state.group()), state);
+            daemon.accept(state);
+        }
+    }
+
     /// A new daemon has taken over.
-    public void repeatObstacles() {
+    public void repeatReports(long incarnation) {
         obstacles.repeatReports();
+        synchronized (stopping) {
+            stopping.values().stream().filter(state -> state.group().incarnation() == incarnation).forEach(daemon);
+        }
     }
 }
