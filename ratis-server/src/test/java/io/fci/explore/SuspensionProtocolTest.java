@@ -67,7 +67,7 @@ class SuspensionProtocolTest {
 
     @Test
     void aVoterChangeMustWaitForASuspendedHolder() {
-        var found = MembershipSearch.in(MembershipScope.of(ONE_OWNER, "ab", "ab").allowing(2, VOTER_CHANGE)
+        var found = MembershipSearch.in(MembershipScope.of(ONE_OWNER, "ab", "a").allowing(2, VOTER_CHANGE)
                 .withSuspension().without(MembershipRule.L2_WAIT_UNTIL_SETTLED));
         Explored.print("suspension without L2", found);
         assertThat(found.counterExample().map(Search.CounterExample::broken)).contains(MembershipSearch.TWO_OWNERS);

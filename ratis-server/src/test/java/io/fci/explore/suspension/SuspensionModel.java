@@ -11,20 +11,38 @@ import io.fci.explore.suspension.SuspensionWorld.Fact;
 import io.fci.guard.lease.Holder;
 import io.fci.guard.lease.LeaseState;
 import io.fci.guard.protocol.Datagram;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
 /// The steps and invariants of the search. Any step may come late or never, except that the guard or the launcher acts
 /// by the deadline plus M.
-record SuspensionModel(SuspensionScope scope) {
+final class SuspensionModel {
     private static final int MAX_STOPPED_TICKS = 4;
     /// The latest deadline that has passed.
     private static final long PASSED = NOW - 2 * TICK + PROFILE.leaseNanos();
 
+    private final SuspensionScope scope;
+    /// Few lease states occur in many worlds, so each is normalised once and shared. Its text is the key, because the
+    /// hash codes of times that differ by whole ticks collide.
+    private final Map<String, LeaseProtocol> leases = new HashMap<>();
+    private final Map<LeaseProtocol, Map<String, LeaseProtocol>> successors = new IdentityHashMap<>();
+
+    SuspensionModel(SuspensionScope scope) {
+        this.scope = scope;
+    }
+
+    private LeaseProtocol shared(LeaseProtocol lease) {
+        var normal = lease.normalised(!scope.has(SuspensionRule.S13_RESUME_ONLY_BEFORE_THE_NEW_DEADLINE));
+        return leases.computeIfAbsent(normal.toString(), _ -> normal);
+    }
+
     SuspensionWorld first() {
-        return new SuspensionWorld(LeaseProtocol.held(), 0, NOW + PROFILE.leaseNanos(), 0, 0, NEVER).set(Fact.ALIVE)
+        return new SuspensionWorld(shared(LeaseProtocol.held()), 0, NOW + PROFILE.leaseNanos(), 0, 0, NEVER).set(Fact.ALIVE)
                 .set(Fact.MOUNTED, scope.is(Option.FENCED));
     }
 
@@ -49,7 +67,7 @@ record SuspensionModel(SuspensionScope scope) {
     }
 
     void steps(SuspensionWorld w, BiConsumer<String, SuspensionWorld> sink) {
-        BiConsumer<String, SuspensionWorld> out = (text, next) -> sink.accept(text, normalised(w, next));
+        BiConsumer<String, SuspensionWorld> out = (text, next) -> sink.accept(text, normalised(w, text, next));
         time(w, out);
         leaseThread(w, out);
         executor(w, out);
@@ -58,10 +76,10 @@ record SuspensionModel(SuspensionScope scope) {
         log(w, out);
     }
 
-    private SuspensionWorld normalised(SuspensionWorld before, SuspensionWorld w) {
-        var lease = w.lease().equals(before.lease())
-                ? before.lease()
-                : w.lease().normalised(!scope.has(SuspensionRule.S13_RESUME_ONLY_BEFORE_THE_NEW_DEADLINE));
+    /// @param step with the lease state before it, it determines the next one
+    private SuspensionWorld normalised(SuspensionWorld before, String step, SuspensionWorld w) {
+        var lease = successors.computeIfAbsent(before.lease(), _ -> new HashMap<>()).computeIfAbsent(step,
+                _ -> shared(w.lease()));
         // A lease that has expired on the owner's own clock deceives nobody after M.
         boolean deceived = w.is(Fact.DECEIVED) && lease.holder().deadline().orElse(0) >= PASSED;
         return w.with(lease).withLauncherDeadline(capped(w.launcherDeadline())).set(Fact.DECEIVED, deceived)
@@ -78,7 +96,7 @@ record SuspensionModel(SuspensionScope scope) {
         boolean launcherDue = !launcherActed && w.launcherDeadline() <= NOW;
         if (!(guardDue && launcherDue) || scope.is(Option.BOTH_HANG)) {
             var lease = w.lease().tick(true);
-            out.accept("a tick passes", w.with(isBusy(w) ? lease : lease.renewed())
+            out.accept(isBusy(w) ? "a tick passes without a renewal" : "a tick passes", w.with(isBusy(w) ? lease : lease.renewed())
                     .withLauncherDeadline(w.launcherDeadline() - TICK)
                     .withClock(w.stops(), w.hidden(), w.stoppedAt() - TICK));
         }
@@ -232,14 +250,14 @@ record SuspensionModel(SuspensionScope scope) {
         // One reachable voter makes a quorum, and two clocks to compare would multiply the states.
         boolean reachable = !scope.is(Option.CLOCK_STOPS) || voter.name().equals("b");
         for (var renewal : reachable ? lease.renewals() : List.<Datagram.Renew>of()) {
-            out.accept(voter.name() + " answers the renewal of " + (NOW - renewal.sentNanos()) / TICK + " ticks ago",
+            out.accept(voter.name() + " answers the renewal with " + (lease.holder().seq() - renewal.seq()) + " newer ones",
                     w.with(lease.with(voter.hears(renewal))));
         }
         out.accept(voter.name() + " is asked about a",
                 w.with(lease.with(voter.asked(scope.has(SuspensionRule.S10_REFUSAL_IS_PERMANENT)))));
         if (scope.is(Option.RESTARTS)) {
             var fresh = Voter.started(voter.name(), w.is(Fact.DECLARED_LOST));
-            out.accept(voter.name() + " restarts, and its GuardUp is committed", w.with(lease.with(new Voter(
+            out.accept(voter.name() + (w.is(Fact.DECLARED_LOST) ? " restarts after the loss" : " restarts"), w.with(lease.with(new Voter(
                     voter.name(), fresh.acceptor(),
                     voter.attested() && !scope.has(SuspensionRule.S10_RESTART_VOIDS_ATTESTATION), voter.reply()))));
         }

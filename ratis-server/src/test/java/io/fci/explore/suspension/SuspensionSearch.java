@@ -4,36 +4,46 @@ import io.fci.explore.Search;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A breadth-first search, so a counter-example is a shortest one.
 public final class SuspensionSearch {
     private record Arrival(Optional<Arrival> from, String step, int depth) {}
 
+    /// The model shares equal lease states, so their identity stands for their value.
+    private record Key(SuspensionWorld world) {
+        @Override
+        public int hashCode() {
+            return Objects.hash(System.identityHashCode(world.lease()), world.facts(), world.launcherDeadline(),
+                    world.stops(), world.hidden(), world.stoppedAt());
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key(var that) && world.equals(that);
+        }
+    }
+
     private SuspensionSearch() {}
 
     public static Search.Found in(SuspensionScope scope) {
         long start = System.nanoTime();
         var model = new SuspensionModel(scope);
-        var seen = new HashMap<SuspensionWorld, Arrival>();
-        // Few lease states occur in many worlds.
-        Map<LeaseProtocol, LeaseProtocol> leases = new HashMap<>();
+        var seen = new HashMap<Key, Arrival>();
         var queue = new ArrayDeque<SuspensionWorld>();
         queue.add(model.first());
-        seen.put(queue.element(), new Arrival(Optional.empty(), "", 0));
+        seen.put(new Key(queue.element()), new Arrival(Optional.empty(), "", 0));
         int depth = 0;
         Optional<Search.CounterExample> example = Optional.empty();
         while (!queue.isEmpty() && example.isEmpty()) {
             var world = queue.remove();
-            var here = seen.get(world);
+            var here = seen.get(new Key(world));
             depth = here.depth();
             example = model.violation(world).map(broken -> counterExample(broken, here));
             model.steps(world, (step, next) -> {
-                if (!next.equals(world) && !seen.containsKey(next)) {
-                    var shared = next.with(leases.computeIfAbsent(next.lease(), lease -> lease));
-                    seen.put(shared, new Arrival(Optional.of(here), step, here.depth() + 1));
-                    queue.add(shared);
+                if (seen.putIfAbsent(new Key(next), new Arrival(Optional.of(here), step, here.depth() + 1)) == null) {
+                    queue.add(next);
                 }
             });
         }
