@@ -22,7 +22,7 @@ record CommonFault(World world) {
         };
     }
 
-    private long pauseNetwork(long nanos) {
+    long pauseNetwork(long nanos) {
         world.note("the network pauses for " + nanos / Timeline.MILLI + " ms");
         // The links of one node heal last, when the others already have a quorum.
         var last = world.pauses.pick(world.names());

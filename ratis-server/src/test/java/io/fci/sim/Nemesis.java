@@ -331,6 +331,11 @@ final class Nemesis {
             case LATE_GUARD -> freezeGuard(host, () -> dice.oneIn(3)
                     ? lease + dice.between(0, 5 * Timeline.SECOND)
                     : dice.between(lease - 2 * host.profile.renewNanos(), lease + host.profile.reactionNanos()));
+            case LATE_GUARD_IN_AN_OUTAGE -> {
+                long nanos = lease + dice.between(0, Timeline.SECOND);
+                freezeGuard(host, () -> nanos);
+                new CommonFault(world).pauseNetwork(nanos);
+            }
             case SLOW_AND_ALONE -> slowAndAlone(host);
             case INTERRUPTED_STOP -> world.hosts().forEach(each -> ambushes.add(new Ambush(Moment.STOP_COMMAND, each)));
             case LATE_START -> {

@@ -15,6 +15,8 @@ enum Situation {
     DOUBLE_CLOCK_STOP,
     /// The guard hangs for about a lease or longer.
     LATE_GUARD,
+    /// The same while the network pauses, so that its incarnation can resume after the launcher has acted.
+    LATE_GUARD_IN_AN_OUTAGE,
     /// A guard hangs on a machine that is cut off and has the slowest clock.
     SLOW_AND_ALONE,
     /// The daemon exits while a stop command runs.
@@ -34,7 +36,8 @@ enum Situation {
             case THE_GUARD_HAS_ITS_OWN_FREEZER -> LATE_LAUNCHER_THAW;
             case A_FREEZE_IS_VERIFIED -> SLOW_FREEZE;
             case ONLY_RENEWALS_AFTER_A_CLOCK_STOP_COUNT -> DOUBLE_CLOCK_STOP;
-            case A_KILLED_GROUP_GETS_A_NEW_EPOCH, THE_LAUNCHER_ENFORCES_THE_LIMITS -> LATE_GUARD;
+            case THE_LAUNCHER_ENFORCES_THE_LIMITS -> LATE_GUARD;
+            case A_KILLED_GROUP_GETS_A_NEW_EPOCH -> LATE_GUARD_IN_AN_OUTAGE;
             case A_SLOW_LAUNCHER_ENDS_IN_TIME, A_SLOW_GATE_CLOSES_IN_TIME, THE_GATE_CLOSES_IN_TIME -> SLOW_AND_ALONE;
             case A_NEW_DAEMON_FINISHES_STOPS -> INTERRUPTED_STOP;
             case A_LATE_START_FINDS_NO_PLACE -> LATE_START;
