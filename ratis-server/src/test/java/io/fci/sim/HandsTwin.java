@@ -236,7 +236,8 @@ final class HandsTwin {
                         Math.toIntExact(spec.policy().stopTimeoutMillis()));
             }
             world.reached(Moment.STEP_AUTHORISED, host);
-            busy(it, world.dice.delay(60 * Timeline.MICRO, 3 * Timeline.MILLI), () -> {
+            long late = program.outlivesProcesses() ? 0 : host.startDelay(of);
+            busy(it, late + world.dice.delay(60 * Timeline.MICRO, 3 * Timeline.MILLI), () -> {
                 // Nothing but the place itself stands between this and a start that is late.
                 if (!host.kernel.isOpen(of)) {
                     reply.no(HandsReason.SYSTEM);

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 
 /// One machine: its kernel, and which lives of launcher, guard and daemon are on it. The launcher is what remains when the
 /// guard is gone or asleep: it ends the groups.
@@ -52,6 +53,7 @@ public final class Host {
     private long leaseEnd;
     private boolean daemonCannotStart;
     private Optional<Runnable> afterRenewal = Optional.empty();
+    private Optional<ToLongFunction<EpochKey>> slowStart = Optional.empty();
     private boolean pausedWithClock;
     /// A reply has shown the guard that the clock stopped, and it has not stopped again since.
     private boolean stopDetected;
@@ -289,6 +291,17 @@ public final class Host {
     /// Runs once, when the guard has sent its next renewal.
     void afterRenewal(Runnable what) {
         afterRenewal = Optional.of(what);
+    }
+
+    /// @param delay says by how much the next start of a plain process is late, once it is authorised
+    void delayNextStart(Optional<ToLongFunction<EpochKey>> delay) {
+        slowStart = delay;
+    }
+
+    long startDelay(EpochKey of) {
+        var delay = slowStart;
+        slowStart = Optional.empty();
+        return delay.map(it -> it.applyAsLong(of)).orElse(0L);
     }
 
     void renewalSent() {

@@ -85,7 +85,7 @@ final class MembershipScenario {
 
     private void changeUnderFaults() {
         world.makeFragile();
-        var nemesis = new Nemesis(world);
+        var nemesis = new Nemesis(world).start();
         var membershipNemesis = new MembershipNemesis(world, administrator);
         Run.work(world, operator, nemesis);
         pass(FAULTS);

@@ -1,10 +1,14 @@
 package io.fci.sim;
 
+import io.fci.core.command.Command;
+import io.fci.core.command.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -29,7 +33,21 @@ final class Nemesis {
         // Members change only while the log works, and those runs have further faults of their own.
         this.pause = dice.between(150 * Timeline.MILLI, (world.outfit == Outfit.MEMBERSHIP ? 6 : 3) * Timeline.SECOND);
         world.onMoment(this::reached);
+    }
+
+    /// Faults follow each other until [#heal].
+    Nemesis start() {
         next();
+        return this;
+    }
+
+    /// One situation alone, so that no later fault ends what it has left stuck.
+    void strikeOnce() {
+        arrange(world.focus().orElseGet(this::anySituation));
+    }
+
+    private Situation anySituation() {
+        return world.pauses.pick(List.of(Situation.values()));
     }
 
     private void next() {
@@ -55,8 +73,8 @@ final class Nemesis {
 
     private void strike() {
         var focus = world.focus().filter(_ -> world.pauses.oneIn(2));
-        if (focus.isPresent() || world.pauses.oneIn(4)) {
-            arrange(focus.orElseGet(() -> world.pauses.pick(List.of(Situation.values()))));
+        if (focus.isPresent() || world.pauses.oneIn(3)) {
+            arrange(focus.orElseGet(this::anySituation));
             return;
         }
         if (world.services && world.extras.oneIn(2)) {
@@ -68,7 +86,7 @@ final class Nemesis {
             return;
         }
         if (world.outfit == Outfit.ECHOING && world.extras.oneIn(2)) {
-            neededProcessDies();
+            neededProcessDies(world.extras.pick(world.hosts()));
             return;
         }
         if (world.isSteered() && world.extras.oneIn(5)) {
@@ -159,8 +177,7 @@ final class Nemesis {
         isolate(host.name, 0, takeover(host));
     }
 
-    private void neededProcessDies() {
-        var host = world.extras.pick(world.hosts());
+    private void neededProcessDies(Host host) {
         var needed = host.kernel.processes().stream().filter(p -> p.resource.value().equals("app")).toList();
         if (!needed.isEmpty() && !host.clock.stopped()) {
             host.kernel.end(world.extras.pick(needed));
@@ -344,6 +361,15 @@ final class Nemesis {
             }
             case COMMON_PAUSE -> new CommonFault(world).pause(dice.delay(2 * Timeline.SECOND, 8 * Timeline.SECOND));
             case ALTERNATING_SILENCE -> takeTurns(host);
+            case LATE_ACKNOWLEDGEMENTS -> lateAcknowledgements(host);
+            case FORGETFUL_ACCEPTOR -> forgetfulAcceptor(host);
+            case REPEATED_PROPOSALS -> echo();
+            case UNSEEN_EXIT -> {
+                host.killDaemon();
+                processDies(host);
+            }
+            case NEEDED_PROCESS_EXITS -> busy.forEach(this::neededProcessDies);
+            case OVERTAKEN_START -> overtakeStart(host);
             case DAEMON_TROUBLE -> {
                 long nanos = dice.between(2 * Timeline.SECOND, 18 * Timeline.SECOND);
                 if (dice.oneIn(8)) {
@@ -359,6 +385,42 @@ final class Nemesis {
     private void suspendBriefly(Host host, Moment moment) {
         ambushes.add(new Ambush(moment, host));
         isolate(host.name, 2, host.profile.leaseNanos() + dice.between(0, 2 * host.profile.reactionNanos()));
+    }
+
+    private void lateAcknowledgements(Host host) {
+        world.note(host + " hears everything late");
+        world.wire.delayTo(host.name, dice.between(0, Math.min(host.profile.leaseNanos(), 700 * Timeline.MILLI)));
+        lasting(2 * host.profile.renewNanos(), () -> {
+            world.wire.delayTo(host.name, 0);
+            isolate(host.name, 1, takeover(host));
+        });
+    }
+
+    private void forgetfulAcceptor(Host holder) {
+        var acceptor = host();
+        if (acceptor.name.equals(holder.name)) {
+            return;
+        }
+        world.note(holder + " reaches only " + acceptor);
+        world.names().stream().filter(other -> !other.equals(acceptor.name) && !other.equals(holder.name))
+                .forEach(other -> cut(holder.name, other, 0));
+        lasting(holder.profile.acceptorWaitNanos(), () -> {
+            isolate(holder.name, 0, takeover(holder));
+            if (acceptor.hasLauncher()) {
+                acceptor.killGuard();
+            }
+        });
+    }
+
+    private void overtakeStart(Host host) {
+        host.delayNextStart(Optional.of(of -> {
+            world.note(host + ": a start of " + of + " is late, and its group is moved");
+            var move = new Command.MoveGroup(of.group(), Optional.empty(), Optional.empty(), OptionalLong.empty(),
+                    false);
+            host.daemon().ifPresent(d -> d.alive.now("api", () -> d.replica.propose(Proposal.of(move), _ -> {})));
+            return dice.between(0, Timeline.SECOND);
+        }));
+        processDies(host);
     }
 
     private void slowFreeze(Host host) {
@@ -472,6 +534,7 @@ final class Nemesis {
             host.boot();
             host.thawAll();
             host.repairDaemon();
+            host.delayNextStart(Optional.empty());
             world.log.stallDisk(host.name, false);
         }
     }

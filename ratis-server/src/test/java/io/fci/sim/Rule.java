@@ -159,6 +159,11 @@ public enum Rule {
                 world.isSteered() && world.outfit != Outfit.FENCED;
             case A_FENCED_GROUP_WAITS, A_DEVICE_IS_ASKED_FOR_THE_STATE, WHO_IS_AWAITED_SAYS_THAT_IT_IS_OVER ->
                 world.outfit == Outfit.FENCED;
+            case A_NEW_ACCEPTOR_WAITS -> world.suspendLimitMillis == 0 && !membership && world.hosts().size() == 3
+                    && world.hosts().getFirst().profile.leaseNanos() > Timeline.SECOND;
+            case A_REPORT_THAT_WAS_OVERTAKEN_IS_REPEATED -> world.outfit == Outfit.ECHOING;
+            case A_RELEASE_NAMES_ITS_EPOCH, WHAT_ENDED_WITHOUT_A_DAEMON_IS_TOLD, WHAT_IS_LEFT_IS_STOPPED_AGAIN ->
+                world.outfit == Outfit.PLAIN;
             case A_CLOSED_PORT_PROVES_NOTHING -> world.ports;
             case A_WATCHDOG_ENDS_WHAT_IS_STUCK -> world.outfit == Outfit.WATCHED;
             case THE_LAUNCHER_HAS_ITS_OWN_FREEZER, THE_LAUNCHER_ENFORCES_THE_LIMITS ->

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 record Run(long seed, RunOptions options, Optional<String> violation, List<String> notes, long digest, long events,
         long nanos, long failovers, long starts, SortedMap<String, Long> changes) {
     private static final long FAULTS = 32 * Timeline.SECOND;
+    private static final long ONE_FAULT = 6 * Timeline.SECOND;
     /// A cold acceptor waits 10 s, an operation that was not decided is asked for again after 10 s, and what failed rests.
     private static final long REST = 60 * Timeline.SECOND;
     private static final long STEADY = 3 * Timeline.SECOND;
@@ -69,7 +70,7 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
         if (world.ridesThrough) {
             rideThrough(world, operator);
         }
-        var nemesis = new Nemesis(world);
+        var nemesis = new Nemesis(world).start();
         new Caretaker(world);
         work(world, operator, nemesis);
         pass(world, world.time.now() + FAULTS);
@@ -85,8 +86,19 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
             pass(world, world.time.now() + Host.SHUTDOWN);
         }
         rest(world, Optional.empty(), REST);
+        if (world.focus().isPresent() || world.pauses.oneIn(3)) {
+            strikeOnce(world);
+        }
         withoutLeasePlane(world, world.dice.pick(world.names()));
         world.oracle.nothingLost();
+    }
+
+    private static void strikeOnce(World world) {
+        var nemesis = new Nemesis(world);
+        nemesis.strikeOnce();
+        pass(world, world.time.now() + ONE_FAULT);
+        nemesis.heal();
+        rest(world, Optional.empty(), REST);
     }
 
     private static void rideThrough(World world, Operator operator) {

@@ -65,7 +65,7 @@ public final class Sim {
                 default -> usage("'" + args[i - 1] + "' is not understood");
             }
         }
-        // Nearly all are seen within seconds. The rarest take hundreds of seeds, which are minutes on a busy machine.
+        // Nearly all are seen within seconds. The rarest take dozens of seeds, which are minutes on a busy machine.
         double most = minutes > 0 ? minutes : every ? 5 : 1;
         long nanos = (long) (most * 60e9);
         var options = new RunOptions(broken, nodes);

@@ -27,6 +27,18 @@ enum Situation {
     COMMON_PAUSE,
     /// Two acceptors in turn do not hear a node.
     ALTERNATING_SILENCE,
+    /// A node is no longer heard, and its last acknowledgements arrive late.
+    LATE_ACKNOWLEDGEMENTS,
+    /// A lease rests on one other acceptor, which restarts and no longer hears the holder.
+    FORGETFUL_ACCEPTOR,
+    /// Proposals are decided a second time, while a group moves to and fro.
+    REPEATED_PROPOSALS,
+    /// A process exits while its node has no daemon.
+    UNSEEN_EXIT,
+    /// A process exits that another resource needs.
+    NEEDED_PROCESS_EXITS,
+    /// One thread of the guard is so late with a start that the resource is stopped first.
+    OVERTAKEN_START,
     /// Daemons cannot start, or their disks stall.
     DAEMON_TROUBLE;
 
@@ -42,6 +54,12 @@ enum Situation {
             case A_NEW_DAEMON_FINISHES_STOPS -> INTERRUPTED_STOP;
             case A_LATE_START_FINDS_NO_PLACE -> LATE_START;
             case AN_ATTESTATION_REFUSES, SILENCE_IS_NO_EVIDENCE -> ALTERNATING_SILENCE;
+            case THE_LEASE_COUNTS_FROM_THE_SEND -> LATE_ACKNOWLEDGEMENTS;
+            case A_NEW_ACCEPTOR_WAITS -> FORGETFUL_ACCEPTOR;
+            case A_RELEASE_NAMES_ITS_EPOCH -> REPEATED_PROPOSALS;
+            case WHAT_ENDED_WITHOUT_A_DAEMON_IS_TOLD -> UNSEEN_EXIT;
+            case A_REPORT_THAT_WAS_OVERTAKEN_IS_REPEATED -> NEEDED_PROCESS_EXITS;
+            case WHAT_IS_LEFT_IS_STOPPED_AGAIN -> OVERTAKEN_START;
             default -> null;
         });
     }

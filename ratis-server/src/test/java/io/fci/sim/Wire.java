@@ -1,8 +1,10 @@
 package io.fci.sim;
 
 import io.fci.core.state.NodeName;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// The network between the machines. Datagrams may be lost, late, doubled and overtake each other; streams are late, and stand
@@ -14,6 +16,8 @@ final class Wire {
     private final Dice dice;
     private final Set<Direction> cut = new HashSet<>();
     private final Set<Direction> blocked = new HashSet<>();
+    /// By receiver: how much later than usual its datagrams arrive.
+    private final Map<NodeName, Long> queued = new HashMap<>();
     private long datagrams;
     private double loss;
     private double doubled;
@@ -53,6 +57,10 @@ final class Wire {
         }
     }
 
+    void delayTo(NodeName node, long nanos) {
+        queued.put(node, nanos);
+    }
+
     void weather(double lossProbability, double doubleProbability, long slowestNanos) {
         loss = lossProbability;
         doubled = doubleProbability;
@@ -62,6 +70,7 @@ final class Wire {
     void heal() {
         cut.clear();
         blocked.clear();
+        queued.clear();
         weather(0, 0, 2 * Timeline.MILLI);
     }
 
@@ -75,7 +84,7 @@ final class Wire {
         if (!carries(from, to) || blocked.contains(new Direction(from, to)) || dice.chance(loss)) {
             return;
         }
-        time.after(delay(), arrives);
+        time.after(delay() + (queued.isEmpty() ? 0 : queued.getOrDefault(to, 0L)), arrives);
         if (doubled > 0 && dice.chance(doubled)) {
             time.after(delay() + dice.between(0, 300 * Timeline.MILLI), arrives);
         }
