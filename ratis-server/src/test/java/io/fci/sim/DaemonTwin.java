@@ -233,7 +233,10 @@ public final class DaemonTwin {
             case ToDaemon.RefusedBy m -> life.refusedBy(m);
             case ToDaemon.Unattended m -> handover.unattended(m);
             case ToDaemon.Released m -> handover.released(m);
-            case ToDaemon.SuspensionObstacle _,ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {
+            case ToDaemon.GroupStopping _,ToDaemon.SuspensionObstacle _ -> {
+                // Only the status depends on it.
+            }
+            case ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {
                 // Nothing is decided by it.
             }
             case ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.TimeoutExtended _,ToDaemon.AddressLost _,ToDaemon.Reply _ ->
