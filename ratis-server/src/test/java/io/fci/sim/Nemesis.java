@@ -2,6 +2,8 @@ package io.fci.sim;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
@@ -363,7 +365,10 @@ final class Nemesis {
             case ALTERNATING_SILENCE -> takeTurns(host);
             case LATE_ACKNOWLEDGEMENTS -> lateAcknowledgements(host);
             case FORGETFUL_ACCEPTOR -> forgetfulAcceptor(host);
-            case REPEATED_PROPOSALS -> echo();
+            case REPEATED_PROPOSALS -> {
+                echo();
+                repeatRelease();
+            }
             case UNSEEN_EXIT -> {
                 host.killDaemon();
                 processDies(host);
@@ -412,12 +417,32 @@ final class Nemesis {
         });
     }
 
+    /// A group is moved from a node that has released it before, and that old release is proposed again meanwhile.
+    private void repeatRelease() {
+        var state = world.log.newest();
+        for (var entry : world.log.entries().reversed()) {
+            if (entry.proposal().command() instanceof Command.Released old && state.group(old.group())
+                    .flatMap(Group::owner).filter(owner -> owner.node().equals(old.node())).isPresent()) {
+                var host = world.host(old.node());
+                move(host, old.group());
+                lasting(100 * Timeline.MILLI, () -> propose(host, old));
+                return;
+            }
+        }
+    }
+
+    private static void move(Host through, GroupName group) {
+        propose(through, new Command.MoveGroup(group, Optional.empty(), Optional.empty(), OptionalLong.empty(), false));
+    }
+
+    private static void propose(Host through, Command command) {
+        through.daemon().ifPresent(d -> d.alive.now("api", () -> d.replica.propose(Proposal.of(command), _ -> {})));
+    }
+
     private void overtakeStart(Host host) {
         host.delayNextStart(Optional.of(of -> {
             world.note(host + ": a start of " + of + " is late, and its group is moved");
-            var move = new Command.MoveGroup(of.group(), Optional.empty(), Optional.empty(), OptionalLong.empty(),
-                    false);
-            host.daemon().ifPresent(d -> d.alive.now("api", () -> d.replica.propose(Proposal.of(move), _ -> {})));
+            move(host, of.group());
             return dice.between(0, Timeline.SECOND);
         }));
         processDies(host);
