@@ -92,7 +92,8 @@ public final class FailoverCounters implements Journal.Subscriber {
                 && earlier.get().outage().millis().isEmpty()) {
             followOutage(group, earlier.get(), current, after);
         }
-        if (current.isPresent() && current.get().kind() == Operation.Kind.FAILOVER && isAssignedHere(previous, group)) {
+        if (current.isPresent() && current.get().kind() == Operation.Kind.FAILOVER && isAssignedHere(previous, group)
+                && !(earlier.isPresent() && earlier.get().id() == current.get().id() && wasAssigned(earlier.get()))) {
             failovers.incrementAndGet(current.get().cause().ordinal());
             add(group, 1, 0);
         }
@@ -125,6 +126,16 @@ public final class FailoverCounters implements Journal.Subscriber {
         return open.isRunning() && GroupStates.serves(group)
                 ? Math.max(0, after.clusterTime() - open.outage().from().getAsLong())
                 : -1;
+    }
+
+    /// After a common outage, one failover may first assign the group to a node whose lease has ended too.
+    private static boolean wasAssigned(Operation operation) {
+        for (var step : operation.steps()) {
+            if (step.action() == Operation.Action.ASSIGN && step.failure().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isAssignedHere(Group previous, Group group) {
