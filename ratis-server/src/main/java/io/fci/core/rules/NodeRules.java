@@ -13,6 +13,7 @@ import io.fci.core.rules.TakeoverRules.Loss;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupTable;
+import io.fci.core.state.Interruption;
 import io.fci.core.state.Life;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Message;
@@ -153,8 +154,9 @@ public final class NodeRules {
     /// The proposer may not know that other nodes have just reported the same. A node without a daemon cannot
     /// rejoin, so it is lost whatever the cause.
     private static boolean isCommon(Turn turn, Node node, Evidence.Dead dead) {
-        boolean shared = turn.state().suspensions().pending().stream().anyMatch(
-                other -> !other.node().equals(node.name()) && other.reason() == dead.reason() && turn.now() < other.due());
+        boolean shared = turn.state().suspensions().pending().stream()
+                .anyMatch(other -> other.kind() == Interruption.Kind.LEASE_ENDED && !other.node().equals(node.name())
+                        && other.reason() == dead.reason() && turn.now() < other.due());
         return dead.reason().isExpiry() && node.unattended().isEmpty() && (dead.common() || shared);
     }
 
