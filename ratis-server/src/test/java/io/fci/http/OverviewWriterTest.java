@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The overview against what the API tells a viewer.
 @Tag("thorough")
@@ -49,6 +50,7 @@ class OverviewWriterTest {
             "message", "cause");
 
     @Test
+    @Timeout(180)
     void agreesWithTheApiInEveryStateOfTheScenarios() throws IOException {
         var states = ScenarioChanges.ofAllFiles().values().stream().flatMap(List::stream).map(Change.Advanced::after)
                 .toList();
