@@ -23,7 +23,7 @@ import io.fci.core.status.GroupStates.ShownResource;
 import io.fci.core.status.NameAddresses;
 import io.fci.core.status.Overlooked;
 import io.fci.core.status.Stopping;
-import io.fci.core.status.UnattendedText;
+import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Instance;

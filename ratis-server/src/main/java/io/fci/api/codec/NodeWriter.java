@@ -9,7 +9,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
-import io.fci.core.status.UnattendedText;
+import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import io.fci.v1.DrainStatus;
 import io.fci.v1.NodeSpec;

@@ -31,7 +31,7 @@ import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Stopping;
 import io.fci.core.status.Times;
-import io.fci.core.status.UnattendedText;
+import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,8 @@
-package io.fci.core.status;
+package io.fci.core.wording;
 
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.State;
-import io.fci.core.wording.Wording;
 import java.util.Optional;
 
 /// Describes a node that holds its lease without a working daemon.
