@@ -166,6 +166,7 @@ public final class FciServer implements AutoCloseable {
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);
             var dns = answerNames(shared);
+            dns.ifPresent(server -> server.failWhile(shared.journal()::isStalledAlone));
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
                     shared.printed(), timers, ending::because));
             SuspensionWiring.connect(news, monitor,
