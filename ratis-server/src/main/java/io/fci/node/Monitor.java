@@ -110,6 +110,8 @@ public final class Monitor implements AutoCloseable {
 
         record Suspension(LossReason reason, long millis) implements Input {}
 
+        record StoppingByGuard(EpochKey key, StopReason reason, Optional<String> blocked) implements Input {}
+
         record StoppedByGuard(EpochKey key, StopReason reason) implements Input {}
 
         record Obstacle(EpochKey key, Optional<StopReason> reason) implements Input {}
@@ -184,6 +186,11 @@ public final class Monitor implements AutoCloseable {
     /// See [Upkeep#suspension].
     public void suspension(LossReason reason, long millis) {
         inputs.add(new Input.Suspension(reason, millis));
+    }
+
+    /// See [Upkeep#stoppingByGuard].
+    public void stoppingByGuard(GroupClaim claim, StopReason reason, Optional<String> blocked) {
+        inputs.add(new Input.StoppingByGuard(Inherited.key(claim), reason, blocked));
     }
 
     /// See [Upkeep#stoppedByGuard].
@@ -335,6 +342,10 @@ public final class Monitor implements AutoCloseable {
                 residents.retain(upkeep::has);
             }
             case Input.Suspension(var reason, var millis) -> upkeep.suspension(reason, millis);
+            case Input.StoppingByGuard(var key, var reason, var blocked) -> {
+                upkeep.stoppingByGuard(key, reason, blocked, now());
+                residents.retain(upkeep::has);
+            }
             case Input.StoppedByGuard(var key, var reason) -> {
                 upkeep.stoppedByGuard(key, reason);
                 // A probe port must not stay open until the lease resumes.

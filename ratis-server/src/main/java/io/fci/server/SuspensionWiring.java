@@ -27,6 +27,8 @@ final class SuspensionWiring {
             monitor.suspension(reason, m.millis());
             reporter.resumed(m.incarnation(), reason, m.millis(), m.frozen());
         });
+        news.on(ToDaemon.GroupStopping.class,
+                m -> monitor.stoppingByGuard(GroupClaim.of(m.group()), reason(m.reason()), m.blocked()));
         news.on(ToDaemon.GroupStopped.class, m -> {
             LOG.warn("The guard stopped a group: group={} epoch={} reason={}", m.group().group(), m.group().epoch(),
                     m.reason());

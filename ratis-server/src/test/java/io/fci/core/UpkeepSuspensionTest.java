@@ -146,6 +146,23 @@ class UpkeepSuspensionTest {
     }
 
     @Test
+    void aSlowKillIsReportedOnceAndAGracefulHandoverIsNot() {
+        online("app");
+        upkeep.stoppingByGuard(key(), StopReason.HANDED_OVER, Optional.empty(), now);
+        now += 60_000;
+        assertThat(told(settle())).isEmpty();
+
+        restartDaemon();
+        upkeep.stoppingByGuard(key(), StopReason.LIMIT_EXCEEDED, Optional.empty(), now);
+        assertThat(settle()).isEmpty();
+        now += 5_000;
+        assertThat(told(settle())).singleElement().isInstanceOfSatisfying(Command.ReportResource.class,
+                report -> assertThat(report.report()).isInstanceOf(Command.Report.Stuck.class));
+        now += 5_000;
+        assertThat(settle()).isEmpty();
+    }
+
+    @Test
     void nothingIsReleasedBeforeTheGuardHasConfirmedTheClose() {
         online("app");
         upkeep.stoppedByGuard(key(), StopReason.KILLED_BY_LAUNCHER);

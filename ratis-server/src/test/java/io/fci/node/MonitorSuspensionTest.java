@@ -17,6 +17,9 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
+import io.fci.core.status.GroupStates;
+import io.fci.core.wording.Wording;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.LeaseLossReason;
@@ -53,6 +56,25 @@ class MonitorSuspensionTest {
             assertThat(station.hands.runs("orders", "web")).isTrue();
             assertThat(decided(station, Command.Released.class)).extracting(Command.Released::byGuard).containsExactly(
                     Optional.of(new Command.GuardStop(StopReason.LIMIT_EXCEEDED, LossReason.NO_QUORUM, 0)));
+            assertThat(failures(station)).isEmpty();
+        }
+    }
+
+    @Test
+    void aGroupThatTheGuardCannotStopIsStuckUntilItIsStopped() {
+        try (var station = new Station()) {
+            station.up().create().awaitOnline();
+            long epoch = station.owner().epoch();
+            station.hands.send(new ToDaemon.GroupStopping(new Claim(station.incarnation(), "orders", epoch),
+                    GroupStopReason.NOT_SUSPENDABLE, Optional.of("target is busy")));
+            station.await("the reason", () -> station.resource("web").failure().isPresent());
+            assertThat(station.resource("web").failure().map(Wording::of).orElseThrow()).endsWith("target is busy");
+            assertThat(GroupStates.of(station.group())).isEqualTo(GroupStates.GroupState.BLOCKED);
+            assertThat(station.journal.proposed()).noneMatch(Command.Released.class::isInstance);
+
+            station.hands.stop("orders", GroupStopReason.NOT_SUSPENDABLE);
+            station.await("a new epoch", () -> station.group().owner().filter(o -> o.epoch() > epoch).isPresent());
+            station.awaitOnline();
             assertThat(failures(station)).isEmpty();
         }
     }

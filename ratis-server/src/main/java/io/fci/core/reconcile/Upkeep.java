@@ -33,6 +33,9 @@ public final class Upkeep {
     /// The guard's report, which names the reason and ends this wait, may follow its first refusal of the epoch.
     private static final long REASON_WAIT_MILLIS = 200;
 
+    /// How often a stop by the guard is looked at, to notice that it is slow.
+    private static final long STOPPING_LOOK_MILLIS = 1_000;
+
     private final NodeName self;
     private final List<Deed> deeds = new ArrayList<>();
     private final Picture picture = new Picture();
@@ -141,8 +144,22 @@ public final class Upkeep {
     /// The guard has stopped the group and closed its epoch. Nothing restarts under that epoch, and no resource has
     /// failed: it is closed and released, so that the group gets a new one.
     public void stoppedByGuard(EpochKey key, StopReason reason) {
-        agenda.news(key.group());
         notices.stopped(key, reason);
+        abandon(key);
+    }
+
+    /// The guard has begun to stop the group, and answers no request for it until [#stoppedByGuard].
+    ///
+    /// @param blocked why it has not succeeded so far
+    public void stoppingByGuard(EpochKey key, StopReason reason, Optional<String> blocked, long now) {
+        if (!notices.isStopped(key)) {
+            notices.stopping(key, reason, blocked, now);
+            abandon(key);
+        }
+    }
+
+    private void abandon(EpochKey key) {
+        agenda.news(key.group());
         underWay.clear(key).forEach(number -> deeds.add(new Deed.GiveUp(number)));
         picture.held(key).ifPresent(held -> {
             held.busy = false;
@@ -282,6 +299,11 @@ public final class Upkeep {
         var ordered = orders.groups().stream().map(Orders.GroupOrder::key).toList();
         picture.forgetClosed(group, ordered);
         notices.retain(group, ordered);
+        if (ordered.stream().anyMatch(notices::isStopping)) {
+            reportStopTrouble(orders.groups().getFirst(), state.group(group).orElseThrow(), now);
+            agenda.plan(group, now + STOPPING_LOOK_MILLIS);
+            return;
+        }
         askWhatIsSpecified(orders, now);
         var steps = Reconcile.steps(orders, picture.observed(group), incarnation, now);
         for (var order : orders.groups()) {
@@ -326,6 +348,22 @@ public final class Upkeep {
         var next = new ArrayList<Step>(List.of(new Step.Open(order.key(), order.incarnation(), terms)));
         steps.stream().filter(step -> !(step instanceof Step.Open || step instanceof Step.Start)).forEach(next::add);
         return next;
+    }
+
+    /// The guard does not say which resource is left, so none that the log has online may be taken for running or stopped.
+    private void reportStopTrouble(Orders.GroupOrder order, Group group, long now) {
+        notices.takeStopTrouble(order.key(), now).ifPresent(why -> {
+            var names = group.resources().keySet().stream()
+                    .filter(name -> group.resource(name).phase() == ResourceState.Phase.ONLINE
+                            || group.resource(name).phase() == ResourceState.Phase.STUCK
+                            || reports.telling(Subject.of(order.key(), name)))
+                    .toList();
+            for (var name : names.isEmpty() ? group.resources().keySet() : names) {
+                reports.tell(Subject.of(order.key(), name), new Command.ReportResource(self, order.incarnation(),
+                        order.group(), order.epoch(), name, group.resource(name).attempt(),
+                        new Command.Report.Stuck(why), 0), now);
+            }
+        });
     }
 
     private void reportObstacle(Orders.GroupOrder order, State state, Group group, long now) {
