@@ -31,7 +31,7 @@ class GroupOverviewTest {
     void aHealthyGroupKeepsItsStatusAndOnlyTheResourceThatChangedLast() {
         station.up();
         bringOnline();
-        var expected = summary().getStatus().toBuilder().clearObstacles();
+        var expected = summary().getStatus().toBuilder().clearObstacles().clearSuspension();
         var web = expected.getResources(0);
         assertThat(web.getName()).endsWith("/web");
 
