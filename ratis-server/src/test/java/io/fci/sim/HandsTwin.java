@@ -36,8 +36,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The threads of one guard's hands: brings the real [AuthorizedSteps] to a modelled machine, each request on a thread of its own that may be
-/// late between any two steps, also between the check and what it was for.
+/// The threads of one guard's executor: brings the real [AuthorizedSteps] to a modelled machine, each request on a thread
+/// of its own that may be late between any two steps, also between the check and what it was for.
 final class HandsTwin {
     private static final long CLOSING = 5 * Timeline.SECOND;
     private static final int TERM = 15;
@@ -326,7 +326,8 @@ final class HandsTwin {
     /// Runs the recorded stop command, after it has killed a start that is still running.
     void undo(long incarnation, EpochKey of, ResourceName resource, Reply answer) {
         stop(incarnation, of, resource, answer, (it, _, reply) -> {
-            Runnable stop = () -> cleanup.records.find(KernelCalls.epoch(of), resource.value()).ifPresentOrElse(entry -> {
+            var epoch = KernelCalls.epoch(of);
+            Runnable stop = () -> cleanup.records.find(epoch, resource.value()).ifPresentOrElse(entry -> {
                 world.reached(Moment.STOP_COMMAND, host);
                 cleanup.stop(entry, true, stopped -> reply
                         .accept(stopped ? Optional.empty() : Optional.of(HandsReason.SYSTEM), Optional.empty()));
@@ -398,7 +399,8 @@ final class HandsTwin {
     }
 
     void removeAddress(long incarnation, EpochKey of, ResourceName resource, String ip, Reply answer) {
-        stop(incarnation, of, resource, answer, (it, _, reply) -> removed(it, resource, InetAddress.ofLiteral(ip), reply));
+        stop(incarnation, of, resource, answer,
+                (it, _, reply) -> removed(it, resource, InetAddress.ofLiteral(ip), reply));
     }
 
     /// Adding one excludes it, too.

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The function `watch_guard` of `fci-launcher`, for one guard. Times are in hundredths of a second of the slewed clock.
+/// The function `watch_guard` of `fci-launcher`, for one guard. Times are hundredths of a second, slewed.
 final class LauncherTwin {
     static final String THREAD = "loop";
     static final long HUNDREDTH = 10 * Timeline.MILLI;

@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /// Breaks things, each for a while, as long as it is let. What it never does is what the cluster has nothing against:
-/// killing launcher and guard of one machine at once, or a process that nothing ends, where no machine is turned off for it.
+/// killing launcher and guard of one machine at once, or a process that nothing ends, where no machine is
+/// turned off for it.
 final class Nemesis {
     private final World world;
     private final Dice dice;

@@ -24,7 +24,7 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
     /// A lease of the slowest profile and its wait, and a start. Much less than the 10 s for which a holder is awaited that was
     /// never heard.
     private static final long ELSEWHERE = 9 * Timeline.SECOND;
-    /// A lease that ends so soon after another node's is taken for the same outage, and its groups wait for their owner.
+    /// A lease that ends so soon after another node's counts as the same outage, and its groups wait for their owner.
     private static final long COMMON_CAUSE = 5 * Timeline.SECOND;
     /// And somebody has to notice, go there, and find a node that answers; devices may have to be asked again.
     private static final long WITH_A_PERSON = 30 * Timeline.SECOND;

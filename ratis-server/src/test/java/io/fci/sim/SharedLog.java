@@ -202,7 +202,8 @@ public final class SharedLog {
             alive.after("apply", lag, () -> {
                 pulling = false;
                 if (!host.isRemoved() && (this == leading || (leading != null && leading.alive.acts()
-                        && connected(leading.name, name) && faults.get(name) != ReplicaFault.STALLED && !isDiskStalled(name)))) {
+                        && connected(leading.name, name) && faults.get(name) != ReplicaFault.STALLED
+                        && !isDiskStalled(name)))) {
                     catchUp();
                 }
             });

@@ -11,7 +11,7 @@ enum Situation {
     LATE_LAUNCHER_THAW,
     /// A node is cut off while one of its processes cannot be frozen.
     SLOW_FREEZE,
-    /// A machine's clock stops briefly, and again until after a takeover while the replies that reveal it are on their way.
+    /// A machine's clock stops briefly, and again throughout a takeover while the replies are on their way.
     DOUBLE_CLOCK_STOP,
     /// The guard hangs for about a lease or longer.
     LATE_GUARD,
