@@ -51,6 +51,7 @@ public final class Host {
     private long guardPause;
     private Optional<LauncherTwin> deadlines = Optional.empty();
     private long leaseEnd;
+    private boolean watchesReaction;
     private boolean daemonCannotStart;
     private Optional<Runnable> afterRenewal = Optional.empty();
     private Optional<ToLongFunction<EpochKey>> slowStart = Optional.empty();
@@ -225,6 +226,7 @@ public final class Host {
         daemon = Optional.empty();
         deadlines = Optional.empty();
         pausedWithClock = false;
+        watchesReaction = false;
         restartsAt = OptionalLong.empty();
         boots++;
         kernel.crash();
@@ -617,10 +619,28 @@ public final class Host {
         long now = steered.now();
         var times = LauncherDeadlines.of(now, left, profile.reactionNanos());
         long unslewed = (now + left) / LauncherTwin.HUNDREDTH;
+        long before = leaseEnd;
         leaseEnd = clock.now() + left;
+        if (!watchesReaction || leaseEnd < before) {
+            watchReaction();
+        }
         deadlines.orElseThrow().deadline(world.keeps(Rule.A_SLOW_LAUNCHER_ENDS_IN_TIME)
                 ? times
                 : new LauncherDeadlines(unslewed, unslewed, unslewed + times.window(), times.window()));
+    }
+
+    /// Has the oracle look at this machine M after the deadline.
+    private void watchReaction() {
+        long end = leaseEnd;
+        watchesReaction = true;
+        later(Math.max(0, end - clock.now()) + profile.reactionNanos(), () -> {
+            if (end == leaseEnd) {
+                watchesReaction = false;
+                world.oracle.suspension.checkReaction(this);
+            } else if (end < leaseEnd) {
+                watchReaction();
+            }
+        });
     }
 
     void verifyingFreeze() {

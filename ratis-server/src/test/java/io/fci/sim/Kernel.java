@@ -233,7 +233,7 @@ public final class Kernel {
     }
 
     /// Whether the process can still change anything.
-    private boolean acts(Process process) {
+    boolean acts(Process process) {
         return process.begun && (process.stuck
                 || clock.now() < process.actsUntil && (process.blocked || !isFreezerSet(process.of)));
     }

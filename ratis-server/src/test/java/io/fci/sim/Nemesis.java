@@ -455,10 +455,15 @@ final class Nemesis {
             host.kernel.block(process);
             world.time.after(dice.between(0, 2 * takeover(host)), () -> host.kernel.unblock(process));
         }
-        if (dice.oneIn(3)) {
-            freezeGuard(host, () -> takeover(host));
-        } else {
-            isolate(host.name, 0, dice.between(host.profile.leaseNanos(), takeover(host)));
+        long lease = host.profile.leaseNanos();
+        switch (dice.roll(3)) {
+            case 0 -> freezeGuard(host, () -> takeover(host));
+            case 1 -> isolate(host.name, 0, dice.between(lease, takeover(host)));
+            default -> {
+                // The guard returns while the launcher counts down to its kill.
+                isolate(host.name, 0, takeover(host));
+                freezeGuard(host, () -> lease + dice.between(-host.profile.renewNanos(), host.profile.reactionNanos()));
+            }
         }
     }
 

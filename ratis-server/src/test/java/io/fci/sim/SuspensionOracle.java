@@ -74,6 +74,17 @@ final class SuspensionOracle {
         }
     }
 
+    /// M after the deadline, no process acts whose successor waits only for the lease. Two owners would need a
+    /// failover that takes no time, so they would show a late reaction far less often.
+    void checkReaction(Host host) {
+        if (world.outfit == Outfit.FENCED || host.isExcused()) {
+            return;
+        }
+        host.kernel.processes().stream().filter(host.kernel::acts).findFirst().ifPresent(process -> {
+            throw new Violation(host + " runs " + process.of + " for longer than the reaction time after its lease");
+        });
+    }
+
     /// No process outlasts its group's limit while the launcher works.
     void checkLimits(Host host) {
         if (host.overdueNanos() < LIMIT_SLACK || !host.hasLauncher() || host.isExcused()) {
