@@ -142,10 +142,6 @@ public final class Doubts {
         ended = Optional.of(new Ended(new Subject(self, incarnation), reason, why));
     }
 
-    public void tornDown(long incarnation, String why) {
-        tornDown(incarnation, LossReason.UNKNOWN, why);
-    }
-
     /// This node's own lease is suspended or has ended.
     public void ownLeaseExpired(LossReason reason) {
         ownLeaseExpired |= isSharedCause(reason);
@@ -174,10 +170,6 @@ public final class Doubts {
                         ? "it was shut down, or lost its lease, its daemon or its guard"
                         : "");
         note(state, about).ifPresent(heard -> heard.dead = Optional.of(new Heard.Stopped(reason, why)));
-    }
-
-    public void dead(State state, Subject about) {
-        dead(state, about, LossReason.UNKNOWN);
     }
 
     /// Whether other nodes may have lost their leases to the same event.
