@@ -229,10 +229,7 @@ class StallsIT {
             assertRidesThrough(orders, before.get("orders"), pause.end());
         }
         List.of("onEnded", "onLost").forEach(this::awaitAction);
-        var after = runningGroups();
-        assertThat(after.remove("hasty").processes()).as("a reader that halts in onLost is restarted")
-                .doesNotContainAnyElementsOf(before.remove("hasty").processes());
-        assertThat(after).isEqualTo(before);
+        assertThat(runningGroups()).as("both readers were frozen before their lease files expired").isEqualTo(before);
         assertThat(daemons()).isEqualTo(daemons);
     }
 

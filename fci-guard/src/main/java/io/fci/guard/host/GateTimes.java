@@ -14,7 +14,7 @@ record GateTimes(List<Long> millis) {
     static final GateTimes NONE = new GateTimes(List.of());
 
     /// So much of the lease at most is lost by rounding.
-    private static final int COUNT = 24;
+    private static final int COUNT = Walls.GATE_STEPS;
 
     /// @param leaseNanos the longest that is ever asked for
     static GateTimes upTo(long leaseNanos) {

@@ -6,7 +6,7 @@ package io.fci.guard.lease;
 /// |---|---|---|
 /// | NONE, ENDED | ACQUIRING | The guard adopts a newer incarnation. |
 /// | ACQUIRING, SUSPENDED | HELD | A quorum acknowledges a renewal that gives a later deadline, which has not passed. |
-/// | HELD | SUSPENDED | The guard's or the launcher's deadline passes, or a reply reveals a stopped clock. |
+/// | HELD | SUSPENDED | The lease, the gate or the launcher's deadline runs out, or a reply reveals a stopped clock. |
 /// | SUSPENDED | ENDED | The suspension limit passes, which may be 0, or an acceptor refuses the incarnation. |
 /// | ACQUIRING | ENDED | No quorum grants a first lease in time. |
 /// | ACQUIRING, HELD, SUSPENDED | ENDED | The log, the daemon or a shutdown ends the incarnation, or the launcher fails. |

@@ -24,6 +24,7 @@ final class LeaseStateMachine {
     /// Frozen groups under a valid lease serve nobody and cannot fail over.
     static final long RESTORE_NANOS = 10_000_000_000L;
     private static final long MILLI = 1_000_000;
+    private static final long FREEZE_LEAD_NANOS = 15 * MILLI;
     private static final long NEVER = Long.MAX_VALUE;
 
     /// Lasts from the first freeze until the thaw, so it includes the restoration under a renewed lease.
@@ -43,6 +44,8 @@ final class LeaseStateMachine {
     private Optional<Effect.Plain> verificationSent = Optional.empty();
     /// The earliest time at which the launcher may freeze the node.
     private long launcherFreezes = NEVER;
+    /// Shortly before the gate closes. A process that sends through a closed gate gets EPERM, and many exit on that.
+    private long freezeForGate = NEVER;
     private long nextLauncherRefresh;
     private long nextCheck = NEVER;
     private OptionalLong restoringSince = OptionalLong.empty();
@@ -89,7 +92,7 @@ final class LeaseStateMachine {
     /// When [#check] has something to do.
     long nextCheck() {
         return switch (state()) {
-            case HELD -> Math.min(deadline(), groups.isEnabled() ? launcherFreezes : NEVER);
+            case HELD -> Math.min(deadline(), groups.isEnabled() ? Math.min(launcherFreezes, freezeForGate) : NEVER);
             case SUSPENDED -> nextCheck;
             case NONE, ACQUIRING, ENDED -> NEVER;
         };
@@ -101,6 +104,12 @@ final class LeaseStateMachine {
             return;
         }
         if (state() == LeaseState.HELD) {
+            if (now < deadline() && groups.incarnationLimitNanos() == 0) {
+                // No group can be frozen, so all run until the deadline.
+                launcherFreezes = NEVER;
+                freezeForGate = NEVER;
+                return;
+            }
             lease.suspend(now);
             if (!beginSuspension(now, expiry(now))) {
                 return;
@@ -211,6 +220,7 @@ final class LeaseStateMachine {
     private void renewed(long now) {
         long deadline = deadline();
         stallNanos = 0;
+        freezeForGate = now + Walls.minGateNanos(deadline - now, profile.leaseNanos()) - FREEZE_LEAD_NANOS;
         // The launcher first: nothing starts that it has no deadline for.
         tellLauncher(now);
         effects.add(new Effect.Permit(lease.holder().incarnation(), deadline));

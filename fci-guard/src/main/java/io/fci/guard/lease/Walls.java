@@ -13,7 +13,15 @@ public final class Walls {
 
     private static final long MILLI = 1_000_000;
 
+    /// A renewal of the gate is rounded down to so many parts of the lease.
+    public static final int GATE_STEPS = 24;
+
     private Walls() {}
+
+    /// The gate stays open at least this long after it was given a deadline, unless the kernel's clock is slewed.
+    static long minGateNanos(long left, long leaseNanos) {
+        return (gateMillis(left) - Math.ceilDiv(gateMillis(leaseNanos), GATE_STEPS)) * MILLI;
+    }
 
     /// For how long the kernel may hold the gate open; 0: not at all.
     ///

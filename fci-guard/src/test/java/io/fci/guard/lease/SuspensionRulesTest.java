@@ -80,8 +80,8 @@ class SuspensionRulesTest {
     void aNetworkPauseFreezesAndResumesInOrder() {
         start(3, LIMIT);
         pauseNetwork(20_000);
-        assertThat(a.effects).containsSubsequence(new MachineEffect.Freeze(orders), Effect.Plain.CLOSE_GATE,
-                new MachineEffect.RemoveAddresses(), Effect.Plain.FREEZE_VERIFIED);
+        assertThat(a.effects).containsSubsequence(new MachineEffect.Freeze(orders), Effect.Plain.FREEZE_VERIFIED,
+                Effect.Plain.CLOSE_GATE, new MachineEffect.RemoveAddresses());
         a.forget();
         guards.heal();
         runAsking(100);
@@ -91,10 +91,22 @@ class SuspensionRulesTest {
                 MachineEffect.ReleaseRequests.class);
         assertThat(a.told(ToDaemon.Resumed.class)).singleElement().satisfies(resumed -> {
             assertThat(resumed.reason()).isEqualTo(LeaseLossReason.NO_QUORUM);
-            assertThat(resumed.millis()).isBetween(19_500L, 19_650L);
+            assertThat(resumed.millis()).isBetween(19_550L, 19_750L);
             assertThat(resumed.frozen()).isEqualTo(1);
         });
         assertThat(suspected()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fast", "lan", "vm", "relaxed"})
+    void groupsAreFrozenBeforeTheKernelClosesTheGate(String name) {
+        var profile = Profile.ofWord(name).orElseThrow();
+        start(LIMIT, profile, profile, profile);
+        pauseNetwork(2);
+        long sent = a.keeper.holder().deadline().orElseThrow() - profile.leaseNanos();
+        guards.run((sent + Walls.minGateNanos(profile.leaseNanos(), profile.leaseNanos()) - a.now) / MILLI - 10);
+
+        assertThat(a.effects).contains(new MachineEffect.Freeze(orders));
     }
 
     @Test
