@@ -9,9 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// The largest cluster that the product admits, grown by real joins.
 @Tag("thorough")
+@Timeout(300)
 class LargeClusterTest {
     private static final long SEED = 1;
     private static final int VOTERS = MembershipState.MAX_VOTERS;

@@ -44,6 +44,10 @@ final class AcceptorReporter {
         acceptor = acceptor.stoodStill(from, to);
     }
 
+    long lastQuorum() {
+        return grace.lastQuorum();
+    }
+
     void quorumHeard(long nanos) {
         grace.quorumHeard(nanos, gapNanos);
     }

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 public final class LeaseKeeper {
     /// After a stall of the lease thread as long as this, the daemon may have been paused too.
     private static final long PAUSE_NANOS = 1_000_000_000;
+    private static final long QUORUM_STEP_NANOS = 5_000_000;
 
     private final String self;
     private final UUID guard;
@@ -176,7 +177,10 @@ public final class LeaseKeeper {
     }
 
     private void noteQuorum(long now) {
-        reporter.quorumHeard(contact.lastQuorum(now, answering.voters()));
+        // Datagrams come in bursts, and the shortest outage is much longer than this.
+        if (reporter.lastQuorum() <= now - QUORUM_STEP_NANOS) {
+            reporter.quorumHeard(contact.lastQuorum(now, answering.voters()));
+        }
     }
 
     private void probe(long now) {

@@ -1,14 +1,17 @@
 package io.fci.guard.lease;
 
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 
 /// Records when this guard last received a datagram from each other guard. No lease depends on it.
 final class QuorumContact {
     private final String self;
-    private final Map<String, long[]> received = new TreeMap<>();
+    private final Map<String, long[]> received = new HashMap<>();
+    /// Reused, because garbage pauses the whole guard.
+    private long[] times = new long[0];
 
     QuorumContact(String self) {
         this.self = self;
@@ -24,26 +27,19 @@ final class QuorumContact {
 
     /// The latest time since which a quorum of the voters has been heard, this node included; `Long.MIN_VALUE`: never.
     long lastQuorum(long now, SortedSet<String> voters) {
-        long latest = Long.MIN_VALUE;
-        for (var voter : voters) {
-            long time = time(now, voter);
-            if (time > latest && countSince(now, voters, time) > voters.size() / 2) {
-                latest = time;
-            }
+        if (times.length != voters.size()) {
+            times = new long[voters.size()];
         }
-        return latest;
+        int count = 0;
+        for (var voter : voters) {
+            times[count++] = time(now, voter);
+        }
+        Arrays.sort(times);
+        return count == 0 ? Long.MIN_VALUE : times[(count - 1) / 2];
     }
 
     boolean hasQuorumSince(long now, SortedSet<String> voters, long since) {
-        return countSince(now, voters, since) > voters.size() / 2;
-    }
-
-    private int countSince(long now, SortedSet<String> voters, long since) {
-        int count = 0;
-        for (var voter : voters) {
-            count += time(now, voter) >= since ? 1 : 0;
-        }
-        return count;
+        return lastQuorum(now, voters) >= since;
     }
 
     private long time(long now, String voter) {
