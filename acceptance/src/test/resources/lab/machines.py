@@ -1,4 +1,4 @@
-"""Watches which machines have the addresses of a group and which have unfrozen processes of it, by the kernel's own lists, every few milliseconds.
+"""Watches which machines have the addresses of a group or unfrozen processes of it, by the kernel's lists, every few milliseconds.
 
 Usage: machines.py RECORDING GROUP NODES ADDRESS[,ADDRESS6] NODE=NAMESPACE-FILE=CGROUP...
 

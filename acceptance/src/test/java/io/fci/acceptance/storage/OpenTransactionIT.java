@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.DebianMachines;
 import io.fci.acceptance.Lab;
-import io.fci.acceptance.Measured;
 import io.fci.acceptance.Plan;
 import io.fci.acceptance.Stall;
 import io.fci.acceptance.Tool;
@@ -86,10 +85,7 @@ class OpenTransactionIT {
         try (var client = psql()) {
             var transaction = ask(client, "begin; insert into orders values ('" + name + "') returning txid_current()");
             stall.run();
-            long resumed = System.nanoTime();
             assertThat(ask(client, "select txid_current()")).as("the same transaction").isEqualTo(transaction);
-            Measured.millis("pause of the " + name + ", until the transaction continues",
-                    (System.nanoTime() - resumed) / 1e6);
             assertThat(ask(client, "commit; select txid_status(" + transaction + ")")).isEqualTo("committed");
         }
         try (var other = psql()) {
