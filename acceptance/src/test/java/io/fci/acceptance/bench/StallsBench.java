@@ -160,7 +160,7 @@ final class StallsBench implements Runnable {
     /// By the worst sample, because one kill is an outage.
     private String targets() {
         var survivable = pauses.stream().filter(Pause::isSurvivable).toList();
-        return "FCI kills nothing in a pause of the owner of up to 500 ms, or a common one of up to 20 s: "
+        return "FCI kills nothing in those of these pauses that it must survive (owner: 500 ms; common: 20 s): "
                 + verdict(survivable, KILLED, 0) + ".\nFCI answers a new connection within 2 s of a pause's end: "
                 + verdict(pauses, FIRST_ANSWER, FIRST_ANSWER_TARGET_MILLIS) + ".\n";
     }
