@@ -68,7 +68,7 @@ class OrderlyEndTest {
     void killIt() {
         lease.withdraw();
         assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 60 * SECOND, new ArrayList<>()))
-                .isEqualTo(StopResult.STOPPED);
+                .isEqualTo(StopResult.stopped());
     }
 
     private HandsAnswer ask(HandsRequest request) {

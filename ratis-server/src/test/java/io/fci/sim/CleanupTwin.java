@@ -94,7 +94,7 @@ final class CleanupTwin implements StopCommands {
     }
 
     private static StopResult result(boolean stopped) {
-        return stopped ? StopResult.STOPPED : new StopResult.NotStopped("it failed");
+        return stopped ? StopResult.stopped() : new StopResult.NotStopped("it failed");
     }
 
     private void round(CleanupSchedule schedule, long begun, Consumer<Boolean> then) {

@@ -198,9 +198,9 @@ final class StopActions implements StopCommands {
 
     private static StopResult result(CleanupRecords.Entry entry, HandsAnswer answer) {
         return switch (answer) {
-            case HandsAnswer.Done _ -> StopResult.STOPPED;
+            case HandsAnswer.Done _ -> StopResult.stopped();
             case HandsAnswer.Examined(var status, var signal, var late, _) when status == 0 && signal == 0 && !late ->
-                StopResult.STOPPED;
+                StopResult.stopped();
             case HandsAnswer.Examined(var status, var signal, var late, var said) ->
                 new StopResult.NotStopped(entry.command().program().argv().getFirst() + (late
                         ? " did not finish within " + entry.command().limitMillis() + " ms"

@@ -136,7 +136,7 @@ final class ExecutorFixture {
     void tearDown() throws Exception {
         lease.withdraw();
         until("everything has stopped", () -> executor.stops().clearAll(_ -> {}).isStopped());
-        assertThat(executor.runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(executor.runStopActions()).isEqualTo(StopResult.stopped());
         executor.forgetEpochs();
     }
 

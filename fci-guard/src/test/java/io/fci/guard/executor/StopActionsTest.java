@@ -134,7 +134,7 @@ class StopActionsTest {
         assertThat(reason(executor.runStopActions())).isEqualTo(
                 "group 'orders' epoch 7: resource 'disk' is not cleaned up: /bin/sh exited with 32: target is busy");
         Files.delete(work);
-        assertThat(executor.runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(executor.runStopActions()).isEqualTo(StopResult.stopped());
         end("disk");
     }
 
@@ -197,9 +197,9 @@ class StopActionsTest {
         start("files", "echo files >> $WORK", "echo no files >> $WORK");
         assertThat(said("files").well()).isTrue();
 
-        assertThat(guard().runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(guard().runStopActions()).isEqualTo(StopResult.stopped());
         assertThat(Files.readAllLines(work)).containsExactly("disk", "files", "no files", "no disk");
-        assertThat(guard().runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(guard().runStopActions()).isEqualTo(StopResult.stopped());
         assertThat(Files.readAllLines(work)).hasSize(4);
     }
 
@@ -222,7 +222,7 @@ class StopActionsTest {
         Shell.run("mkfifo", work.toString());
         online("a", "disk", "echo > $WORK", 30_000);
         online("b", "disk", "cat $WORK", 30_000);
-        assertThat(executor.runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(executor.runStopActions()).isEqualTo(StopResult.stopped());
     }
 
     @Test
@@ -242,7 +242,7 @@ class StopActionsTest {
                 BgAAAAAAAAADYAAAdTAAAAAAAAAAAQADb2xkAAAAAAAAAAUABGRpc2sAAwAHL2Jpbi9zaAACLWMAJWVjaG8gJEEgPiAke0ZD
                 SV9MRUFTRV9GSUxFJS8qLyp9L3dvcmsAAQABQQAHc3RvcHBlZAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=
                 """));
-        assertThat(guard().runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(guard().runStopActions()).isEqualTo(StopResult.stopped());
         assertThat(work).hasContent("stopped");
         assertThat(written).doesNotExist();
     }
@@ -257,7 +257,7 @@ class StopActionsTest {
         assertThat(home.resolve("undo/1")).exists();
         assertThat(ask(new HandsRequest.Kill(ORDERS, "disk"))).isEqualTo(DONE);
         // A stop command of the first guard would race with its successor, which removes the same cgroup.
-        assertThat(successor.runStopActions()).isEqualTo(StopResult.STOPPED);
+        assertThat(successor.runStopActions()).isEqualTo(StopResult.stopped());
         assertThat(home.resolve("undo/1")).doesNotExist();
     }
 

@@ -195,7 +195,7 @@ class TeardownWorkerTest {
         var machine = new Stubborn(loopback.addresses(), 2);
         var steps = new ArrayList<TeardownStep>();
         assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, steps))
-                .isEqualTo(StopResult.STOPPED);
+                .isEqualTo(StopResult.stopped());
         assertThat(machine.kills).isEqualTo(3);
         assertThat(loopback.addresses().marked()).isEmpty();
         assertThat(steps.getLast().what()).isEqualTo("verify");
@@ -206,7 +206,7 @@ class TeardownWorkerTest {
         var machine = new Stubborn(LoopbackMachine.in(home).addresses(), 0);
         machine.escaping = 3;
         assertThat(TeardownWorker.tearDown(machine, BootClock.now() + 5_000_000_000L, new ArrayList<>()))
-                .isEqualTo(StopResult.STOPPED);
+                .isEqualTo(StopResult.stopped());
         assertThat(machine.kills).isEqualTo(3);
     }
 

@@ -138,7 +138,7 @@ public final class CleanupSchedule {
 
     private static StopResult summary(List<String> all) {
         return all.isEmpty()
-                ? StopResult.STOPPED
+                ? StopResult.stopped()
                 : new StopResult.NotStopped(String.join("; ", all.stream().limit(MAX_REPORTED).toList())
                         + (all.size() > MAX_REPORTED ? "; and " + (all.size() - MAX_REPORTED) + " more" : ""));
     }

@@ -4,7 +4,9 @@ import java.io.IOException;
 
 /// Whether something is proven to have stopped. An unknown state is [NotStopped].
 public sealed interface StopResult {
-    StopResult STOPPED = new Stopped();
+    static StopResult stopped() {
+        return new Stopped();
+    }
 
     /// Verified by reading the kernel's state, or by the success of a stop action.
     record Stopped() implements StopResult {}

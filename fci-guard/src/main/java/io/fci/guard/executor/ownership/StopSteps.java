@@ -52,7 +52,7 @@ public final class StopSteps {
                 return stillPresent(address);
             }
         }
-        return StopResult.STOPPED;
+        return StopResult.stopped();
     }
 
     /// Why a killed resource still counts as running, if a service manager runs something on its behalf.
@@ -94,7 +94,7 @@ public final class StopSteps {
             synchronized (addresses) {
                 removeAddresses(open, resource);
             }
-            return StopResult.STOPPED;
+            return StopResult.stopped();
         } catch (IOException e) {
             return StopResult.unknown(e);
         } catch (RefusedException e) {
@@ -191,7 +191,7 @@ public final class StopSteps {
                 return PROCESSES_LEFT;
             }
             removeCgroups(open.id());
-            return StopResult.STOPPED;
+            return StopResult.stopped();
         } catch (IOException e) {
             return StopResult.unknown(e);
         }
@@ -233,7 +233,7 @@ public final class StopSteps {
             for (var entry : all.entrySet()) {
                 removeAddress(open, entry.getValue().resource(), entry.getKey());
             }
-            return StopResult.STOPPED;
+            return StopResult.stopped();
         } catch (IOException e) {
             return StopResult.unknown(e);
         } catch (RefusedException e) {
@@ -258,7 +258,7 @@ public final class StopSteps {
 
     private StopResult verifyNoAddress() throws IOException {
         var marked = addresses.marked();
-        return marked.isEmpty() ? StopResult.STOPPED : stillPresent(marked.getFirst());
+        return marked.isEmpty() ? StopResult.stopped() : stillPresent(marked.getFirst());
     }
 
     public boolean hasMainProcess() {

@@ -106,7 +106,7 @@ final class AddressSuspension {
         StopResult result;
         synchronized (machine.addresses()) {
             // After the end of the incarnation this is the teardown's job, and the addresses may be the next one's.
-            result = lease.state().suspended() ? stops.withdrawAddresses() : StopResult.STOPPED;
+            result = lease.state().suspended() ? stops.withdrawAddresses() : StopResult.stopped();
         }
         if (!(result instanceof StopResult.NotStopped(var reason))) {
             failingSince = Long.MAX_VALUE;

@@ -27,13 +27,13 @@ class CleanupScheduleTest {
     @Test
     void aGroupKeepsItsOrderUntilTheTimeoutOfAFailingCommandExpires() {
         assertThat(schedule.due(0)).containsExactly(database, other);
-        schedule.finished(other, StopResult.STOPPED, 0);
+        schedule.finished(other, StopResult.stopped(), 0);
         schedule.finished(database, new StopResult.NotStopped("busy"), 0);
         assertThat(schedule.due(1)).isEmpty();
         assertThat(schedule.due(CleanupSchedule.RETRY_NANOS)).containsExactly(database);
         schedule.finished(database, new StopResult.NotStopped("busy"), TIMEOUT);
         assertThat(schedule.due(TIMEOUT)).containsExactly(disk);
-        schedule.finished(disk, StopResult.STOPPED, TIMEOUT);
+        schedule.finished(disk, StopResult.stopped(), TIMEOUT);
         assertThat(schedule.isOver()).isTrue();
         assertThat(((StopResult.NotStopped) schedule.result()).reason())
                 .contains("'r3'", "busy").doesNotContain("'r1'", "'r2'");
@@ -44,8 +44,8 @@ class CleanupScheduleTest {
         schedule.due(0);
         schedule.extended(other, 3 * TIMEOUT);
         assertThat(schedule.due(2 * TIMEOUT)).containsExactly(disk);
-        schedule.finished(other, StopResult.STOPPED, 2 * TIMEOUT);
-        schedule.finished(database, StopResult.STOPPED, 2 * TIMEOUT);
+        schedule.finished(other, StopResult.stopped(), 2 * TIMEOUT);
+        schedule.finished(database, StopResult.stopped(), 2 * TIMEOUT);
         assertThat(schedule.isOver()).as("a late result does not count for the next command").isFalse();
         assertThat(((StopResult.NotStopped) schedule.result()).reason())
                 .contains("'r3'", "hangs").doesNotContain("'r2'");
