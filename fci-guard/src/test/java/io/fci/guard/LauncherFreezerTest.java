@@ -118,7 +118,8 @@ class LauncherFreezerTest {
         try {
             Files.writeString(Files.createDirectory(home.resolve("addresses")).resolve(address), "lo\n");
             send("D " + uptime() + "V");
-            Deadline.until("the address is gone", 4_000, () -> Shell.run("ip", "address", "show", "to", address).isBlank());
+            Deadline.until("the address is gone", 4_000,
+                    () -> Shell.run("ip", "address", "show", "to", address).isBlank());
             assertThat(orders.isAlive()).isTrue();
         } finally {
             Shell.tryRun("ip", "address", "delete", address + "/32", "dev", "lo");

@@ -17,9 +17,7 @@ final class LauncherTwin {
     private static final int REMOVAL_TRIES = 20;
 
     private enum Phase {
-        NONE,
-        HELD,
-        EXPIRED
+        NONE, HELD, EXPIRED
     }
 
     private final World world;

@@ -68,7 +68,8 @@ class UnattendedGuardTest {
         b.forget();
         askFor(orders);
 
-        assertThat(b.told(ToDaemon.Released.class)).containsExactly(new ToDaemon.Released("a", orders, GroupStopReason.HANDED_OVER));
+        assertThat(b.told(ToDaemon.Released.class))
+                .containsExactly(new ToDaemon.Released("a", orders, GroupStopReason.HANDED_OVER));
         assertThat(a.effects(MachineEffect.class)).containsExactly(new MachineEffect.HandOver(orders));
         assertThat(a.groups).containsOnlyKeys(pinned);
     }

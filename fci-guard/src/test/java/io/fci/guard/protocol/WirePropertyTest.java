@@ -119,7 +119,8 @@ class WirePropertyTest {
                 Combinators.combine(names(), counts()).as(Datagram.Heard::new),
                 Combinators.combine(counts(), reasons()).as(Datagram.Dead::new),
                 Combinators.combine(counts(), reasons(), texts()).as(Datagram.Unattended::new),
-                claims().map(Datagram.HandOver::new), Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class)).as(Datagram.Released::new),
+                claims().map(Datagram.HandOver::new),
+                Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class)).as(Datagram.Released::new),
                 longs().map(Datagram.Probe::new),
                 longs().map(Datagram.Here::new));
     }
@@ -255,7 +256,8 @@ class WirePropertyTest {
                         .as(ToDaemon.GroupStopping::new),
                 Combinators.combine(names(), counts()).as(ToDaemon.RefusedBy::new),
                 Combinators.combine(names(), counts(), reasons(), texts()).as(ToDaemon.Unattended::new),
-                Combinators.combine(names(), claims(), Arbitraries.of(GroupStopReason.class)).as(ToDaemon.Released::new),
+                Combinators.combine(names(), claims(), Arbitraries.of(GroupStopReason.class))
+                        .as(ToDaemon.Released::new),
                 Combinators.combine(names(), counts(), names(), counts(), ages()).as(ToDaemon.Silent::new),
                 Combinators.combine(names(), counts(), names(), counts(), ages()).as(ToDaemon.Attest::new),
                 Combinators.combine(names(), names(), counts()).as(ToDaemon.Heard::new),

@@ -42,7 +42,8 @@ final class SuspensionModel {
     }
 
     SuspensionWorld first() {
-        return new SuspensionWorld(shared(LeaseProtocol.held()), 0, NOW + PROFILE.leaseNanos(), 0, 0, NEVER).set(Fact.ALIVE)
+        return new SuspensionWorld(shared(LeaseProtocol.held()), 0, NOW + PROFILE.leaseNanos(), 0, 0, NEVER)
+                .set(Fact.ALIVE)
                 .set(Fact.MOUNTED, scope.is(Option.FENCED));
     }
 
@@ -96,9 +97,10 @@ final class SuspensionModel {
         boolean launcherDue = !launcherActed && w.launcherDeadline() <= NOW;
         if (!(guardDue && launcherDue) || scope.is(Option.BOTH_HANG)) {
             var lease = w.lease().tick(true);
-            out.accept(isBusy(w) ? "a tick passes without a renewal" : "a tick passes", w.with(isBusy(w) ? lease : lease.renewed())
-                    .withLauncherDeadline(w.launcherDeadline() - TICK)
-                    .withClock(w.stops(), w.hidden(), w.stoppedAt() - TICK));
+            out.accept(isBusy(w) ? "a tick passes without a renewal" : "a tick passes",
+                    w.with(isBusy(w) ? lease : lease.renewed())
+                            .withLauncherDeadline(w.launcherDeadline() - TICK)
+                            .withClock(w.stops(), w.hidden(), w.stoppedAt() - TICK));
         }
         if (scope.is(Option.CLOCK_STOPS) && w.stops() < MAX_STOPPED_TICKS) {
             out.accept("a tick passes while a and its clock are stopped",
@@ -250,16 +252,20 @@ final class SuspensionModel {
         // One reachable voter makes a quorum, and two clocks to compare would multiply the states.
         boolean reachable = !scope.is(Option.CLOCK_STOPS) || voter.name().equals("b");
         for (var renewal : reachable ? lease.renewals() : List.<Datagram.Renew>of()) {
-            out.accept(voter.name() + " answers the renewal with " + (lease.holder().seq() - renewal.seq()) + " newer ones",
+            out.accept(
+                    voter.name() + " answers the renewal with " + (lease.holder().seq() - renewal.seq())
+                            + " newer ones",
                     w.with(lease.with(voter.hears(renewal))));
         }
         out.accept(voter.name() + " is asked about a",
                 w.with(lease.with(voter.asked(scope.has(SuspensionRule.S10_REFUSAL_IS_PERMANENT)))));
         if (scope.is(Option.RESTARTS)) {
             var fresh = Voter.started(voter.name(), w.is(Fact.DECLARED_LOST));
-            out.accept(voter.name() + (w.is(Fact.DECLARED_LOST) ? " restarts after the loss" : " restarts"), w.with(lease.with(new Voter(
-                    voter.name(), fresh.acceptor(),
-                    voter.attested() && !scope.has(SuspensionRule.S10_RESTART_VOIDS_ATTESTATION), voter.reply()))));
+            out.accept(voter.name() + (w.is(Fact.DECLARED_LOST) ? " restarts after the loss" : " restarts"),
+                    w.with(lease.with(new Voter(
+                            voter.name(), fresh.acceptor(),
+                            voter.attested() && !scope.has(SuspensionRule.S10_RESTART_VOIDS_ATTESTATION),
+                            voter.reply()))));
         }
     }
 
