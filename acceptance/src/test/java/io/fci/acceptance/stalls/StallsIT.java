@@ -95,7 +95,7 @@ class StallsIT {
     }
 
     @Test
-    void aClockThatStopsBrieflyKillsNotEvenAGroupThatCannotBeSuspended() throws Exception {
+    void aClockThatStopsBrieflyKillsNotEvenAGroupThatCannotBeSuspended() throws IOException, InterruptedException {
         var before = running("orders");
         var strict = createOn(before.owner(), "strict", 51, "--suspend-limit", "0s");
         var strictBefore = running("strict");
