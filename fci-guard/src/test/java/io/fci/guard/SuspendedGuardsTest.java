@@ -90,7 +90,7 @@ class SuspendedGuardsTest extends ThreeGuardsFixture {
         return Files.readString(inner.resolve("cgroup.events")).contains("frozen 1");
     }
 
-    private static void signal(String signal, long... pids) throws Exception {
+    private static void signal(String signal, long... pids) throws IOException, InterruptedException {
         Shell.run("sh", "-c", "kill -" + signal + " " + String.join(" ",
                 LongStream.of(pids).mapToObj(Long::toString).toList()));
     }
