@@ -178,6 +178,7 @@ class ContainmentIT {
         await("it has asked", "fci logs g | grep 'Failed to start other'");
         run("systemctl start other");
         awaitEvent("asked for other.service");
+        await("the log knows the service", "fci explain g | grep 'waits for an operator\\|is blocked'");
         var pid = lines("systemctl show -p MainPID other");
         for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
             var guard = run("cat /run/fci/guard.pid").strip();
@@ -185,6 +186,7 @@ class ContainmentIT {
             await("there is a new guard", "grep -vx " + guard + " /run/fci/guard.pid");
             machines.awaitNodes();
         }
+        assertThat(run("fci explain g")).contains("is blocked", "may still run on n1");
         run("fci delete g --force");
         assertThat(lines("systemctl show -p MainPID other; systemctl stop other")).isEqualTo(pid)
                 .doesNotContain("MainPID=0");

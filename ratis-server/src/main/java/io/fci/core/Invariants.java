@@ -99,7 +99,8 @@ public final class Invariants {
         require(broken, group.versions().modRevision() <= state.revision(),
                 "group " + name + " changed at a revision that is not reached");
         instance(broken, group);
-        require(broken, group.owner().isPresent() || group.epochState().equals(EpochState.NONE),
+        require(broken, group.owner().isPresent() || group.epochState().equals(EpochState.NONE)
+                || (group.waiting().isPresent() && group.hasOutsideService()),
                 "group " + name + " has " + group.epochState() + " without an epoch");
         require(broken, group.owner().isEmpty() || state.clusterTime() >= state.suspensions().startsFrom(),
                 "group " + name + " has an owner while a node of the former cluster may be suspended");

@@ -34,7 +34,7 @@ final class RequirementInvariants {
             return;
         }
         boolean canStart = group.spec().startsByItself() && !Placement.next(state, group).isEmpty()
-                && requiredAreOnline(state, group);
+                && requiredAreOnline(state, group) && group.outsideServiceBlock().isEmpty();
         require(broken, !(waits && canStart && group.deferredStart().isEmpty()),
                 "group " + name + " is blocked although its requirements are met");
         group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run

@@ -203,7 +203,7 @@ class SuspensionApiTest {
             assertThat(node.getStatus().getUnattended().getReason()).isEqualTo("LOG_DISK_FULL");
             var explanation = ((ExplainGroupResponse) api.call("ExplainGroup", "name: 'g'")).getExplanation();
             assertThat(explanation.getHeadline()).contains("n1 has no working daemon: the disk of its log was full");
-            assertThat(explanation.getNextAction()).isEqualTo(next);
+            assertThat(explanation.getNextAction()).startsWith(next + "; if n2 or n3 is lost");
         }
     }
 

@@ -188,6 +188,16 @@ class UpkeepSuspensionTest {
         assertThat(told(settle())).noneMatch(Command.ReportSuspensionObstacle.class::isInstance);
     }
 
+    @Test
+    void aServiceOutsideTheLeaseIsReportedEvenWhileTheGroupStops() {
+        online("app");
+        perform("move sql b");
+        settle(Deed.Stop.class::isInstance);
+        upkeep.suspensionObstacle(key(), Optional.of(StopReason.OUTSIDE_SERVICE));
+        assertThat(told(settle())).contains(new Command.ReportSuspensionObstacle(A, INCARNATION, key().group(),
+                key().epoch(), Optional.of(StopReason.OUTSIDE_SERVICE)));
+    }
+
     private void assertReleased(Command.GuardStop cause) {
         var deeds = settle();
         assertThat(all(Deed.Begin.class, deeds)).isEmpty();

@@ -185,6 +185,11 @@ final class KernelCalls implements Places, HostAddresses, Freezers {
     }
 
     @Override
+    public boolean hasOutsideService(GroupEpoch of) {
+        return false;
+    }
+
+    @Override
     public void onForeignCgroup(Consumer<GroupEpoch> listener) {
         // There are none.
     }

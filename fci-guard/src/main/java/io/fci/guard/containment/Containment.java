@@ -178,6 +178,11 @@ public final class Containment implements AutoCloseable {
         return thawable.contains(place) || delegations.anyOf(place).isPresent();
     }
 
+    /// Whether the place has requested a service that neither a kill nor a stop action ends. Takes no lock.
+    public boolean hasOutsideService(Path place) {
+        return delegations.anyUncoveredOf(place);
+    }
+
     /// Why a killed resource does not count as stopped, with the remedy, if the reason is a service or container.
     public Optional<String> awaitedService(Path cgroup) {
         return delegations.anyOf(cgroup).map(unit -> "has asked for " + unit + ", which is still active. FCI cannot"

@@ -28,12 +28,15 @@ final class DelegatedUnits {
     private static final class Delegation {
         final OriginCgroup origin;
         final int client;
+        /// Neither the kill at expiry nor a stop action ends it.
+        final boolean uncovered;
         final AtomicBoolean busy = new AtomicBoolean();
         volatile boolean warned;
 
-        Delegation(OriginCgroup origin, int client) {
+        Delegation(OriginCgroup origin, int client, boolean uncovered) {
             this.origin = origin;
             this.client = client;
+            this.uncovered = uncovered;
         }
     }
 
@@ -57,6 +60,10 @@ final class DelegatedUnits {
             }
         }
         return Optional.empty();
+    }
+
+    boolean anyUncoveredOf(Path place) {
+        return byUnit.values().stream().anyMatch(each -> each.uncovered && each.origin.cgroup.startsWith(place));
     }
 
     /// The resource is gone without an orderly stop, for example after the loss of the lease.
@@ -123,8 +130,9 @@ final class DelegatedUnits {
         if (!requested) {
             return;
         }
-        byUnit.put(unit, new Delegation(origin, client));
-        if (!covered && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
+        boolean uncovered = !covered && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION);
+        byUnit.put(unit, new Delegation(origin, client, uncovered));
+        if (uncovered) {
             var problem = request.problem(unit);
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
             origin.addProblem(unit, problem);

@@ -153,6 +153,11 @@ final class CgroupFreezers implements Freezers {
     }
 
     @Override
+    public boolean hasOutsideService(GroupEpoch of) {
+        return containment.hasOutsideService(cgroup(of));
+    }
+
+    @Override
     public void onForeignCgroup(Consumer<GroupEpoch> listener) {
         containment.onForeignCgroup(origin -> {
             if (origin.startsWith(root) && !origin.equals(root)) {

@@ -33,7 +33,10 @@ public interface Freezers {
     /// Whether the group has processes beneath a cgroup that FCI does not control alone. Does not block.
     boolean hasForeignCgroup(GroupEpoch of);
 
-    /// The listener is called when [#hasForeignCgroup] may have changed for a group.
+    /// Whether the group has requested a service that neither a kill nor a stop action ends. Does not block.
+    boolean hasOutsideService(GroupEpoch of);
+
+    /// The listener is called when [#hasForeignCgroup] or [#hasOutsideService] may have changed for a group.
     void onForeignCgroup(Consumer<GroupEpoch> listener);
 
     /// Whether the launcher's freezer is set.

@@ -13,6 +13,8 @@ public enum GroupStopReason {
     IO_URING,
     /// It has a scope, a container or a service whose cgroup another program can thaw.
     FOREIGN_CGROUP,
+    /// A service that it requested from systemd or Docker is active, and would outlive the lease. Only an obstacle.
+    OUTSIDE_SERVICE,
     /// The node has a watchdog, which resets the machine without a lease.
     WATCHDOG,
     /// The node runs without cgroups, or without a launcher.

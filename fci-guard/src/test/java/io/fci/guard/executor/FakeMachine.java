@@ -39,6 +39,7 @@ final class FakeMachine implements Machine {
     final Set<GroupEpoch> hung = ConcurrentHashMap.newKeySet();
     final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
     final Set<GroupEpoch> foreign = ConcurrentHashMap.newKeySet();
+    final Set<GroupEpoch> withOutsideService = ConcurrentHashMap.newKeySet();
     /// The calls that throw an IOException.
     final Set<String> failing = ConcurrentHashMap.newKeySet();
     final BlockingQueue<Addresses.News> news = new LinkedBlockingQueue<>();
@@ -143,6 +144,7 @@ final class FakeMachine implements Machine {
             case "isEmpty" -> !hung.contains(args[0]);
             case "usesIoUring" -> withIoUring.contains(args[0]);
             case "hasForeignCgroup" -> foreign.contains(args[0]);
+            case "hasOutsideService" -> withOutsideService.contains(args[0]);
             case "isNodeFrozen" -> nodeFrozen;
             case "onForeignCgroup" -> {
                 foreignListener = (Consumer<GroupEpoch>) args[0];
@@ -156,7 +158,7 @@ final class FakeMachine implements Machine {
     void reset() {
         afterCall = _ -> {};
         nodeFrozen = false;
-        List.of(calls, frozen, hung, withIoUring, foreign, failing).forEach(Collection::clear);
+        List.of(calls, frozen, hung, withIoUring, foreign, withOutsideService, failing).forEach(Collection::clear);
     }
 
     long count(String call) {

@@ -307,6 +307,21 @@ class SuspensionTest {
     }
 
     @Test
+    void aServiceOutsideTheLeaseIsReportedUntilItStops() throws Exception {
+        machine.withOutsideService.add(ordersId);
+        machine.foreignListener.accept(ordersId);
+        var active = new ToDaemon.SuspensionObstacle(orders, Optional.of(GroupStopReason.OUTSIDE_SERVICE));
+        until("the service is reported", () -> guard.toDaemon.contains(active));
+        machine.withOutsideService.clear();
+        machine.foreignListener.accept(ordersId);
+        var gone = new ToDaemon.SuspensionObstacle(orders, Optional.empty());
+        until("its end is reported", () -> guard.toDaemon.contains(gone));
+        guard.toDaemon.clear();
+        guard.send(new HandsRequest.TakeOver(incarnation, 0)).join();
+        until("a new daemon learns that too", () -> guard.toDaemon.contains(gone));
+    }
+
+    @Test
     void timeLimitsDoNotCountAnExpiryThatTheLeaseThreadHasNotNoticed() throws Exception {
         guard.succeed(program(orders, "web", new HandsRequest.Notified(0), "/bin/sleep", "1000"));
         var readings = new AtomicInteger();

@@ -192,6 +192,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     private static String next(State state, Group group, long now) {
         var order = Placement.expected(state, group);
         return switch (group.ownership()) {
+            case Unowned _ when group.outsideServiceBlock().isPresent() -> "nothing until an operator brings it online";
             case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
             case Unowned(var reason) when reason.isPresent()
                     && (group.spec().startsByItself() || group.deferredStart().isPresent()) ->
@@ -200,7 +201,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                     ? "nothing" + order.stream().findFirst()
                             .map(n -> "; brought online it would start on " + n).orElse("")
                     : "nothing until an operator brings it online: its priority is 0";
-            case Owned owned when GroupStates.isUnattended(state, group) -> handOver(state, group, owned, order);
+            case Owned owned when GroupStates.isUnattended(state, group) -> handOver(state, group, owned, order)
+                    + (quorumRisk(state).isEmpty() ? "" : "; " + quorumRisk(state));
             case Owned owned -> owned(state, group, owned, order, now);
         };
     }
@@ -297,20 +299,29 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     private static String ifLost(State state, Group group, NodeName owner, List<NodeName> order, long now) {
         var failed = GroupStates.of(state, group) == GroupState.FAILED ? retries(state, group, now) + "; " : "";
-        var pillars = Majority.pillars(state);
-        var stops = pillars.isEmpty()
-                ? ""
-                : (Majority.remains(state, List.of())
-                        ? "if " + Majority.list(pillars, "or") + " is lost"
-                        : "without a quorum")
-                        + ", everything stops: " + Majority.missing(state, List.of());
-        return failed + goesBack(state, group, now) + (pillars.contains(owner)
+        var stops = quorumRisk(state);
+        return failed + goesBack(state, group, now) + (Majority.pillars(state).contains(owner)
                 ? stops
                 : "if " + owner + " is lost, " + takenOver(group, owner, order) + (stops.isEmpty() ? "" : "; " + stops))
                 + (group.spec().startsByItself() ? budget(state, group, now) : "");
     }
 
+    /// Empty if the cluster survives the loss of any one node.
+    private static String quorumRisk(State state) {
+        var pillars = Majority.pillars(state);
+        return pillars.isEmpty()
+                ? ""
+                : (Majority.remains(state, List.of())
+                        ? "if " + Majority.list(pillars, "or") + " is lost"
+                        : "without a quorum")
+                        + ", everything stops: " + Majority.missing(state, List.of());
+    }
+
     private static String takenOver(Group group, NodeName owner, List<NodeName> order) {
+        if (group.hasOutsideService()) {
+            return "it waits for an operator, because a service that it requested from systemd or Docker would keep"
+                    + " running";
+        }
         if (!group.spec().startsByItself()) {
             return "it waits until an operator brings it online: its priority is 0";
         }

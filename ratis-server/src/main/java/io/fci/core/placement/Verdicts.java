@@ -116,6 +116,9 @@ public final class Verdicts {
 
     /// Why nothing starts a group that should be online and that nobody owns.
     public static Message idle(State state, Group group) {
+        if (group.outsideServiceBlock().isPresent()) {
+            return group.outsideServiceBlock().get();
+        }
         var required = StartOrder.firstNotOnline(state, group.spec());
         if (required.isPresent()) {
             return StartOrder.notOnline(state, required.get());

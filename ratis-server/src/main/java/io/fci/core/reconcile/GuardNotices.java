@@ -78,6 +78,10 @@ final class GuardNotices {
         obstacles.put(key, obstacle);
     }
 
+    boolean hasOutsideService(EpochKey key) {
+        return Optional.of(StopReason.OUTSIDE_SERVICE).equals(obstacles.get(key));
+    }
+
     /// Empty if the log agrees with the guard.
     Optional<Command> obstacleReport(NodeName self, GroupOrder order, Group group) {
         return Optional.ofNullable(obstacles.get(order.key()))

@@ -36,7 +36,7 @@ final class Assignment {
     }
 
     private static void assign(Turn turn, Group group, Group fresh, NodeName node) {
-        if (!(group.ownership() instanceof Unowned)) {
+        if (!(group.ownership() instanceof Unowned) || group.outsideServiceBlock().isPresent()) {
             throw new IllegalStateException("group " + group.name() + " is not free but " + group.ownership());
         }
         if (!(turn.state().nodes().get(node).life() instanceof Life.Up(var incarnation))) {
@@ -77,14 +77,22 @@ final class Assignment {
 
     /// Places a group that nobody owns and that is wanted online; if no node may run it, says so and waits.
     static void place(Turn turn, Group group, Optional<NodeName> choice) {
-        if (DeferredStarts.defer(turn, group, choice)) {
+        boolean mayStart = group.outsideServiceBlock().isEmpty();
+        if (mayStart && DeferredStarts.defer(turn, group, choice)) {
             return;
         }
-        if (choice.isPresent()) {
+        if (mayStart && choice.isPresent()) {
             assign(turn, group, choice.get());
         } else {
             block(turn, group);
         }
+    }
+
+    /// The same on an operator's request, which confirms that no outside service runs any more.
+    static void placeOnRequest(Turn turn, Group group, Optional<NodeName> choice) {
+        place(turn, group.outsideServiceBlock().isPresent()
+                ? group.withOwnership(new Unowned(Optional.empty()))
+                : group, choice);
     }
 
     /// The same of a group that its last owner has just released: what it proved goes along. But not with what is not started there now,

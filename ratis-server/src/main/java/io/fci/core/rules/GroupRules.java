@@ -208,7 +208,7 @@ public final class GroupRules {
                 var begun = Operations.begin(turn, wanted, Kind.ONLINE, Cause.REQUESTED,
                         MessageCode.BROUGHT_ONLINE.of(c.group()),
                         OptionalLong.empty());
-                Assignment.place(turn, begun, c.node().or(() -> Assignment.home(turn, begun)));
+                Assignment.placeOnRequest(turn, begun, c.node().or(() -> Assignment.home(turn, begun)));
             }
             case Waiting waiting -> {
                 if (!comesBack(waiting.next(), c.node())) {
@@ -335,7 +335,7 @@ public final class GroupRules {
                 stop(turn, begun, new Next.Assign(target, Optional.empty()),
                         MessageCode.THEN_STARTS_ON.of(target.get()));
             }
-            case Unowned(var reason) when reason.isPresent() -> Assignment.place(turn,
+            case Unowned(var reason) when reason.isPresent() -> Assignment.placeOnRequest(turn,
                     Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty()), target);
             case Unowned(var reason) -> {
                 var moved = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty())

@@ -8,6 +8,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.EpochState;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -82,7 +83,7 @@ public final class TakeoverRules {
                 Operations.step(turn, begun, Action.DETECT, loss.node().value(), Optional.empty(),
                         loss.silentMillis(), Optional.empty());
                 if (proved) {
-                    var free = begun.withOwnership(new Unowned(Optional.empty()));
+                    var free = free(begun, loss);
                     Assignment.place(turn, free, successor(turn, free, loss));
                 } else {
                     await(turn, begun, loss, new Next.Assign(Optional.empty(), Optional.empty()));
@@ -92,12 +93,20 @@ public final class TakeoverRules {
                 Operations.step(turn, group, Action.DETECT, loss.node().value(), Optional.empty(),
                         loss.silentMillis(), Optional.of(loss.sentence()));
                 if (proved) {
-                    settle(turn, group, group.withOwnership(new Unowned(Optional.empty())), next);
+                    settle(turn, group, free(group, loss), next);
                 } else {
                     await(turn, group, loss, next);
                 }
             }
         }
+    }
+
+    /// A service outside the lease survives the lease and the guard's teardown. Only the machine's shutdown ends it.
+    private static Group free(Group group, Loss loss) {
+        boolean machineIsDown = loss.proof() == Proof.TURNED_OFF || loss.proof() == Proof.CONFIRMED;
+        return group.withOwnership(new Unowned(group.hasOutsideService() && !machineIsDown
+                ? Optional.of(MessageCode.OUTSIDE_SERVICE_MAY_RUN.of(loss.node()))
+                : Optional.empty()));
     }
 
     /// The owner's guard has stopped everything, which is proof enough for every policy.
@@ -112,10 +121,11 @@ public final class TakeoverRules {
                         OptionalLong.of(awayFrom(turn, loss)));
         Operations.step(turn, begun, Action.DETECT, loss.node().value(), Optional.empty(), loss.silentMillis(),
                 unfinished.map(_ -> loss.sentence()));
-        var free = begun.withOwnership(new Unowned(Optional.empty()));
+        var free = free(begun, loss);
         var previous = unfinished.flatMap(Operation::from).filter(node -> free.spec().startsByItself()
                 && Placement.eligible(turn.state(), free.name(), free.spec(), node));
-        if (previous.isPresent() || !DeferredStarts.deferForOwner(turn, free, loss.node())) {
+        if (previous.isPresent() || free.outsideServiceBlock().isPresent()
+                || !DeferredStarts.deferForOwner(turn, free, loss.node())) {
             Assignment.place(turn, free, previous.or(() -> successor(turn, free, loss)));
         }
     }
@@ -129,7 +139,9 @@ public final class TakeoverRules {
     private static void await(Turn turn, Group group, Loss loss, Next next) {
         var takeover = group.takeover();
         var waiting = Assignment.fresh(turn, group).withOwnership(new Waiting(loss.node(), loss.incarnation(), takeover,
-                next, turn.now(), turn.wall()));
+                next, turn.now(), turn.wall()))
+                .withEpochState(EpochState.NONE
+                        .withObstacle(group.epochState().obstacle().filter(_ -> group.hasOutsideService())));
         turn.put(waiting);
         turn.event(Severity.CRITICAL, "GROUP_WAITING", waiting, Optional.of(loss.node()),
                 MessageCode.GROUP_WAITING.of(group.name(), loss.node(), switch (takeover) {
@@ -147,7 +159,7 @@ public final class TakeoverRules {
             turn.put(group.withOwnership(remaining.get()));
             return;
         }
-        var free = group.withOwnership(new Unowned(Optional.empty()));
+        var free = free(group, loss);
         if (waiting.next().equals(new Next.Assign(Optional.empty(), Optional.empty()))) {
             // After a recovery the last proof need not be about the last owner, so the group starts where it was.
             Assignment.place(turn, free, waiting.suspects().isEmpty() || !free.spec().startsByItself()
@@ -181,7 +193,8 @@ public final class TakeoverRules {
         switch (next) {
             case Next.GoOffline() -> Assignment.goOffline(turn, free);
             case Next.Delete() -> Assignment.delete(turn, free);
-            case Next.Assign _ when RequirementResults.awaitsOperator(turn.state(), group) ->
+            case Next.Assign _ when free.outsideServiceBlock().isPresent()
+                    || RequirementResults.awaitsOperator(turn.state(), group) ->
                 Assignment.block(turn, free);
             case Next.Assign(var target, var avoid) -> {
                 var fallback = RequirementResults.fallback(turn.state(), group);

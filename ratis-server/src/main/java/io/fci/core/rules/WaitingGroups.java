@@ -35,7 +35,8 @@ public final class WaitingGroups {
     static void place(Turn turn, Group group) {
         if (group.deferredStart().isPresent()) {
             DeferredStarts.resume(turn, group);
-        } else if (group.desired() == Desired.ONLINE && group.ownership() instanceof Unowned(var reason)) {
+        } else if (group.desired() == Desired.ONLINE && group.ownership() instanceof Unowned(var reason)
+                && group.outsideServiceBlock().isEmpty()) {
             var choice = group.spec().startsByItself()
                     && StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty()
                             ? Assignment.home(turn, group)

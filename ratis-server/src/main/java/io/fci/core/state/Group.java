@@ -228,11 +228,24 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
         return epochState().takeover().orElse(spec().takeover());
     }
 
-    /// Ends a deferred start, and drops the [EpochState] unless the epoch continues.
+    /// Whether its owner, or the lost owner that it waits for, has reported a service that outlives the lease.
+    public boolean hasOutsideService() {
+        return epochState().obstacle().equals(Optional.of(StopReason.OUTSIDE_SERVICE));
+    }
+
+    /// Present if such a service may still run on its lost owner, so that only an operator may start the group.
+    public Optional<Message> outsideServiceBlock() {
+        return ownership instanceof Ownership.Unowned(var reason)
+                ? reason.filter(why -> why.is(MessageCode.OUTSIDE_SERVICE_MAY_RUN))
+                : Optional.empty();
+    }
+
+    /// Ends a deferred start, and drops the [EpochState] unless the epoch or the wait for its owner continues.
     public Group withOwnership(Ownership next) {
         var group = new Group(meta, specified, next, resources, administration, history, probes,
                 requirements.withDeferred(Optional.empty()));
-        boolean sameEpoch = next.owned().map(Ownership.Owned::epoch).equals(owner().map(Ownership.Owned::epoch));
+        boolean sameEpoch = next.owned().map(Ownership.Owned::epoch).equals(owner().map(Ownership.Owned::epoch))
+                && next.waiting().isPresent() == waiting().isPresent();
         return sameEpoch ? group : group.withEpochState(EpochState.NONE);
     }
 

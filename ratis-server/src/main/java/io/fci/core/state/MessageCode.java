@@ -40,7 +40,7 @@ public enum MessageCode {
     /// Nodes without a working daemon.
     NODE_UNATTENDED, NODE_ATTENDED, IS_UNATTENDED,
     /// Starts and policies that wait.
-    START_AWAITS_OWNER, START_AWAITS_RECOVERY, STARTS_HELD, TAKEOVER_DEFERRED,
+    START_AWAITS_OWNER, START_AWAITS_RECOVERY, STARTS_HELD, TAKEOVER_DEFERRED, OUTSIDE_SERVICE_MAY_RUN,
     /// Results of requirements.
     FAILS_REQUIREMENT, REQUIREMENT_UNKNOWN, REQUIREMENT_FAILED, REQUIREMENT_PASSED,
     /// Why a group left its owner, and what follows.

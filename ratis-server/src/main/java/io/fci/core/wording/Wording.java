@@ -107,6 +107,8 @@ public final class Wording {
             case IS_PREFERRED -> "is number {0} of the preferred nodes";
             case NOT_JOINED -> "has not joined yet";
             case IS_DOWN -> "is down ({0})";
+            case OUTSIDE_SERVICE_MAY_RUN -> "a service that it requested from systemd or Docker may still run on {0};"
+                    + " make sure that this service is stopped, then bring the group online";
             case MANUAL_START_ONLY -> "its priority is 0, so only an operator can start it";
             case NO_ELIGIBLE_NODE -> "no node may run it: {0}";
             case IS_ELIGIBLE -> "may run it";

@@ -40,7 +40,8 @@ final class Obstacles implements OpenGroups {
     private final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
     private final Map<GroupEpoch, Scan> scans = new ConcurrentHashMap<>();
     private final Set<GroupEpoch> changed = ConcurrentHashMap.newKeySet();
-    private final Map<GroupEpoch, GroupStopReason> reported = new ConcurrentHashMap<>();
+    /// Keeps an obstacle that has gone, as empty, because the daemon may have been away at that time.
+    private final Map<GroupEpoch, Optional<GroupStopReason>> reported = new ConcurrentHashMap<>();
 
     Obstacles(LeaseGrant lease, EpochTable epochs, Optional<Freezers> freezers, Safeguards safeguards,
             LauncherFiles files, Consumer<ToDaemon> daemon, Log log) {
@@ -90,16 +91,26 @@ final class Obstacles implements OpenGroups {
                 return;
             }
             var group = describe(open.get());
+            report(of, group);
             if (group.killAtExpiry().isEmpty()) {
                 files.allowSuspension(of, group.terms());
             } else {
                 files.forbidSuspension(of);
             }
-            var obstacle = group.obstacle().filter(_ -> group.terms().suspendLimitMillis() > 0);
-            var before = obstacle.isPresent() ? reported.put(of, obstacle.get()) : reported.remove(of);
-            if (!obstacle.equals(Optional.ofNullable(before))) {
-                daemon.accept(new ToDaemon.SuspensionObstacle(group.claim(), obstacle));
-            }
+        }
+    }
+
+    private void report(GroupEpoch of, OpenGroup group) {
+        var obstacle = freezers.isPresent() && freezers.get().hasOutsideService(of)
+                ? Optional.of(GroupStopReason.OUTSIDE_SERVICE)
+                : group.obstacle().filter(_ -> group.terms().suspendLimitMillis() > 0);
+        var before = reported.getOrDefault(of, Optional.empty());
+        // A teardown forgets the service without stopping it. It begins after the withdrawal, hence this order.
+        boolean forgotten = before.equals(Optional.of(GroupStopReason.OUTSIDE_SERVICE))
+                && lease.state().incarnation() != group.claim().incarnation();
+        if (!obstacle.equals(before) && !forgotten) {
+            reported.put(of, obstacle);
+            daemon.accept(new ToDaemon.SuspensionObstacle(group.claim(), obstacle));
         }
     }
 
@@ -107,7 +118,7 @@ final class Obstacles implements OpenGroups {
     void repeatReports() {
         synchronized (epochs) {
             reported.forEach((of, obstacle) -> epochs.find(of).ifPresent(
-                    open -> daemon.accept(new ToDaemon.SuspensionObstacle(open.claim(), Optional.of(obstacle)))));
+                    open -> daemon.accept(new ToDaemon.SuspensionObstacle(open.claim(), obstacle))));
         }
     }
 
