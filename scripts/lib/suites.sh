@@ -45,6 +45,15 @@ need_full_suites() {
   need dnsperf:dnsperf faketime:faketime
 }
 
+# Fills the cache of test machines. Only the full suites use the newer versions of systemd.
+fetch_machines() { # short|all
+  local suite suites=(bookworm)
+  [ "$1" != all ] || suites+=(bookworm-backports trixie)
+  for suite in "${suites[@]}"; do
+    FCI_DEBIAN_SUITE=$suite acceptance/src/test/resources/lab/debian fetch || return
+  done
+}
+
 # Builds each release in target/release/COMMIT, once.
 build_releases() {
   local commit tree
