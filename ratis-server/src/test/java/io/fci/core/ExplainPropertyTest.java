@@ -57,10 +57,11 @@ class ExplainPropertyTest {
             var first = Placement.inOrder(state).stream()
                     .filter(g -> g.owner().filter(o -> o.node().equals(node)).isPresent())
                     .findFirst();
-            if (first.isEmpty() || !runsOn(first.get(), node) || first.get().spec().takeover() != Takeover.LEASE) {
+            if (first.isEmpty() || !runsOn(first.get(), node) || first.get().takeover() != Takeover.LEASE) {
                 continue;
             }
-            var told = firstInLine(state, first.get()).filter(n -> first.get().spec().priority() > 0);
+            var told = firstInLine(state, first.get())
+                    .filter(n -> first.get().spec().priority() > 0 && !first.get().hasOutsideService());
             var after = apply(state, new Command.NodeLost(node, state.nodes().get(node).life().last(),
                     new Evidence.Dead("gone")));
             assertThat(after.group(first.get().name()).orElseThrow().owner().map(Owned::node)).isEqualTo(told);

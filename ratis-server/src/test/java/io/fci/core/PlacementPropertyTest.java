@@ -131,7 +131,7 @@ class PlacementPropertyTest {
             boolean stops = owner.isPresent() && state.nodes().values().stream().filter(n -> n.voter() && n.isUp()
                     && n.quiet().isEmpty() && n.unattended().isEmpty() && !owner.get().equals(n.name()))
                     .count() < state.majority();
-            if (stops) {
+            if (stops || (owner.isPresent() && group.hasOutsideService())) {
                 assertThat(Placement.standby(state, group)).as("everything stops with %s", owner).isEmpty();
                 continue;
             }
@@ -150,7 +150,8 @@ class PlacementPropertyTest {
     void noGroupWaitsForANodeThatIsThere(@ForAll("states") State state) {
         for (var group : state.groups().values()) {
             if (group.ownership() instanceof Ownership.Unowned(var reason) && reason.isPresent()
-                    && group.spec().priority() > 0 && !awaitsItsOwner(state, group)) {
+                    && group.spec().priority() > 0 && !awaitsItsOwner(state, group)
+                    && group.outsideServiceBlock().isEmpty()) {
                 assertThat(Placement.best(state, group.name(), group.spec(), List.of())).as("%s", group).isEmpty();
             }
         }

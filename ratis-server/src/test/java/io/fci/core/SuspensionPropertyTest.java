@@ -8,6 +8,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Event;
+import io.fci.core.state.Group;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Node;
 import io.fci.core.state.Ownership;
@@ -94,6 +95,16 @@ class SuspensionPropertyTest {
                             .hasValueSatisfying(next -> assertThat(next.node()).isNotEqualTo(node.name()));
                 }
             }
+        }
+    }
+
+    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+    void onlyAnOperatorStartsAGroupWhoseServiceMayStillRun(@ForAll("histories") History history) {
+        for (var moment : history.moments()) {
+            moment.before().groups().values().stream().filter(group -> group.outsideServiceBlock().isPresent())
+                    .filter(group -> moment.after().group(group.name()).flatMap(Group::owner).isPresent())
+                    .forEach(_ -> assertThat(moment.command()).as(moment::toString)
+                            .isInstanceOfAny(Command.BringOnline.class, Command.MoveGroup.class));
         }
     }
 

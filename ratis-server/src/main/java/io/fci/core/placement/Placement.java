@@ -117,9 +117,10 @@ public final class Placement {
 
     /// Nodes that could take the group if its owner were lost now, the one that would first; empty: it has no redundancy.
     public static List<NodeName> standby(State state, Group group) {
-        return group.owner().filter(owner -> !Majority.remains(state, List.of(owner.node()))).isPresent()
-                ? List.of()
-                : expected(state, group);
+        return group.owner().filter(owner -> group.hasOutsideService()
+                || !Majority.remains(state, List.of(owner.node()))).isPresent()
+                        ? List.of()
+                        : expected(state, group);
     }
 
     /// The same of a group that there is not yet.
