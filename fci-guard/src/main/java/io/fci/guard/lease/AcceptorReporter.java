@@ -16,6 +16,7 @@ final class AcceptorReporter {
     private static final int MIN_DEAD_REPORTS = 3;
     private static final int PROBES_PER_GAP = 3;
 
+    private final String self;
     private final Recurring rounds;
     private final OutageGrace grace = new OutageGrace();
     private Acceptor acceptor = Acceptor.silent();
@@ -31,7 +32,8 @@ final class AcceptorReporter {
     private long gapNanos = Acceptor.UNHEARD_WAIT_NANOS / 2;
     private long probedNanos = Long.MIN_VALUE / 2;
 
-    AcceptorReporter(Profile profile) {
+    AcceptorReporter(String self, Profile profile) {
+        this.self = self;
         this.rounds = new Recurring(profile);
     }
 
@@ -152,13 +154,18 @@ final class AcceptorReporter {
     List<Datagram> reports(long now) {
         List<Datagram> reports = voter ? acceptor.verdicts(now) : new ArrayList<>();
         if (!reports.isEmpty()) {
-            reports.removeIf(verdict -> isWithheld(now, verdict));
+            reports.removeIf(verdict -> isWithheld(now, verdict) && !isAboutOwnEnd(verdict));
         }
         if (dead.isPresent()) {
             deadReports++;
             reports.add(dead.get());
         }
         return reports;
+    }
+
+    /// An ended incarnation needs no grace period, and the age in this report dates its groups' outage.
+    private boolean isAboutOwnEnd(Datagram verdict) {
+        return verdict instanceof Datagram.Silent silent && dead.isPresent() && silent.holder().equals(self);
     }
 
     boolean hasReportedEnd() {

@@ -1,6 +1,7 @@
 package io.fci.guard.lease;
 
 import io.fci.guard.protocol.ToDaemon;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
 /// welcomed without an incarnation may propose that the last one is over.
 final class DaemonConnection {
     static final long TIMEOUT_NANOS = 10_000_000_000L;
+    private static final int MAX_MISSED = 16;
 
     private final List<Effect> effects;
     private Optional<Daemon> daemon = Optional.empty();
@@ -18,6 +20,8 @@ final class DaemonConnection {
     private boolean welcomed;
     /// The last teardown, until a daemon has been told.
     private Optional<ToDaemon.TornDown> unreported;
+    /// The first suspensions of this incarnation that ended while no daemon was connected.
+    private final List<ToDaemon.Resumed> missed = new ArrayList<>();
 
     /// @param found the teardown of an earlier guard's leftovers, if there were any
     DaemonConnection(List<Effect> effects, Optional<ToDaemon.TornDown> found) {
@@ -70,8 +74,24 @@ final class DaemonConnection {
         }
     }
 
+    void resumed(ToDaemon.Resumed message) {
+        if (welcomed && daemon.isPresent()) {
+            reportMissedSuspensions();
+            report(message);
+        } else if (missed.size() < MAX_MISSED) {
+            missed.add(message);
+        }
+    }
+
+    /// Not during a suspension, because the daemon would take that one for finished.
+    void reportMissedSuspensions() {
+        missed.forEach(this::report);
+        missed.clear();
+    }
+
     /// Also to a daemon that has not been welcomed yet.
     void leaseLost(ToDaemon.LeaseLost message) {
+        missed.clear();
         daemon.ifPresent(to -> effects.add(new Effect.Tell(to, message)));
     }
 

@@ -75,7 +75,7 @@ public final class LeaseKeeper {
         this.lease = new NodeLease(profile, new TreeSet<>(), vitals, contact);
         this.daemon = new DaemonConnection(effects, found);
         this.states = new LeaseStateMachine(profile, lease, groups, daemon, effects, this::beforeEnd);
-        this.reporter = new AcceptorReporter(profile);
+        this.reporter = new AcceptorReporter(self, profile);
         this.answering = new Answering(profile, probed, now);
         this.heartbeats = new Recurring(profile);
     }
@@ -407,6 +407,9 @@ public final class LeaseKeeper {
                 apply(now, request.roster());
                 if (holder().state().hasGroups() && daemonWatch.awaitedMillis(now) > 0) {
                     daemon.report(new ToDaemon.LeaseHeld(request.incarnation(), daemonWatch.awaitedMillis(now)));
+                }
+                if (!states.isSuspended()) {
+                    daemon.reportMissedSuspensions();
                 }
                 yield new HandsAnswer.Done();
             }

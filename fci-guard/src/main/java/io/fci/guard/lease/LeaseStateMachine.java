@@ -345,7 +345,7 @@ final class LeaseStateMachine {
         effects.add(new MachineEffect.ReleaseRequests());
         long incarnation = lease.holder().incarnation();
         long millis = (now - cause.sinceNanos()) / MILLI;
-        daemon.report(new ToDaemon.Resumed(incarnation, cause.reason(), cause.why(), millis, thawed));
+        daemon.resumed(new ToDaemon.Resumed(incarnation, cause.reason(), cause.why(), millis, thawed));
         effects.add(new Effect.Log("Lease resumed", incarnation, "a quorum acknowledged after " + millis + " ms"));
     }
 

@@ -15,7 +15,7 @@ class AcceptorReporterTest {
 
     private static final List<Standing> STANDINGS = List.of(new Standing("b", 5, false));
 
-    private final AcceptorReporter reporter = new AcceptorReporter(LAN);
+    private final AcceptorReporter reporter = new AcceptorReporter("a", LAN);
 
     @Test
     void theEndOfAnIncarnationIsSaidUntilTheNextOneBegins() {

@@ -77,6 +77,29 @@ class SuspensionRulesTest {
     }
 
     @Test
+    void anEndedLeaseIsDatedByItsOwnAcceptorDespiteTheGracePeriod() {
+        start(3, 1_000);
+        pauseNetwork(10_000);
+
+        assertThat(a.told(ToDaemon.Silent.class)).allMatch(silent -> silent.node().equals("a")).last()
+                .matches(silent -> silent.ageMillis() > 9_000);
+    }
+
+    @Test
+    void theNextDaemonLearnsOfASuspensionWithoutADaemon() {
+        start(3, LIMIT);
+        a.order(now -> a.keeper.disconnected(now, a.daemon, "end of stream"));
+        pauseNetwork(3_000);
+        guards.heal();
+        guards.run(500);
+        assertThat(a.told(ToDaemon.Resumed.class)).isEmpty();
+        a.connectNewDaemon();
+        guards.run(100);
+
+        assertThat(a.told(ToDaemon.Resumed.class)).singleElement().matches(resumed -> resumed.frozen() == 1);
+    }
+
+    @Test
     void aNetworkPauseFreezesAndResumesInOrder() {
         start(3, LIMIT);
         pauseNetwork(20_000);
