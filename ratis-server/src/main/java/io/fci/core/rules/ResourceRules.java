@@ -48,12 +48,23 @@ public final class ResourceRules {
             throw Refused.because(OPERATION_IN_PROGRESS, "group '" + c.group() + "' is being stopped, and so are its"
                     + " resources; wait for that, or bring the group online", "name", c.group().value());
         }
+        requireAttended(turn, group);
         switch (c.act()) {
             case OFFLINE -> offline(turn, group, c.resource());
             case ONLINE -> online(turn, group, c.resource());
             case RESTART -> restart(turn, group, c.resource());
             case FAIL -> fail(turn, group, c.resource());
         }
+    }
+
+    /// The action would otherwise take effect at an unknown time, when the daemon returns.
+    private static void requireAttended(Turn turn, Group group) {
+        group.owner().flatMap(owner -> turn.state().node(owner.node())).filter(node -> node.unattended().isPresent())
+                .ifPresent(node -> {
+                    throw Refused.because(NODE_NOT_ELIGIBLE, MessageCode.REFUSE_OWNER_UNATTENDED.of(group.name(),
+                            node.name(), node.unattended().orElseThrow().reason().message()), "node",
+                            node.name().value());
+                });
     }
 
     /// Of a group that is offline one resource can be started, with what it needs: the group is wanted online then, and

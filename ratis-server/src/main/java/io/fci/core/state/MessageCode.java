@@ -38,7 +38,7 @@ public enum MessageCode {
     /// Interruptions of several nodes.
     LEASES_SUSPENDED, LEASES_ENDED, DISKS_STALLED, ON_NODES, ON_EACH_NODE,
     /// Nodes without a working daemon.
-    NODE_UNATTENDED, NODE_ATTENDED, IS_UNATTENDED,
+    NODE_UNATTENDED, NODE_ATTENDED, IS_UNATTENDED, REFUSE_OWNER_UNATTENDED,
     /// Starts and policies that wait.
     START_AWAITS_OWNER, START_AWAITS_RECOVERY, STARTS_HELD, TAKEOVER_DEFERRED, OUTSIDE_SERVICE_MAY_RUN,
     /// Results of requirements.

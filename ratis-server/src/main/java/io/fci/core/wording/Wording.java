@@ -85,6 +85,8 @@ public final class Wording {
             case NODE_UNATTENDED -> "node {0} has no working daemon: {1}; its groups keep running unless another node"
                     + " can take them";
             case NODE_ATTENDED -> "node {0} has a working daemon again";
+            case REFUSE_OWNER_UNATTENDED -> "group '{0}' is on {1}, which has no working daemon ({2}) and so cannot"
+                    + " stop or start a single resource";
             case IS_UNATTENDED -> "has no working daemon: {0}";
             case START_AWAITS_OWNER -> "the start waits up to {1} s for its previous owner {0}";
             case START_AWAITS_RECOVERY -> "the start waits until a suspended node of the former cluster can no longer"
