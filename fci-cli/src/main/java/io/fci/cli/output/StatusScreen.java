@@ -55,6 +55,9 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                 lines.add("  if its node is lost, another one takes over " + takeover(group));
                 if (group.getStatus().hasSuspension()) {
                     lines.addAll(suspension(group.getStatus().getSuspension()));
+                    if (group.getStatus().getFailure().getReason().equals("OWNER_UNATTENDED")) {
+                        lines.add("  its node keeps the suspension limit that it had when its daemon last worked");
+                    }
                 }
             }
         }
@@ -74,7 +77,8 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         }
         var lines = new ArrayList<String>();
         lines.add("  if the lease expires, the group is suspended for up to "
-                + DurationText.typed(suspension.getLimit()) + ", and continues unless another node has taken over");
+                + DurationText.typed(suspension.getLimit()) + ", and continues unless the other nodes have declared its"
+                + " node lost");
         suspension.getWatchdogResourcesList().forEach(name -> lines.add("  " + ShortNames.of(name)
                 + " has WatchdogSec=, which keeps counting: systemd kills the unit after a longer suspension"));
         return lines;

@@ -67,6 +67,9 @@ class StatusScreenTest {
         assertThat(lines(group.build(), true)).anyMatch(line -> line.contains("is suspended for up to 30s"))
                 .anyMatch(line -> line.contains("db has WatchdogSec="));
 
+        group.getStatusBuilder().getFailureBuilder().setReason("OWNER_UNATTENDED");
+        assertThat(lines(group.build(), true)).anyMatch(line -> line.contains("keeps the suspension limit"));
+
         group.getStatusBuilder().getSuspensionBuilder().setObstacleValue(99).setMessage("a later reason");
         assertThat(lines(group.build(), true)).contains("  if the lease expires, the group is killed: a later reason");
     }
