@@ -33,6 +33,7 @@ final class LauncherTwin {
     private boolean escalated;
     private boolean removing;
     private long escalate;
+    private long latest;
     private long nextSweep;
     private long quiet;
     private long removals;
@@ -152,11 +153,11 @@ final class LauncherTwin {
             escalated = false;
             nextSweep = times.kill();
             quiet = 0;
-            escalate = now >= times.escalate()
-                    ? now + times.window()
-                    : Math.max(times.escalate(), now + times.window() / 2);
+            boolean late = now >= times.escalate();
+            escalate = late ? now + times.window() : Math.max(times.escalate(), now + times.window() / 2);
+            latest = late ? escalate + (times.window() + 1) / 2 : times.escalate() + times.window() / 2;
         }
-        long due = escalate + (verifying ? (times.window() + 1) / 2 : 0);
+        long due = verifying ? latest : escalate;
         boolean escalates = !escalated && now >= due;
         escalated |= escalates;
         List<EpochKey> killed = List.of();

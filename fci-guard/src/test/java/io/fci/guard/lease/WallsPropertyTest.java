@@ -44,6 +44,9 @@ class WallsPropertyTest {
         assertThat(times.freeze()).isLessThanOrEqualTo(times.kill()).isLessThan(times.escalate());
         assertThat((times.escalate() * HUNDREDTH - now) / (1 + rate))
                 .isLessThanOrEqualTo(left + profile.reactionNanos() / 2.0);
+        // The launcher's extension, and the tick by which it may notice its end late.
+        assertThat(((times.escalate() + times.window() / 2 + 1) * HUNDREDTH - now) / (1 + rate))
+                .isLessThan(left + profile.reactionNanos());
     }
 
     /// Nor does it end a living lease of a fast profile while the clock is right.
