@@ -1,6 +1,7 @@
 package io.fci.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
@@ -19,7 +20,9 @@ import io.fci.guard.testbed.Rosters;
 import io.fci.guard.testbed.Shell;
 import io.fci.guard.testbed.TestDaemon;
 import io.fci.guard.testbed.ThreeGuards;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,12 +32,43 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Suspension with real guards, launchers, cgroups and addresses. Node a owns the groups.
 @Tag("thorough")
 class SuspendedGuardsTest extends ThreeGuardsFixture {
     private static final long LIMIT = 60_000;
     private static final String ADDRESS = "10.99.0.50";
+    /// Submits a write to the FIFO `output`, linked behind a timeout. A byte in the FIFO `trigger` ends the timeout
+    /// early, by completing a poll that it counts, so the test decides when the write is due. A regular file would not
+    /// do: its write may need a worker thread, which a frozen process cannot start.
+    private static final String DELAYED_WRITE = """
+            import ctypes, mmap, os, struct, sys
+            os.chdir(sys.argv[1])
+            libc, params, hidden = ctypes.CDLL(None), ctypes.create_string_buffer(120), sys.argv[2] == 'true'
+            queue, entries = mmap.mmap(-1, 4096, mmap.MAP_PRIVATE), mmap.mmap(-1, 4096, mmap.MAP_PRIVATE)
+            if hidden:
+                struct.pack_into('I', params, 8, 3 << 14)  # NO_MMAP and REGISTERED_FD_ONLY
+                for offset, memory in (72, entries), (112, queue):
+                    struct.pack_into('Q', params, offset, ctypes.addressof(ctypes.c_char.from_buffer(memory)))
+            ring, registered = libc.syscall(425, 4, params), 16 if hidden else 0
+            if ring >= 0:
+                _, tail, _, _, _, _, array = struct.unpack_from('7I', params, 40)
+                if not hidden:
+                    queue, entries = mmap.mmap(ring, array + 16), mmap.mmap(ring, 256, offset=0x10000000)
+                delay, data = (ctypes.c_long * 2)(1000, 0), ctypes.create_string_buffer(b'late')
+                trigger, output = os.open('trigger', os.O_RDONLY), os.open('output', os.O_WRONLY | os.O_NONBLOCK)
+                struct.pack_into('BBHiQQII', entries, 0, 6, 0, 0, trigger, 0, 0, 0, 1)  # POLL_ADD
+                struct.pack_into('BBHiQQI', entries, 64, 11, 8, 0, -1, 1, ctypes.addressof(delay), 1)  # TIMEOUT
+                struct.pack_into('BBHiQQI', entries, 128, 23, 0, 0, output, 0, ctypes.addressof(data), 4)  # WRITE
+                struct.pack_into('3I', queue, array, 0, 1, 2)
+                struct.pack_into('I', queue, tail, 3)
+                assert libc.syscall(426, ring, 3, 0, registered, None, 0) == 3
+            os.symlink(str(ring >= 0), 'submitted')
+            while ring >= 0:
+                libc.syscall(426, ring, 0, 4, registered | 1, None, 0)
+            """;
 
     @TempDir
     Path files;
@@ -181,9 +215,8 @@ class SuspendedGuardsTest extends ThreeGuardsFixture {
         assertThat(daemon.last(ToDaemon.GroupStopped.class).orElseThrow().group()).isEqualTo(orders);
     }
 
-    @Test
-    void aRefusalKills() throws Exception {
-        suspend();
+    /// From then on a successor may start.
+    private void awaitAttestations() throws Exception {
         Deadline.until("b and c attest", 20_000, () -> {
             daemons.get("b").send(new ToGuard.Ask("a", incarnation));
             return daemons.get("b").first(ToDaemon.Attest.class, it -> it.incarnation() == incarnation
@@ -191,12 +224,50 @@ class SuspendedGuardsTest extends ThreeGuardsFixture {
                     && daemons.get("c").first(ToDaemon.Attest.class, it -> it.incarnation() == incarnation
                             && it.acceptor().equals("b")).isPresent();
         });
+    }
+
+    @Test
+    void aRefusalKills() throws Exception {
+        suspend();
+        awaitAttestations();
         assertThat(GuardNode.runs(pid)).isTrue();
         guards.heal("a");
 
         daemons.get("b").await(ToDaemon.Dead.class,
                 new ToDaemon.Dead("a", incarnation, LeaseLossReason.NO_QUORUM)::equals);
         assertKilledWithoutThaw();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDelayedIoUringWriteNeverLandsAfterTheTakeover(boolean hidden) throws Exception {
+        Shell.run("mkfifo", files.resolve("trigger").toString(), files.resolve("output").toString());
+        try (var trigger = new RandomAccessFile(files.resolve("trigger").toFile(), "rw");
+                var output = new RandomAccessFile(files.resolve("output").toFile(), "rw")) {
+            var writer = new Claim(incarnation, "writer", orders.epoch());
+            assertThat(daemon.call(new HandsRequest.Open(writer, new GroupTerms(LIMIT, false, List.of()))))
+                    .isEqualTo(new HandsAnswer.Done());
+            long writerPid = daemon.spawn(writer, "db", "/usr/bin/python3", "-c", DELAYED_WRITE, files.toString(),
+                    Boolean.toString(hidden));
+            var submitted = files.resolve("submitted");
+            Deadline.until("the write is submitted", 20_000, () -> Files.isSymbolicLink(submitted));
+            assumeTrue(Files.readSymbolicLink(submitted).toString().equals("True"), "needs this kind of ring");
+            suspend();
+            awaitAttestations();
+
+            trigger.write(0);
+            Deadline.until("the writer is gone or has written", 20_000,
+                    () -> !GuardNode.runs(writerPid) || new FileInputStream(output.getFD()).available() > 0);
+            output.writeBytes("successor\n");
+            assertThat(output.readLine()).isEqualTo("successor");
+            daemon.await(ToDaemon.GroupStopped.class,
+                    new ToDaemon.GroupStopped(writer, GroupStopReason.IO_URING)::equals);
+            assertThat(GuardNode.runs(pid)).as("the group without a ring is only frozen").isTrue();
+        }
+        // The next test needs a link that works again.
+        guards.heal("a");
+        daemons.get("b").await(ToDaemon.Dead.class,
+                new ToDaemon.Dead("a", incarnation, LeaseLossReason.NO_QUORUM)::equals);
     }
 
     @Test

@@ -70,6 +70,29 @@ class FreezersTest {
             print(ring >= 0, flush=True)
             time.sleep(1000)
             """;
+    /// A ring that the main thread's descriptors, the mappings and the names of threads do not show.
+    private static final String HIDDEN_RING = """
+            import ctypes, mmap, os, struct, sys, threading, time
+            libc, params, kind = ctypes.CDLL(None), ctypes.create_string_buffer(120), sys.argv[1]
+            memory = mmap.mmap(-1, 12288, mmap.MAP_PRIVATE)
+            start = ctypes.addressof(ctypes.c_char.from_buffer(memory))
+            def run():
+                if kind == 'table':
+                    assert libc.unshare(0x400) == 0  # CLONE_FILES
+                else:
+                    struct.pack_into('I', params, 8, 3 << 14)  # NO_MMAP and REGISTERED_FD_ONLY
+                    struct.pack_into('Q', params, 72, start)
+                    struct.pack_into('Q', params, 112, start + 4096)
+                ring = 0 if kind == 'none' else libc.syscall(425, 4, params)
+                if ring >= 0 and kind == 'buffers':
+                    assert libc.syscall(427, ring, ctypes.c_uint(1 << 31), (ctypes.c_ulong * 2)(start + 8192, 1), 1) == 0
+                print(ring >= 0, flush=True)
+                while ring >= 0 and kind == 'waiting':
+                    libc.syscall(426, ring, 0, 1, 17, None, 0)
+                time.sleep(1000)
+            os.setuid(65534)  # The kernel does not count the buffers of root.
+            threading.Thread(target=run).start()
+            """;
 
     @TempDir
     Path run;
@@ -333,6 +356,43 @@ class FreezersTest {
             user.destroyForcibly().waitFor();
             assertThat(freezers.usesIoUring(ORDERS)).isFalse();
         }
+    }
+
+    @Test
+    void aRingInAThreadsOwnDescriptorTableIsFound() throws Exception {
+        startHiddenRing("table");
+        freeze(ORDERS);
+        assertThat(freezers.usesIoUring(ORDERS)).isTrue();
+    }
+
+    @Test
+    void aRegisteredRingIsFoundByItsBuffers() throws Exception {
+        startHiddenRing("buffers");
+        freeze(ORDERS);
+        assertThat(freezers.usesIoUring(ORDERS)).isTrue();
+    }
+
+    @Test
+    void aRegisteredRingIsFoundByAThreadThatWaitsForIt() throws Exception {
+        startHiddenRing("waiting");
+        Deadline.until("it is found", TIMEOUT_MILLIS, () -> freezers.usesIoUring(ORDERS));
+        assumeTrue(System.getProperty("os.arch").equals("amd64"), "arm64 forgets the call of a frozen thread");
+        freeze(ORDERS);
+        assertThat(freezers.usesIoUring(ORDERS)).isTrue();
+    }
+
+    @Test
+    void threadsWithoutARingAreNoSuspects() throws Exception {
+        startHiddenRing("none");
+        assertThat(freezers.usesIoUring(ORDERS)).isFalse();
+        freeze(ORDERS);
+        assertThat(freezers.usesIoUring(ORDERS)).isFalse();
+    }
+
+    private void startHiddenRing(String kind) throws IOException {
+        var user = new ProcessBuilder(
+                processes.joining(ORDERS, "db", List.of("/usr/bin/python3", "-c", HIDDEN_RING, kind))).start();
+        assumeTrue(user.inputReader().readLine().equals("True"), "needs this kind of ring");
     }
 
     @Test
