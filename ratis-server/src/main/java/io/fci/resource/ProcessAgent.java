@@ -103,7 +103,9 @@ final class ProcessAgent implements Agent {
             // A start that was interrupted may have done half of it.
             takeBack();
         }
-        ending.expect(hands.spawn(claim, resource, program(kind.command())));
+        // Otherwise the stop command is part of the beginning, because it must also run after a kill.
+        var stopCommand = outlivesProcesses ? List.<String>of() : ours(kind.stopCommand());
+        ending.expect(hands.spawn(claim, resource, program(kind.command()).withStopCommand(stopCommand)));
         check();
     }
 

@@ -99,6 +99,15 @@ class AgentsTest {
     }
 
     @Test
+    void theGuardGetsTheStopCommandOfAnOrdinaryProcessForAHandover() throws Exception {
+        var stopCommand = List.of("/bin/pg_ctl", "stop", "-m", "fast");
+        agent(new ResourceSpec(WEB.name(), WEB.dependsOn(), POLICY, new ResourceKind.Process(List.of("/bin/postgres"),
+                Sorted.empty(), Optional.empty(), Optional.empty(), 15, stopCommand, new Readiness.Started(),
+                Provision.usual()))).start();
+        assertThat(hands.started("orders", "web").orElseThrow().stopCommand()).isEqualTo(stopCommand);
+    }
+
+    @Test
     void aUnitOfSystemdIsStoppedBeforeItsResourceIs() throws Exception {
         var unit = agent(new ResourceSpec(WEB.name(), WEB.dependsOn(), POLICY, new ResourceKind.SystemdUnit(
                 "web.service")));

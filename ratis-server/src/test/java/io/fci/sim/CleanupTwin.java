@@ -10,6 +10,7 @@ import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,6 +73,12 @@ final class CleanupTwin implements StopCommands {
         } catch (IOException | RefusedException e) {
             done.accept(result(false));
         }
+    }
+
+    @Override
+    public void requestExit(OpenEpoch open, HandsRequest.Examine command, Authorizer authorizer,
+            Consumer<StopResult> done) {
+        throw new UnsupportedOperationException("simulated processes have no stop command");
     }
 
     @Override

@@ -117,7 +117,7 @@ public final class GuardExecutor {
         var examinations = new Examinations(machine.processes(), processes, words, reaper, chores, queue.pool(),
                 lease::timerNanos);
         stopActions = new StopActions(records, machine.undoing(), processes, stops, examinations, extensions,
-                leaseFiles, chores);
+                leaseFiles, chores, log);
         needs = new Needs(machine.processes(), machine.addresses(), reaper,
                 new Lookout(MAX_PREREQUISITE_CHECKS, 1, FILE_TIMEOUT_NANOS, lease::timerNanos));
         probes = new ResourceProbes(machine, examinations, chores, leaseFiles, reaper, FILE_TIMEOUT_NANOS,

@@ -26,9 +26,14 @@ record ResourceStarts(ProcessControl processes, Services services, TunnelControl
         LeaseFiles leaseFiles, KillReports kills, Consumer<ToDaemon> events) {
     private static final int KILL = 9;
 
-    void spawn(OpenEpoch open, HandsRequest.Spawn request, Authorizer authorizer, Consumer<HandsAnswer> reply)
+    void spawn(OpenEpoch open, HandsRequest.Spawn request, Authorizer authorizer, Consumer<HandsAnswer> daemon)
             throws IOException, RefusedException {
         var resource = request.resource();
+        // A refused start throws, and so leaves the stop command of a running process in place.
+        Consumer<HandsAnswer> reply = spawned -> {
+            open.recordStopCommand(request);
+            daemon.accept(spawned);
+        };
         var leaseFile = leaseFiles.path(open.id());
         BiConsumer<Service, Child.Ending> exited = (service, ending) -> exited(open, resource, service, service.pid(),
                 ending);

@@ -19,6 +19,7 @@ import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
@@ -35,6 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Runs the stop commands of [CleanupRecords]: one for the daemon or a handover, or as a [CleanupSchedule] decides.
+/// During a handover it also runs those of ordinary processes.
 final class StopActions implements StopCommands {
     private static final String TIMEOUT = "FCI_TIMEOUT_MILLIS";
     private static final String OCF_TIMEOUT = "OCF_RESKEY_CRM_meta_timeout";
@@ -49,6 +51,7 @@ final class StopActions implements StopCommands {
     private final TimeoutExtensions extensions;
     private final LeaseFiles leaseFiles;
     private final Chores chores;
+    private final Log log;
     private final Map<CleanupRecords.Entry, Attempt> underWay = new ConcurrentHashMap<>();
 
     private record Attempt(Apart place, CompletableFuture<HandsAnswer> answer) {}
@@ -57,7 +60,7 @@ final class StopActions implements StopCommands {
 
     /// @param places for the commands, apart from those of groups
     StopActions(CleanupRecords records, Processes places, ProcessControl processes, StopSteps stops,
-            Examinations programs, TimeoutExtensions extensions, LeaseFiles leaseFiles, Chores chores) {
+            Examinations programs, TimeoutExtensions extensions, LeaseFiles leaseFiles, Chores chores, Log log) {
         this.records = records;
         this.places = places;
         this.processes = processes;
@@ -66,6 +69,7 @@ final class StopActions implements StopCommands {
         this.extensions = extensions;
         this.leaseFiles = leaseFiles;
         this.chores = chores;
+        this.log = log;
     }
 
     /// Stops a resource under the lease. Answered at once when no command is owed, otherwise when it has exited.
@@ -89,6 +93,29 @@ final class StopActions implements StopCommands {
                 stop(open, entry.resource(), limitMillis, authorizer, answer -> done.accept(result(entry, answer)));
             } catch (IOException | RefusedException e) {
                 done.accept(new StopResult.NotStopped(String.valueOf(e.getMessage())));
+            }
+        });
+    }
+
+    @Override
+    public void requestExit(OpenEpoch open, HandsRequest.Examine command, Authorizer authorizer,
+            Consumer<StopResult> done) {
+        Consumer<HandsAnswer> reply = answer -> {
+            var result = result(command, answer);
+            if (result instanceof StopResult.NotStopped(var reason)) {
+                log.warn("Stop command failed during a handover", "group", open.id().group(), "resource",
+                        command.program().resource(), "error", reason);
+            }
+            done.accept(result);
+        };
+        onOwnThread(() -> {
+            try {
+                programs.cancel(open.id(), command.program().resource());
+                programs.begin(open, command, leaseFiles.path(open.id()), authorizer, reply);
+            } catch (RefusedException e) {
+                reply.accept(e.answer());
+            } catch (IOException | RuntimeException e) {
+                reply.accept(cannotRun(e));
             }
         });
     }
@@ -147,8 +174,12 @@ final class StopActions implements StopCommands {
         } catch (RefusedException e) {
             finish.accept(e.answer());
         } catch (IOException | RuntimeException e) {
-            finish.accept(new HandsAnswer.Refused(HandsReason.SYSTEM, "cannot run the stop command: " + e, Map.of()));
+            finish.accept(cannotRun(e));
         }
+    }
+
+    private static HandsAnswer cannotRun(Exception cause) {
+        return new HandsAnswer.Refused(HandsReason.SYSTEM, "cannot run the stop command: " + cause, Map.of());
     }
 
     /// The recorded environment is that of the start, and the stop timeout may have changed since.
@@ -197,13 +228,17 @@ final class StopActions implements StopCommands {
     }
 
     private static StopResult result(CleanupRecords.Entry entry, HandsAnswer answer) {
+        return result(entry.command(), answer);
+    }
+
+    private static StopResult result(HandsRequest.Examine command, HandsAnswer answer) {
         return switch (answer) {
             case HandsAnswer.Done _ -> StopResult.stopped();
             case HandsAnswer.Examined(var status, var signal, var late, _) when status == 0 && signal == 0 && !late ->
                 StopResult.stopped();
             case HandsAnswer.Examined(var status, var signal, var late, var said) ->
-                new StopResult.NotStopped(entry.command().program().argv().getFirst() + (late
-                        ? " did not finish within " + entry.command().limitMillis() + " ms"
+                new StopResult.NotStopped(command.program().argv().getFirst() + (late
+                        ? " did not finish within " + command.limitMillis() + " ms"
                         : signal != 0 ? " was killed by signal " + signal : " exited with " + status)
                         + (said.isBlank() ? "" : ": " + said.strip()));
             case HandsAnswer.Refused refused -> new StopResult.NotStopped(refused.sentence());

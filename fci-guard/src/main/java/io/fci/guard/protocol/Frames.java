@@ -9,7 +9,7 @@ import java.nio.channels.WritableByteChannel;
 /// A message on the stream socket: its length in four bytes, then the bytes.
 public final class Frames {
     /// Both ends come from one release; anything else is a mistake of installation, said at once.
-    public static final int VERSION = 10;
+    public static final int VERSION = 11;
 
     /// No message is larger: command line and environment of one process fit many times over.
     public static final int LIMIT = 256 * 1024;

@@ -51,7 +51,11 @@ public final class GuardCodec {
                         r.roster());
             case HandsRequest.TakeOver r -> out.tag(12).i64(r.incarnation()).i32(r.from());
             case HandsRequest.Open r -> r.terms().write(claim(out.tag(2), r.claim()));
-            case HandsRequest.Spawn r -> spawn(out.tag(3), r);
+            case HandsRequest.Spawn r -> {
+                spawn(out.tag(3), r);
+                // Not part of an Examine, whose format the cleanup records of an earlier release share.
+                out.list(r.stopCommand(), Packer::text);
+            }
             case HandsRequest.Examine r -> spawn(out.tag(96).i32(r.limitMillis()), r.program());
             case HandsRequest.Listen r -> claim(out.tag(97), r.claim()).text(r.resource()).i32(r.limitMillis());
             case HandsRequest.Hide r -> claim(out.tag(89), r.claim()).text(r.resource()).text(r.text());
@@ -93,7 +97,7 @@ public final class GuardCodec {
             case 1 -> new HandsRequest.Adopt(in.uuid(), in.i64(), in.i64(), RosterCodec.read(in));
             case 12 -> new HandsRequest.TakeOver(in.i64(), in.i32());
             case 2 -> new HandsRequest.Open(claim(in), GroupTerms.read(in));
-            case 3 -> spawn(in);
+            case 3 -> spawn(in).withStopCommand(in.list(Unpacker::text));
             case 96 -> {
                 int limit = in.i32();
                 yield new HandsRequest.Examine(spawn(in), limit);

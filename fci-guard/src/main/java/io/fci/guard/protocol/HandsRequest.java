@@ -77,8 +77,16 @@ public sealed interface HandsRequest {
 
     /// Starts the main process of a resource. `env` is the whole environment apart from PATH, which is always the
     /// system's unless given. `user`: a name or a numeric uid. Output is appended to the resource's bounded log.
+    ///
+    /// @param stopCommand asks the process to exit if the guard hands its group over; empty: it gets its signal. Unlike
+    ///        the command of [Completed], it never runs after a kill
     record Spawn(Claim claim, String resource, List<String> argv, Map<String, String> env, Optional<String> user,
-            Optional<String> directory, Beginning beginning, Terms terms) implements Claimed {
+            Optional<String> directory, Beginning beginning, Terms terms, List<String> stopCommand) implements Claimed {
+        public Spawn(Claim claim, String resource, List<String> argv, Map<String, String> env, Optional<String> user,
+                Optional<String> directory, Beginning beginning, Terms terms) {
+            this(claim, resource, argv, env, user, directory, beginning, terms, List.of());
+        }
+
         /// Ready as soon as it runs.
         public Spawn(Claim claim, String resource, List<String> argv, Map<String, String> env, Optional<String> user,
                 Optional<String> directory) {
@@ -93,6 +101,11 @@ public sealed interface HandsRequest {
                 throw new IllegalArgumentException("no command");
             }
             argv.forEach(argument -> noNul("argument", argument));
+            stopCommand = List.copyOf(stopCommand);
+            if (!stopCommand.isEmpty() && stopCommand.getFirst().isEmpty()) {
+                throw new IllegalArgumentException("a stop command without a program");
+            }
+            stopCommand.forEach(argument -> noNul("argument", argument));
             env.forEach((name, value) -> {
                 noNul("environment", value);
                 if (name.isEmpty() || name.indexOf('=') >= 0 || name.indexOf('\0') >= 0) {
@@ -106,6 +119,15 @@ public sealed interface HandsRequest {
                     throw new IllegalArgumentException("directory '" + value + "' is not absolute");
                 }
             });
+        }
+
+        /// Another program of the resource, with the same user, environment and limits.
+        public Spawn auxiliary(List<String> command) {
+            return new Spawn(claim, resource, command, env, user, directory, new Started(), terms);
+        }
+
+        public Spawn withStopCommand(List<String> command) {
+            return new Spawn(claim, resource, argv, env, user, directory, beginning, terms, command);
         }
     }
 

@@ -644,10 +644,11 @@ class SuspensionTest {
 
     // ---- handover
 
-    private void service(String resource, String onTerm) throws Exception {
+    private void service(String resource, String onTerm, String... stopCommand) throws Exception {
         var ready = run.resolve(resource + ".ready");
         guard.succeed(shell(orders, resource,
-                "trap '" + onTerm + "' TERM; touch " + ready + "; while :; do sleep 0.02; done"));
+                "trap '" + onTerm + "' TERM; touch " + ready + "; while :; do sleep 0.02; done")
+                .withStopCommand(List.of(stopCommand)));
         until("it has set its handler", () -> Files.exists(ready));
     }
 
@@ -676,6 +677,86 @@ class SuspensionTest {
         assertThat(refusal(request.join())).isEqualTo(HandsReason.RELEASED);
         assertThat(machine.present).containsExactly(OTHER_VIP);
         assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
+    }
+
+    private void stopOrder(GroupTerms.StopStep... steps) {
+        guard.succeed(new HandsRequest.Open(orders, new GroupTerms(30_000, false, List.of(steps))));
+    }
+
+    @Test
+    void aHandoverRunsTheStopCommandAndWaitsForTheProcessBeforeItsDependency() throws Exception {
+        var order = run.resolve("order");
+        stopOrder(new GroupTerms.StopStep("db", 15, 60_000), new GroupTerms.StopStep("disk", 0, 60_000));
+        mount(orders, "disk", "echo disk >> " + order);
+        guard.succeed(shell(orders, "db", awaitFile("flushed") + "; echo db >> " + order)
+                .withStopCommand(List.of("/bin/sh", "-c", "echo command >> " + order)));
+        guard.executor.apply(new MachineEffect.HandOver(orders));
+        until("something is stopped", () -> Files.exists(order));
+        Files.createFile(run.resolve("flushed"));
+
+        guard.await(new MachineEvent.Stopped(orders, GroupStopReason.HANDED_OVER));
+        assertThat(Files.readAllLines(order)).containsExactly("command", "db", "disk");
+    }
+
+    @Test
+    void aStopCommandThatFailsOrTimesOutIsFollowedByTheSignal() throws Exception {
+        var order = run.resolve("order");
+        stopOrder(new GroupTerms.StopStep("web", 15, 60_000), new GroupTerms.StopStep("db", 15, 60_000));
+        service("web", "echo web >> " + order + "; exit", "/bin/false");
+        service("db", "echo db >> " + order + "; exit", "/bin/sh", "-c",
+                "touch " + run.resolve("hangs") + "; sleep 1000");
+        guard.executor.apply(new MachineEffect.HandOver(orders));
+        until("the second command hangs", () -> Files.exists(run.resolve("hangs")));
+        guard.skip(70 * SECOND);
+
+        guard.await(new MachineEvent.Stopped(orders, GroupStopReason.HANDED_OVER));
+        assertThat(Files.readAllLines(order)).containsExactly("web", "db");
+        assertThat(guard.logged).anyMatch(entry -> entry.toString().contains("/bin/false exited with 1"));
+    }
+
+    @Test
+    void aStopCommandThatASuspensionDisturbedRunsAgain() throws Exception {
+        var order = run.resolve("order");
+        stopOrder(new GroupTerms.StopStep("db", 15, 60_000));
+        guard.succeed(shell(orders, "db", awaitFile("stop")).withStopCommand(List.of("/bin/sh", "-c",
+                "if [ -e %s ]; then touch %s; else touch %1$s; %s; exit 1; fi".formatted(order, run.resolve("stop"),
+                        awaitFile("resumed")))));
+        guard.executor.apply(new MachineEffect.HandOver(orders));
+        until("the command runs", () -> Files.exists(order));
+        suspend();
+        guard.resume(orders, other);
+        Files.createFile(run.resolve("resumed"));
+
+        guard.await(new MachineEvent.Stopped(orders, GroupStopReason.HANDED_OVER));
+        assertThat(run.resolve("stop")).exists();
+    }
+
+    @Test
+    void aStopCommandWaitsUntilTheRunningHealthCheckIsKilled() throws Exception {
+        stopOrder(new GroupTerms.StopStep("db", 15, 60_000));
+        var order = run.resolve("order");
+        guard.succeed(shell(orders, "db", awaitFile("stop")).withStopCommand(
+                List.of("/bin/sh", "-c", "echo command >> " + order + "; touch " + run.resolve("stop"))));
+        // The fake machine only records the kill, so the test ends the check.
+        var _ = guard.send(new HandsRequest.Examine(
+                shell(orders, "db", "touch " + order + "; " + awaitFile("killed") + "; echo check >> " + order),
+                600_000));
+        until("the check runs", () -> Files.exists(order));
+        guard.executor.apply(new MachineEffect.HandOver(orders));
+        until("the check is killed", () -> machine.count("processes.endExamination") > 0);
+        Files.createFile(run.resolve("killed"));
+
+        guard.await(new MachineEvent.Stopped(orders, GroupStopReason.HANDED_OVER));
+        assertThat(Files.readAllLines(order)).containsExactly("check", "command");
+    }
+
+    @Test
+    void theStopCommandOfAnOrdinaryProcessNeverRunsAfterAKill() throws Exception {
+        stopOrder(new GroupTerms.StopStep("db", 15, 60_000));
+        service("db", "exit", "/bin/touch", run.resolve("stop").toString());
+        kill(orders);
+        guard.await(new MachineEvent.Stopped(orders, LIMIT));
+        assertThat(run.resolve("stop")).doesNotExist();
     }
 
     @Test

@@ -157,7 +157,9 @@ class WirePropertyTest {
         Arbitrary<HandsRequest> tunnel = Combinators.combine(claims(), names(), Arbitraries.of(Tunnelled.values()),
                 addresses(4), addresses(16), addresses(4).optional()).as(HandsRequest.OpenTunnel::new);
         var examine = spawn.map(program -> (HandsRequest) new HandsRequest.Examine((HandsRequest.Spawn) program, 7));
-        return Arbitraries.oneOf(adopt, spawn, examine, add, probe, tunnel,
+        Arbitrary<HandsRequest> stoppable = Combinators.combine(spawn, texts().list().ofMinSize(1).ofMaxSize(3))
+                .as((program, command) -> ((HandsRequest.Spawn) program).withStopCommand(first(command)));
+        return Arbitraries.oneOf(adopt, spawn, stoppable, examine, add, probe, tunnel,
                 Combinators.combine(claims(), groupTerms()).as(HandsRequest.Open::new),
                 claims().map(HandsRequest.Left::new),
                 names().map(ProbeRequest.FindLinkFault::new).map(HandsRequest.Inspect::new),

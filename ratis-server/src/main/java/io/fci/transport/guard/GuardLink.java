@@ -587,7 +587,7 @@ public final class GuardLink implements Hands, AutoCloseable {
                     case Beginning.Attending(var undo, var limit) ->
                         new HandsRequest.Attending(undo, Math.toIntExact(limit.toMillis()));
                     case Beginning.Notified(var watchdog) -> new HandsRequest.Notified(watchdog.toMillis());
-                }, wire(process.terms()));
+                }, wire(process.terms()), process.stopCommand());
     }
 
     private static HandsRequest.Terms wire(Terms terms) {

@@ -92,9 +92,8 @@ public final class CleanupRecords {
         if (argv.isEmpty()) {
             return Optional.empty();
         }
-        var stop = new HandsRequest.Spawn(program.claim(), program.resource(), argv, program.env(), program.user(),
-                program.directory(), new HandsRequest.Started(), program.terms());
-        var entry = new Entry(lastNumber.incrementAndGet(), new HandsRequest.Examine(stop, limitMillis));
+        var entry = new Entry(lastNumber.incrementAndGet(),
+                new HandsRequest.Examine(program.auxiliary(argv), limitMillis));
         store.write(entry.number(), GuardCodec.encode(new ToGuard.Request(entry.number(), entry.command())));
         entries.put(entry.number(), entry);
         return Optional.of(entry);

@@ -7,6 +7,7 @@ import io.fci.guard.linux.Signalable;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Kept;
 import io.fci.guard.protocol.RouteSet;
 import java.net.InetAddress;
@@ -42,6 +43,7 @@ public final class OpenEpoch {
     private final Map<String, Kept.Main> last = new ConcurrentHashMap<>();
     private final Map<String, SecretValues> secrets = new ConcurrentHashMap<>();
     private final Map<String, String> memos = new ConcurrentHashMap<>();
+    private final Map<String, HandsRequest.Spawn> stopCommands = new ConcurrentHashMap<>();
     private final AtomicReference<GroupStopReason> killed = new AtomicReference<>();
     /// Increases with each freeze and thaw, so that a verification that was overtaken by either counts for nothing.
     private final AtomicLong freezerWrites = new AtomicLong();
@@ -112,6 +114,20 @@ public final class OpenEpoch {
     public void started(String resource, Signalable main, int pid) {
         last.put(resource, new Kept.Main(pid, false, 0, 0));
         mains.put(resource, main);
+    }
+
+    /// Keeps the stop command of a process that has been started.
+    public void recordStopCommand(HandsRequest.Spawn started) {
+        if (started.stopCommand().isEmpty()) {
+            stopCommands.remove(started.resource());
+        } else {
+            stopCommands.put(started.resource(), started.auxiliary(started.stopCommand()));
+        }
+    }
+
+    /// The program that asks the resource's main process to exit, while that runs.
+    public Optional<HandsRequest.Spawn> stopCommand(String resource) {
+        return Optional.ofNullable(stopCommands.get(resource)).filter(_ -> mains.containsKey(resource));
     }
 
     public boolean hasAddress(String resource, InetAddress address) {

@@ -19,9 +19,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -30,6 +33,9 @@ import java.util.function.LongSupplier;
 /// what a group that has to leave this node waits for.
 public final class Examinations {
     private static final int AGAIN_MILLIS = 200;
+    private static final int CANCEL_SECONDS = 5;
+
+    private record Resource(GroupEpoch of, String name) {}
 
     private final Processes processes;
     private final ProcessControl starts;
@@ -38,6 +44,8 @@ public final class Examinations {
     private final Chores chores;
     private final Executor hands;
     private final LongSupplier timerClock;
+    /// Completed with true when the program and its children are gone.
+    private final Map<Resource, CompletableFuture<Boolean>> running = new ConcurrentHashMap<>();
 
     /// @param timerClock by which time limits count
     public Examinations(Processes processes, ProcessControl starts, LastWords words, Reaper reaper, Chores chores,
@@ -146,7 +154,7 @@ public final class Examinations {
             throw new RefusedException(HandsReason.NOT_RUNNING, "resource '" + program.resource()
                     + "' has no main process to check", Map.of("resource", program.resource()));
         }
-        run(of, request, new Place() {
+        var place = new Place() {
             @Override
             public List<String> joining(Invocation invocation) throws IOException {
                 return processes.examining(of, program.resource(), invocation);
@@ -156,7 +164,36 @@ public final class Examinations {
             public void end() throws IOException {
                 processes.endExamination(of, program.resource());
             }
-        }, leaseFile, authorizer, reply);
+        };
+        var resource = new Resource(of, program.resource());
+        var ended = new CompletableFuture<Boolean>();
+        Runnable release = () -> {
+            running.remove(resource, ended);
+            ended.complete(true);
+        };
+        // Before the authorization: either it sees a handover, or the handover sees this program.
+        running.put(resource, ended);
+        try {
+            run(of, request, place, leaseFile, authorizer, answer -> {
+                release.run();
+                reply.accept(answer);
+            });
+        } catch (IOException | RefusedException | RuntimeException e) {
+            release.run();
+            throw e;
+        }
+    }
+
+    /// Kills the program that [#begin] has started for a resource, and waits until it has been cleaned up. That cleanup
+    /// would kill the next program too.
+    public void cancel(GroupEpoch of, String resource) throws IOException {
+        var ended = running.get(new Resource(of, resource));
+        if (ended != null) {
+            processes.endExamination(of, resource);
+            if (!ended.copy().completeOnTimeout(false, CANCEL_SECONDS, TimeUnit.SECONDS).join()) {
+                throw new IOException("a health check is still running " + CANCEL_SECONDS + " s after it was killed");
+            }
+        }
     }
 
     public void run(GroupEpoch of, HandsRequest.Examine request, Place place, Path leaseFile, Authorizer authorizer,

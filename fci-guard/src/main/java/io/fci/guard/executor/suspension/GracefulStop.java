@@ -11,6 +11,7 @@ import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.protocol.GroupTerms.StopStep;
 import io.fci.guard.protocol.HandsReason;
+import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,14 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /// Stops the resources of one group in the order of its terms, under the lease and without a daemon. Each resource
-/// gets its stop command or signal, then its timeout, then a kill. A suspension pauses all of it.
+/// gets its stop command or signal, then its timeout, then a kill. As under a daemon, an ordinary process has the whole
+/// timeout again after its stop command, and gets the signal if that fails. A suspension pauses all of it.
 ///
 /// It proves nothing: whatever it fails to stop is left to the kill and the cleanup that follow it.
 final class GracefulStop {
     private static final long KILL_NANOS = 5_000_000_000L;
 
     private enum Phase {
-        NEW, STOPPING, KILLING
+        NEW, STOP_COMMAND, SIGNAL, STOPPING, KILLING
     }
 
     private final OpenEpoch open;
@@ -37,6 +39,7 @@ final class GracefulStop {
     private final Deque<StopStep> remaining;
     private Phase phase = Phase.NEW;
     private BooleanSupplier stopped = () -> true;
+    private CompletableFuture<Phase> afterCommand = new CompletableFuture<>();
     private long endNanos;
 
     GracefulStop(OpenEpoch open, Authority authority, AuthorizedSteps steps, StopSteps stops, CleanupRecords records,
@@ -66,7 +69,16 @@ final class GracefulStop {
     }
 
     private boolean advance(StopStep step, Authorization authorization) {
-        if (phase == Phase.NEW && begin(step, authorization)) {
+        if (phase == Phase.NEW) {
+            phase = begin(step, authorization);
+        }
+        if (phase == Phase.STOP_COMMAND) {
+            phase = afterCommand.getNow(now() >= endNanos ? Phase.SIGNAL : Phase.STOP_COMMAND);
+            if (phase == Phase.STOPPING) {
+                awaitExit(step);
+            }
+        }
+        if (phase == Phase.SIGNAL && signal(step, authorization)) {
             phase = Phase.STOPPING;
         }
         if (phase == Phase.STOPPING && stopped.getAsBoolean()) {
@@ -78,27 +90,46 @@ final class GracefulStop {
                 || now() >= endNanos && stops.awaitedService(open, step.resource()).isEmpty());
     }
 
-    /// @return false if the lease was interrupted, so that it has to be repeated
-    private boolean begin(StopStep step, Authorization authorization) {
+    private Phase begin(StopStep step, Authorization authorization) {
         var resource = step.resource();
-        endNanos = now() + step.timeoutMillis() * 1_000_000L;
+        int limitMillis = Math.max(1, step.timeoutMillis());
+        // A command is killed at its timeout. One that hangs in the kernel must not hold up the rest.
+        endNanos = now() + step.timeoutMillis() * 1_000_000L + KILL_NANOS;
         var command = records.find(open.id(), resource);
         if (command.isPresent()) {
             var result = new CompletableFuture<StopResult>();
-            commands.stopGracefully(open, command.get(), Math.max(1, step.timeoutMillis()), authorization,
-                    result::complete);
-            // The command is killed at its timeout. One that hangs in the kernel must not hold up the rest.
-            endNanos += KILL_NANOS;
+            commands.stopGracefully(open, command.get(), limitMillis, authorization, result::complete);
             stopped = () -> result.isDone() ? !repeats(result.join(), authorization) : isOverdue(resource);
-            return true;
+            return Phase.STOPPING;
         }
+        var program = open.stopCommand(resource);
+        if (program.isEmpty()) {
+            return Phase.SIGNAL;
+        }
+        var result = new CompletableFuture<StopResult>();
+        commands.requestExit(open, new HandsRequest.Examine(program.get(), limitMillis), authorization,
+                result::complete);
+        afterCommand = result
+                .thenApply(it -> it.isStopped()
+                        ? Phase.STOPPING
+                        : authorization.isInterrupted() ? Phase.NEW : Phase.SIGNAL);
+        return Phase.STOP_COMMAND;
+    }
+
+    private void awaitExit(StopStep step) {
+        endNanos = now() + step.timeoutMillis() * 1_000_000L;
+        stopped = () -> !open.mains().containsKey(step.resource()) || isOverdue(step.resource());
+    }
+
+    /// @return false if the lease was interrupted, so that it has to be repeated
+    private boolean signal(StopStep step, Authorization authorization) {
         stopped = () -> true;
         if (step.signal() == 0) {
             return true;
         }
         try {
-            steps.signal(open, resource, step.signal(), authorization);
-            stopped = () -> !open.mains().containsKey(resource) || isOverdue(resource);
+            steps.signal(open, step.resource(), step.signal(), authorization);
+            awaitExit(step);
             return true;
         } catch (RefusedException e) {
             return e.answer().reason() != HandsReason.NO_LEASE;
