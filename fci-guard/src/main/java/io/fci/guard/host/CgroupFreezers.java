@@ -4,6 +4,7 @@ import io.fci.guard.containment.Cgroups;
 import io.fci.guard.containment.Containment;
 import io.fci.guard.containment.ProcFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,12 @@ final class CgroupFreezers implements Freezers {
     private List<Path> trees(GroupEpoch of) {
         var cgroup = cgroup(of);
         return units.map(slices -> List.of(cgroup, slices.freezerOf(slices.of(cgroup)))).orElse(List.of(cgroup));
+    }
+
+    /// For reading. Most groups have no slice, and each attempt to read it would cost an exception.
+    private List<Path> existingTrees(GroupEpoch of) {
+        var cgroup = cgroup(of);
+        return units.isPresent() && Files.exists(units.get().of(cgroup)) ? trees(of) : List.of(cgroup);
     }
 
     @Override
@@ -86,13 +93,22 @@ final class CgroupFreezers implements Freezers {
     @Override
     public boolean isFrozen(GroupEpoch of) throws IOException {
         long recaptures = containment.recaptures(cgroup(of));
-        for (var tree : trees(of)) {
+        for (var tree : existingTrees(of)) {
             // The launcher's freezer alone also yields "frozen 1".
             if (Cgroups.isFreezerSet(tree) ? !allFrozen(tree) : Cgroups.isPopulated(tree)) {
                 return false;
             }
         }
         return !containment.hasEscapedProcesses(cgroup(of)) && containment.recaptures(cgroup(of)) == recaptures;
+    }
+
+    @Override
+    public void warmUp(GroupEpoch of) throws IOException {
+        for (var tree : existingTrees(of)) {
+            Cgroups.isFreezerSet(tree);
+            allFrozen(tree);
+            Cgroups.threads(tree);
+        }
     }
 
     /// Only the state of a leaf is reliable. Any other cgroup reports "frozen 1" as soon as either its own threads or
@@ -141,7 +157,7 @@ final class CgroupFreezers implements Freezers {
             return false;
         }
         var pids = new ArrayList<Integer>();
-        for (var tree : trees(of)) {
+        for (var tree : existingTrees(of)) {
             pids.addAll(Cgroups.processesBelow(tree));
         }
         return pids.stream().anyMatch(IoUring::mayBeUsedBy);

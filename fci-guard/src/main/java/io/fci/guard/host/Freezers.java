@@ -25,6 +25,9 @@ public interface Freezers {
     /// Whether every thread of the group is frozen.
     boolean isFrozen(GroupEpoch of) throws IOException;
 
+    /// Reads what [#isFrozen] will read, so that its code is compiled and the kernel has cached the files.
+    default void warmUp(GroupEpoch of) throws IOException {}
+
     /// Whether neither the group's cgroup nor its slice has a process, and none has escaped.
     boolean isEmpty(GroupEpoch of) throws IOException;
 

@@ -15,6 +15,8 @@ import java.util.Set;
 /// Decides for each group whether a suspended lease freezes or kills it, and which groups a renewed lease thaws.
 final class GroupSuspension {
     private static final long MILLI = 1_000_000;
+    /// The first groups are verified while the others are still being frozen, which takes up to 30 ms on a full node.
+    private static final int VERIFY_BATCH = 16;
 
     private final OpenGroups groups;
     private final long reactionNanos;
@@ -100,6 +102,10 @@ final class GroupSuspension {
             if (!group.terms().fenced() && !verified.contains(claim) && !unverified.containsKey(claim)) {
                 unverified.put(claim, escalation(now, deadline));
                 toVerify.add(claim);
+            }
+            if (toVerify.size() == VERIFY_BATCH) {
+                effects.add(new MachineEffect.VerifyFreeze(number, List.copyOf(toVerify)));
+                toVerify.clear();
             }
         }
         if (!toVerify.isEmpty()) {

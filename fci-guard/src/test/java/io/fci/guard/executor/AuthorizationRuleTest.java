@@ -33,7 +33,7 @@ class AuthorizationRuleTest {
             "awaitNews", "onRouteChange", "rest", "descriptors", "isFrozen", "isEmpty", "isNodeFrozen", "usesIoUring",
             "hasForeignCgroup", "hasOutsideService", "onForeignCgroup", "awaitApplied", "pid", "ended", "collect",
             "strange", "equals",
-            "listen", "extensionMillis", "clock");
+            "listen", "extensionMillis", "clock", "warmUp");
     private static final Set<String> STOPS = Set.of("kill", "killAll", "interrupt", "endExamination", "remove",
             "removeAll", "removeMarked", "close", "end", "freeze", "killUngrouped", "killSpawnedWhileFrozen",
             "forgetAddresses", "forgetSourceRoutes");

@@ -379,6 +379,11 @@ class SuspensionTest {
     }
 
     @Test
+    void theVerificationIsWarmedUpBeforeAnySuspension() throws Exception {
+        until("the scan has run", () -> machine.count("freezers.warmUp") > 0);
+    }
+
+    @Test
     void ioUringIsUnsafeOnlyWithoutFencing() throws Exception {
         guard.succeed(new HandsRequest.Open(other, FENCED));
         machine.withIoUring.addAll(List.of(ordersId, OpenEpoch.id(other)));

@@ -372,6 +372,20 @@ class SuspensionRulesTest {
     }
 
     @Test
+    void verificationBeginsBeforeTheLastOfManyGroupsIsFrozen() {
+        start(3, LIMIT);
+        for (int i = 1; i < 200; i++) {
+            a.open("group" + i, LIMIT, false);
+        }
+        pauseNetwork(1_000);
+
+        assertThat(a.effects.indexOf(a.effects(MachineEffect.VerifyFreeze.class).getFirst()))
+                .isLessThan(a.effects.indexOf(a.effects(MachineEffect.Freeze.class).getLast()));
+        assertThat(a.effects(MachineEffect.VerifyFreeze.class).stream().flatMap(order -> order.groups().stream()))
+                .containsExactlyInAnyOrderElementsOf(a.groups.keySet()).hasSize(200);
+    }
+
+    @Test
     void aGroupThatTurnsOutUnsafeIsKilledOnlyAtTheDeadline() {
         start(3, LIMIT);
         a.open("database", LIMIT, true);

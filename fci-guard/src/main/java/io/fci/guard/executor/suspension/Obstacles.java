@@ -181,6 +181,8 @@ final class Obstacles implements OpenGroups {
         long interval = Math.min(2 * scan.intervalNanos(), MAX_SCAN_INTERVAL_NANOS);
         scans.replace(of, scan, new Scan(lease.now() + interval, interval));
         try {
+            // Only the groups that are scanned need a verification, and a cold one takes twice as long.
+            freezers.orElseThrow().warmUp(of);
             boolean found = freezers.orElseThrow().usesIoUring(of);
             synchronized (epochs) {
                 if (epochs.find(of).isPresent() && (found ? withIoUring.add(of) : withIoUring.remove(of))) {
