@@ -127,6 +127,7 @@ public final class Guard {
                 new Safeguards(fence::fence, fence.kind().restartsTheMachine(), deadlines.isPresent(),
                         settings.watchdog().isPresent()),
                 log);
+        executor.prestartThreads();
         if (executor.runStopActions() instanceof StopResult.NotStopped(var left)) {
             throw new IOException("cannot clean up the previous guard's resources: " + left);
         }

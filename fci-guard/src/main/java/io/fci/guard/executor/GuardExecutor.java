@@ -143,6 +143,11 @@ public final class GuardExecutor {
         watch.start();
     }
 
+    /// For the executor that serves the daemon: no request then waits for the start of a thread.
+    public void prestartThreads() {
+        queue.prestartThreads();
+    }
+
     /// The lease in whole seconds, the kernel's unit, plus one: a coarse limit behind the guard's own deadline.
     public static int lifetimeSeconds(Profile profile) {
         return Math.toIntExact(Math.ceilDiv(profile.leaseNanos(), 1_000_000_000L)) + 1;

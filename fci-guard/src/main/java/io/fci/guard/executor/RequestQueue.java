@@ -46,7 +46,7 @@ final class RequestQueue {
     private record Request(String subject, Supplier<Authorization> authority, Attempt attempt,
             Consumer<HandsAnswer> reply) {}
 
-    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES,
+    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING),
             Thread.ofPlatform().daemon().stackSize(Chores.HAND_STACK_BYTES).name("request-", 0).factory());
     /// Its size is read without a lock, which the lease thread relies on.
@@ -56,7 +56,12 @@ final class RequestQueue {
 
     RequestQueue(Log log) {
         this.log = log;
-        // Each would be started by a request, which would wait for it.
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    /// Otherwise each thread is started by a request, which waits for it, and exits when it is idle.
+    void prestartThreads() {
+        pool.allowCoreThreadTimeOut(false);
         pool.prestartAllCoreThreads();
     }
 

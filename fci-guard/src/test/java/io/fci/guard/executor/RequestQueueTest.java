@@ -1,0 +1,26 @@
+package io.fci.guard.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.junit.jupiter.api.Test;
+
+class RequestQueueTest {
+    @Test
+    void threadsStayOnlyIfTheyWerePrestarted() throws Exception {
+        var queue = new RequestQueue(_ -> {});
+        var pool = (ThreadPoolExecutor) queue.pool();
+        try {
+            assertThat(pool.getPoolSize()).isZero();
+            CompletableFuture.runAsync(() -> {}, pool).join();
+            ExecutorFixture.until("the idle thread exits", () -> pool.getPoolSize() == 0);
+
+            queue.prestartThreads();
+            assertThat(pool.getPoolSize()).isEqualTo(RequestQueue.THREADS);
+            assertThat(pool.allowsCoreThreadTimeOut()).isFalse();
+        } finally {
+            pool.shutdown();
+        }
+    }
+}
