@@ -2,9 +2,9 @@ package io.fci.guard;
 
 import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.TeardownWorker;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Gate;
@@ -100,7 +100,7 @@ public final class Guard {
         var leaseFiles = new LeaseFiles(settings.run(), grant, log);
         // What an earlier guard left behind ends before anybody may say that its incarnation is over.
         var found = clean(machine, leaseFiles.left(), () -> new GuardExecutor(machine, profile, grant, reaper,
-                settings.data(), settings.run(), leaseFiles, _ -> {}, Safeguards.NONE, log).runStopActions());
+                settings.data(), settings.run(), leaseFiles, _ -> {}, FencingMechanisms.NONE, log).runStopActions());
         // The daemon needs longer to start than what follows here, and tries again until this guard listens: a node that returns is
         // needed.
         var daemonSeen = new AtomicBoolean();
@@ -124,7 +124,7 @@ public final class Guard {
         var fence = new SelfFence(settings.selfFence(), watchdog);
         var executor = new GuardExecutor(machine, profile, grant, reaper, settings.data(), settings.run(), leaseFiles,
                 event -> Optional.ofNullable(newest.get()).ifPresent(line -> line.send(event)),
-                new Safeguards(fence::fence, fence.kind().restartsTheMachine(), deadlines.isPresent(),
+                new FencingMechanisms(fence::fence, fence.kind().restartsTheMachine(), deadlines.isPresent(),
                         settings.watchdog().isPresent()),
                 log);
         executor.prestartThreads();

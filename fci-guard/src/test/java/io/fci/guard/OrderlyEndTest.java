@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.TeardownWorker;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
@@ -58,7 +58,7 @@ class OrderlyEndTest {
         lease.until(1, SECOND);
         machine = LoopbackMachine.in(home);
         executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, lease, _ -> {}), events::add, Safeguards.NONE, _ -> {});
+                new LeaseFiles(home, lease, _ -> {}), events::add, FencingMechanisms.NONE, _ -> {});
         ask(new HandsRequest.Open(ORDERS));
         pid = ((HandsAnswer.Spawned) ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/sleep", "1000"), Map.of(),
                 Optional.empty(), Optional.empty()))).pid();

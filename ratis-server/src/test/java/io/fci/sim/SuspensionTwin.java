@@ -3,10 +3,10 @@ package io.fci.sim;
 import io.fci.core.state.ResourceName;
 import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.Authorization;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
-import io.fci.guard.executor.ownership.Safeguards;
-import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.executor.suspension.FreezeControl;
 import io.fci.guard.executor.suspension.GroupStops;
 import io.fci.guard.host.GroupEpoch;
@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Performs each [MachineEffect] with the real [FreezeControl] and [GroupStops]. It stands in for the parts of the
-/// executor that have threads or files of their own: `Suspension`, `AddressSuspension`, `Obstacles` and `KillReports`.
+/// executor that have threads or files of their own: `Suspension`, `AddressSuspension`, `SuspensionEligibility`
+/// and `KillReports`.
 final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
     private static final long RETRY = 2 * Timeline.MILLI;
 
@@ -50,7 +51,8 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
         this.freezes = new FreezeControl(hands.kernel, authority.epochs(), guard::now, this::mustKill, guard::report,
                 _ -> {});
         this.groupStops = new GroupStops(authority, hands.steps, hands.stops, hands.cleanup.records, hands.cleanup,
-                new Safeguards(_ -> host.fence(), false, true, !supportsSuspension()), host.profile.reactionNanos(),
+                new FencingMechanisms(_ -> host.fence(), false, true, !supportsSuspension()),
+                host.profile.reactionNanos(),
                 this, _ -> {});
         this.freezeWorker = new WorkerTwin(guard.alive, world.dice, freezes::step);
         this.stopWorker = new WorkerTwin(guard.alive, world.dice, () -> hands.isAdding() ? RETRY : groupStops.step());
@@ -118,7 +120,7 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
             return RETRY;
         }
         restore = Optional.empty();
-        return Worker.IDLE;
+        return PollingThread.IDLE;
     }
 
     /// @return false if it has to wait for the launcher

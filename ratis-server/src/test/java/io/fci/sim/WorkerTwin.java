@@ -1,9 +1,9 @@
 package io.fci.sim;
 
-import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.executor.ownership.PollingThread;
 import java.util.function.LongSupplier;
 
-/// A [Worker] of the guard on the simulated timeline.
+/// A [PollingThread] of the guard on the simulated timeline.
 final class WorkerTwin {
     private final Alive guard;
     private final Dice dice;
@@ -12,7 +12,7 @@ final class WorkerTwin {
     /// Numbers the waits, so that only the newest one ends in a step.
     private long waits;
 
-    /// @param step returns the nanoseconds until it is due again, or [Worker#IDLE]
+    /// @param step returns the nanoseconds until it is due again, or [PollingThread#IDLE]
     WorkerTwin(Alive guard, Dice dice, LongSupplier step) {
         this.guard = guard;
         this.dice = dice;
@@ -32,7 +32,7 @@ final class WorkerTwin {
             if (number == waits) {
                 woken = false;
                 long pause = step.getAsLong();
-                if (!woken && pause != Worker.IDLE) {
+                if (!woken && pause != PollingThread.IDLE) {
                     await(pause);
                 }
             }

@@ -46,8 +46,8 @@ public final class Lease implements AutoCloseable {
     private final long maxExpiredRunNanos;
     private volatile boolean closed;
     private volatile boolean ended;
-    private final Callbacks lossCallbacks = new Callbacks(() -> closed);
-    private final Callbacks endCallbacks = new Callbacks(() -> closed);
+    private final LeaseEventListeners lossCallbacks = new LeaseEventListeners(() -> closed);
+    private final LeaseEventListeners endCallbacks = new LeaseEventListeners(() -> closed);
 
     private Lease(ByteBuffer file, Duration maxExpiredRun) {
         this.file = file;

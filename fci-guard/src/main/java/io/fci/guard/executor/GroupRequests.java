@@ -5,11 +5,11 @@ import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.Authorization;
 import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PendingStarts;
 import io.fci.guard.executor.ownership.Requester;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.ownership.SecretValues;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pending, DaemonChange daemonChange,
         AuthorizedSteps steps, StopSteps stops, ResourceStarts starts, StopActions stopActions,
         Examinations examinations, AddressControl addresses, CleanupRecords records, LeaseFiles leaseFiles,
-        Suspension suspension, Safeguards safeguards) {
+        Suspension suspension, FencingMechanisms fencing) {
     private static final int LOCK_SECONDS = 5;
     private static final HandsAnswer DONE = new HandsAnswer.Done();
 
@@ -191,10 +191,10 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
             throw new RefusedException(HandsReason.NOT_RUNNING, "nothing of resource '" + resource + "' of "
                     + open.id() + " is left", Map.of("resource", resource));
         }
-        if (!safeguards.reboots()) {
+        if (!fencing.reboots()) {
             throw StopSteps.notStopped(open.id(),
                     left.get() + ", and this node is not configured to reboot when a kill fails", resource);
         }
-        authorization.perform(() -> safeguards.selfFence().accept(open.id() + " is not stopped: " + left.get()));
+        authorization.perform(() -> fencing.selfFence().accept(open.id() + " is not stopped: " + left.get()));
     }
 }

@@ -10,12 +10,12 @@ import io.fci.guard.executor.ownership.Chores;
 import io.fci.guard.executor.ownership.CleanupFiles;
 import io.fci.guard.executor.ownership.CleanupRecords;
 import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PendingStarts;
 import io.fci.guard.executor.ownership.Requester;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.executor.probe.Needs;
@@ -93,7 +93,7 @@ public final class GuardExecutor {
     /// @param profile by which this guard holds its lease
     /// @param events to the daemon; must not block
     public GuardExecutor(Machine machine, Profile profile, LeaseGrant lease, Reaper reaper, Path data, Path run,
-            LeaseFiles leaseFiles, Consumer<ToDaemon> events, Safeguards safeguards, Log log) throws IOException {
+            LeaseFiles leaseFiles, Consumer<ToDaemon> events, FencingMechanisms fencing, Log log) throws IOException {
         this.machine = machine;
         this.lease = lease;
         this.leaseFiles = leaseFiles;
@@ -127,13 +127,13 @@ public final class GuardExecutor {
         var watch = new AddressWatch(machine.addresses(), authority, events,
                 links -> forEachOpen((open, authorizer) -> addresses.announceOn(links, open, authorizer)), log);
         suspension = new Suspension(new Suspension.Parts(machine, authority, steps, stops, records, stopActions,
-                addresses, watch, leaseFiles, launcherFiles, kills), safeguards, profile.reactionNanos(), this::report,
+                addresses, watch, leaseFiles, launcherFiles, kills), fencing, profile.reactionNanos(), this::report,
                 events, log);
         var starts = new ResourceStarts(processes,
                 new Services(machine.processes(), processes, reaper, chores, records, extensions, run, events, log),
                 new TunnelControl(machine.tunnels(), addresses, processes, steps), reaper, leaseFiles, kills, events);
         requests = new GroupRequests(queue, authority, new PendingStarts(), daemonChange, steps, stops, starts,
-                stopActions, examinations, addresses, records, leaseFiles, suspension, safeguards);
+                stopActions, examinations, addresses, records, leaseFiles, suspension, fencing);
 
         chores.every(KEEP_MILLIS, "keeper", () -> forEachOpen(addresses::keep));
         chores.every(OUTPUTS_MILLIS, "outputs", () -> outputs.tidy(this::isOpen));

@@ -2,7 +2,7 @@ package io.fci.guard.executor;
 
 import io.fci.guard.executor.ownership.Authorization;
 import io.fci.guard.executor.ownership.Chores;
-import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.log.Log;
@@ -51,7 +51,7 @@ final class RequestQueue {
             Thread.ofPlatform().daemon().stackSize(Chores.HAND_STACK_BYTES).name("request-", 0).factory());
     /// Its size is read without a lock, which the lease thread relies on.
     private final Queue<Request> held = new LinkedBlockingQueue<>(MAX_WAITING);
-    private final Worker retries = new Worker("held requests", this::retry);
+    private final PollingThread retries = new PollingThread("held requests", this::retry);
     private final Log log;
 
     RequestQueue(Log log) {
@@ -129,7 +129,7 @@ final class RequestQueue {
                 submit(request);
             }
         }
-        return Worker.IDLE;
+        return PollingThread.IDLE;
     }
 
     int heldCount() {

@@ -2,10 +2,10 @@ package io.fci.guard.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.Requester;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Machine;
@@ -64,7 +64,7 @@ final class ExecutorFixture {
         });
         executor = new GuardExecutor(machine, Profile.RELAXED, lease, new Reaper(logged::add), run, run,
                 new LeaseFiles(run, lease, logged::add), toDaemon::add,
-                new Safeguards(why -> fenced.complete(why), reboots, launcher, watchdog), logged::add);
+                new FencingMechanisms(why -> fenced.complete(why), reboots, launcher, watchdog), logged::add);
         executor.reportTo(events::add);
     }
 

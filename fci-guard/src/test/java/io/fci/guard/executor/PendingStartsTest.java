@@ -2,9 +2,9 @@ package io.fci.guard.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.protocol.Claim;
@@ -37,7 +37,7 @@ class PendingStartsTest {
         var lease = new LeaseGrant();
         lease.until(1, Long.MAX_VALUE);
         executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, FencingMechanisms.NONE, _ -> {});
         succeed(new HandsRequest.Open(CLAIM));
     }
 

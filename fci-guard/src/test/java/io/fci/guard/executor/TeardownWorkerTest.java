@@ -2,9 +2,9 @@ package io.fci.guard.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.Addresses;
@@ -216,7 +216,7 @@ class TeardownWorkerTest {
         var fenced = new CompletableFuture<String>();
         var lease = new LeaseGrant();
         var executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home.resolve("run"),
-                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, FencingMechanisms.NONE, _ -> {});
         var teardown = new TeardownWorker(machine, executor,
                 _ -> fenced.completeExceptionally(new AssertionError("verified")),
                 fenced::complete);
@@ -233,8 +233,8 @@ class TeardownWorkerTest {
         var lease = new LeaseGrant();
         lease.until(1, Long.MAX_VALUE);
         var fenced = new CompletableFuture<String>();
-        for (var fence : List.of(new Safeguards(fenced::complete, false, true, false),
-                new Safeguards(fenced::complete, true, true, false))) {
+        for (var fence : List.of(new FencingMechanisms(fenced::complete, false, true, false),
+                new FencingMechanisms(fenced::complete, true, true, false))) {
             machine.hangs = true;
             var executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home,
                     home.resolve("run"), new LeaseFiles(home, lease, _ -> {}), _ -> {}, fence, _ -> {});

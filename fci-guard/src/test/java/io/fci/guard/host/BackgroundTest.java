@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.linux.Self;
 import io.fci.guard.protocol.Claim;
@@ -88,7 +88,7 @@ class BackgroundTest {
         var processes = new CgroupProcesses(cgroup, Optional.of(new UnitSlices(home.resolve("absent.slice"))));
         executor = new GuardExecutor(new LoopbackMachine(processes, plain.daemon(), plain.undoing(), plain.addresses()),
                 Profile.LAN, lease, new Reaper(_ -> {}), home, home, new LeaseFiles(home, lease, _ -> {}),
-                events::add, Safeguards.NONE, _ -> {});
+                events::add, FencingMechanisms.NONE, _ -> {});
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
     }
 

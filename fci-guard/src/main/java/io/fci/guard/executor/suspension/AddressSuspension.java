@@ -4,13 +4,13 @@ import io.fci.guard.executor.address.AddressControl;
 import io.fci.guard.executor.address.AddressWatch;
 import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.Authorization;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
-import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
-import io.fci.guard.executor.ownership.Worker;
 import io.fci.guard.host.Authorizer;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.RefusedException;
@@ -41,7 +41,7 @@ final class AddressSuspension {
     private final AddressControl addresses;
     private final AddressWatch watch;
     private final LeaseFiles leaseFiles;
-    private final Safeguards safeguards;
+    private final FencingMechanisms fencing;
     private final long reactionNanos;
     private final Consumer<MachineEvent> events;
     private final Log log;
@@ -52,7 +52,7 @@ final class AddressSuspension {
     private long failingSince = Long.MAX_VALUE;
 
     AddressSuspension(Machine machine, Authority authority, StopSteps stops, AddressControl addresses,
-            AddressWatch watch, LeaseFiles leaseFiles, Safeguards safeguards, long reactionNanos,
+            AddressWatch watch, LeaseFiles leaseFiles, FencingMechanisms fencing, long reactionNanos,
             Consumer<MachineEvent> events, Log log) {
         this.machine = machine;
         this.authority = authority;
@@ -61,7 +61,7 @@ final class AddressSuspension {
         this.addresses = addresses;
         this.watch = watch;
         this.leaseFiles = leaseFiles;
-        this.safeguards = safeguards;
+        this.fencing = fencing;
         this.reactionNanos = reactionNanos;
         this.events = events;
         this.log = log;
@@ -96,7 +96,7 @@ final class AddressSuspension {
         if (resumed.getAndSet(false)) {
             announceAndCheck();
         }
-        return Worker.IDLE;
+        return PollingThread.IDLE;
     }
 
     /// Like the teardown, it fences the node if an address stays for longer than the reaction time.
@@ -114,7 +114,7 @@ final class AddressSuspension {
         }
         failingSince = Math.min(failingSince, begun);
         if (begun - failingSince >= reactionNanos) {
-            safeguards.selfFence().accept("the addresses of the suspended groups were not removed within "
+            fencing.selfFence().accept("the addresses of the suspended groups were not removed within "
                     + reactionNanos / 1_000_000 + " ms: " + reason);
         }
         return false;

@@ -2,7 +2,7 @@ package io.fci.guard.executor.suspension;
 
 import io.fci.guard.executor.ownership.EpochTable;
 import io.fci.guard.executor.ownership.OpenEpoch;
-import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.host.Freezers;
 import io.fci.guard.lease.MachineEffect;
 import io.fci.guard.lease.MachineEvent;
@@ -115,7 +115,7 @@ public final class FreezeControl {
         long now = clock.getAsLong();
         if (frozen.isEmpty()) {
             nextSweep = Long.MIN_VALUE;
-            return Worker.IDLE;
+            return PollingThread.IDLE;
         }
         if (nextSweep == Long.MIN_VALUE) {
             nextSweep = now + SWEEP_NANOS;
@@ -126,7 +126,7 @@ public final class FreezeControl {
         }
         // A group with a task that hangs on storage is asked less and less often.
         long next = unverified.values().stream().mapToLong(since -> VERIFY_NANOS + (now - since) / 16).min()
-                .orElse(Worker.IDLE);
+                .orElse(PollingThread.IDLE);
         return Math.min(next, nextSweep - now);
     }
 

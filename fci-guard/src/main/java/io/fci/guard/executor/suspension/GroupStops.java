@@ -4,12 +4,12 @@ import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.CleanupRecords;
 import io.fci.guard.executor.ownership.CleanupSchedule;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.OpenEpoch;
-import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.executor.ownership.StopCommands;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
-import io.fci.guard.executor.ownership.Worker;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.log.Log;
@@ -97,7 +97,7 @@ public final class GroupStops {
     private final StopSteps stops;
     private final CleanupRecords records;
     private final StopCommands commands;
-    private final Safeguards safeguards;
+    private final FencingMechanisms fencing;
     private final long reactionNanos;
     private final Listener listener;
     private final Log log;
@@ -110,13 +110,13 @@ public final class GroupStops {
     private CleanupSchedule schedule = new CleanupSchedule(List.of(), List.of());
 
     public GroupStops(Authority authority, AuthorizedSteps steps, StopSteps stops, CleanupRecords records,
-            StopCommands commands, Safeguards safeguards, long reactionNanos, Listener listener, Log log) {
+            StopCommands commands, FencingMechanisms fencing, long reactionNanos, Listener listener, Log log) {
         this.authority = authority;
         this.steps = steps;
         this.stops = stops;
         this.records = records;
         this.commands = commands;
-        this.safeguards = safeguards;
+        this.fencing = fencing;
         this.reactionNanos = reactionNanos;
         this.listener = listener;
         this.log = log;
@@ -160,7 +160,7 @@ public final class GroupStops {
         runStopActions();
         long now = now();
         return underWay.values().stream().mapToLong(stop -> stop.dueNanos > now ? stop.dueNanos - now : POLL_NANOS)
-                .min().orElse(Worker.IDLE);
+                .min().orElse(PollingThread.IDLE);
     }
 
     /// The teardown of the incarnation takes over, and joins the stop commands that still run.
@@ -273,7 +273,7 @@ public final class GroupStops {
         stop.exposedNanos = exposed ? stop.exposedNanos + Math.min(Math.min(gap, overdue), reactionNanos / 4) : 0;
         stop.dueNanos = now() + VERIFY_NANOS + (exposed ? 0 : stop.failingNanos / 16);
         if (stop.exposedNanos >= reactionNanos) {
-            safeguards.selfFence()
+            fencing.selfFence()
                     .accept(stop.open.id() + " was not stopped within " + reactionNanos / 1_000_000 + " ms: " + reason);
         } else if (!exposed && stop.failingNanos >= PATIENT_NANOS) {
             block(stop, reason);
@@ -300,8 +300,8 @@ public final class GroupStops {
         stop.blocked = Optional.of(reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARACTERS)));
         stop.dueNanos = now() + RETRY_NANOS;
         report(stop);
-        if (safeguards.reboots()) {
-            safeguards.selfFence().accept(stop.open.id() + " is not stopped: " + reason);
+        if (fencing.reboots()) {
+            fencing.selfFence().accept(stop.open.id() + " is not stopped: " + reason);
         }
     }
 

@@ -5,12 +5,12 @@ import io.fci.guard.executor.address.AddressWatch;
 import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.CleanupRecords;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.OpenEpoch;
-import io.fci.guard.executor.ownership.Safeguards;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.executor.ownership.StopCommands;
 import io.fci.guard.executor.ownership.StopSteps;
-import io.fci.guard.executor.ownership.Worker;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Machine;
 import io.fci.guard.lease.MachineEffect;
@@ -39,30 +39,31 @@ public final class Suspension {
     private final Log log;
     /// The latest report of each stop in progress. Guarded by its own monitor, which orders the messages.
     private final Map<GroupEpoch, ToDaemon.GroupStopping> stopping = new HashMap<>();
-    private final Obstacles obstacles;
+    private final SuspensionEligibility eligibility;
     private final Optional<FreezeControl> freezes;
     private final GroupStops groupStops;
     private final AddressSuspension addresses;
-    private final Worker obstacleWorker;
-    private final Worker freezeWorker;
-    private final Worker stopWorker;
-    private final Worker addressWorker;
+    private final PollingThread eligibilityWorker;
+    private final PollingThread freezeWorker;
+    private final PollingThread stopWorker;
+    private final PollingThread addressWorker;
 
     /// @param events to the lease thread; called by workers only
     /// @param daemon must not block
-    public Suspension(Parts parts, Safeguards safeguards, long reactionNanos, Consumer<MachineEvent> events,
+    public Suspension(Parts parts, FencingMechanisms fencing, long reactionNanos, Consumer<MachineEvent> events,
             Consumer<ToDaemon> daemon, Log log) {
         this.parts = parts;
         this.daemon = daemon;
         this.log = log;
         var authority = parts.authority();
         var freezers = parts.machine().freezers();
-        obstacles = new Obstacles(authority.lease(), authority.epochs(), freezers, safeguards, parts.launcherFiles(),
+        eligibility = new SuspensionEligibility(authority.lease(), authority.epochs(), freezers, fencing,
+                parts.launcherFiles(),
                 daemon, log);
         freezes = freezers.map(it -> new FreezeControl(it, authority.epochs(), authority.lease()::now,
                 parts.kills()::mustKill, events, log));
         groupStops = new GroupStops(authority, parts.steps(), parts.stops(), parts.records(), parts.commands(),
-                safeguards, reactionNanos, new GroupStops.Listener() {
+                fencing, reactionNanos, new GroupStops.Listener() {
                     @Override
                     public void stopping(ToDaemon.GroupStopping state) {
                         Suspension.this.stopping(state);
@@ -84,14 +85,14 @@ public final class Suspension {
                     }
                 }, log);
         addresses = new AddressSuspension(parts.machine(), authority, parts.stops(), parts.addresses(), parts.watch(),
-                parts.leaseFiles(), safeguards, reactionNanos, events, log);
-        obstacleWorker = new Worker("obstacles", obstacles::step);
-        freezeWorker = new Worker("freezes", () -> freezes.map(FreezeControl::step).orElse(Worker.IDLE));
-        stopWorker = new Worker("group stops", groupStops::step);
-        addressWorker = new Worker("suspension", addresses::step);
+                parts.leaseFiles(), fencing, reactionNanos, events, log);
+        eligibilityWorker = new PollingThread("eligibility", eligibility::step);
+        freezeWorker = new PollingThread("freezes", () -> freezes.map(FreezeControl::step).orElse(PollingThread.IDLE));
+        stopWorker = new PollingThread("group stops", groupStops::step);
+        addressWorker = new PollingThread("suspension", addresses::step);
         freezers.ifPresent(it -> it.onForeignCgroup(of -> {
-            obstacles.mayHaveChanged(of);
-            obstacleWorker.wake();
+            eligibility.mayHaveChanged(of);
+            eligibilityWorker.wake();
         }));
     }
 
@@ -142,26 +143,26 @@ public final class Suspension {
     }
 
     public OpenGroups groups() {
-        return obstacles;
+        return eligibility;
     }
 
     /// Writes the files of an epoch that was opened, or whose terms have changed.
     public void opened(OpenEpoch open) throws IOException {
         parts.leaseFiles().open(open.id(), open.incarnation());
-        obstacles.publish(open.id());
+        eligibility.publish(open.id());
         started(open);
     }
 
     /// A new process may use io_uring.
     public void started(OpenEpoch open) {
-        obstacles.scheduleScan(open);
-        obstacleWorker.wake();
+        eligibility.scheduleScan(open);
+        eligibilityWorker.wake();
     }
 
     /// Deletes the files of an epoch that was closed.
     public void closed(GroupEpoch of) {
         parts.leaseFiles().end(of);
-        obstacles.forget(of);
+        eligibility.forget(of);
         synchronized (stopping) {
             stopping.remove(of);
         }
@@ -184,7 +185,7 @@ public final class Suspension {
 
     /// A new daemon has taken over.
     public void repeatReports(long incarnation) {
-        obstacles.repeatReports();
+        eligibility.repeatReports();
         synchronized (stopping) {
             stopping.values().stream().filter(state -> state.group().incarnation() == incarnation).forEach(daemon);
         }

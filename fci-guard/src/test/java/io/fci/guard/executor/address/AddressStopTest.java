@@ -3,9 +3,9 @@ package io.fci.guard.executor.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
@@ -46,7 +46,7 @@ class AddressStopTest {
         lease.until(1, BootClock.now() + TimeUnit.MINUTES.toNanos(10));
         machine = LoopbackMachine.in(home);
         executor = new GuardExecutor(machine, Profile.LAN, lease, new Reaper(_ -> {}), home, home,
-                new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
+                new LeaseFiles(home, lease, _ -> {}), _ -> {}, FencingMechanisms.NONE, _ -> {});
         succeed(new HandsRequest.Open(CLAIM));
     }
 

@@ -3,9 +3,9 @@ package io.fci.guard.executor.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.LoopbackMachine;
@@ -35,7 +35,7 @@ class LeftoverProbesTest {
             }
             var lease = new LeaseGrant();
             var _ = new GuardExecutor(machine, Profile.LAN, lease, reaper, home, home,
-                    new LeaseFiles(home, lease, _ -> {}), _ -> {}, Safeguards.NONE, _ -> {});
+                    new LeaseFiles(home, lease, _ -> {}), _ -> {}, FencingMechanisms.NONE, _ -> {});
 
             Deadline.until("the probe is gone", 60_000, () -> !places.isOpen(probe));
             assertThat(places.running(stop, "db")).isTrue();

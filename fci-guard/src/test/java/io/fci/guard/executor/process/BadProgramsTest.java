@@ -3,9 +3,9 @@ package io.fci.guard.executor.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.log.LogEntry;
 import io.fci.guard.protocol.Claim;
@@ -53,7 +53,7 @@ class BadProgramsTest {
         var lease = new LeaseGrant();
         lease.until(1, Long.MAX_VALUE);
         executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(notes::add), home, home,
-                new LeaseFiles(home, lease, notes::add), events::add, Safeguards.NONE, notes::add);
+                new LeaseFiles(home, lease, notes::add), events::add, FencingMechanisms.NONE, notes::add);
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
     }
 

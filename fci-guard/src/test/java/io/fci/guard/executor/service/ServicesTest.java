@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.executor.GuardExecutor;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.LeaseGrant;
-import io.fci.guard.executor.ownership.Safeguards;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.log.LogEntry;
@@ -58,7 +58,7 @@ class ServicesTest {
         var lease = new LeaseGrant();
         lease.until(1, Long.MAX_VALUE);
         executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(notes::add), home, home,
-                new LeaseFiles(home, lease, notes::add), events::add, Safeguards.NONE, notes::add);
+                new LeaseFiles(home, lease, notes::add), events::add, FencingMechanisms.NONE, notes::add);
         assertThat(ask(new HandsRequest.Open(ORDERS))).isEqualTo(new HandsAnswer.Done());
         words = home.resolve("words");
         assertThat(new ProcessBuilder("mkfifo", words.toString()).start().waitFor()).isZero();

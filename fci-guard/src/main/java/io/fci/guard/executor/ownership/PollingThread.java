@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /// A thread that repeats one step, and sleeps until the step is due again or another thread wakes it. An exception
 /// in the step ends the guard.
-public final class Worker {
+public final class PollingThread {
     /// Returned by a step that has nothing to do until it is woken.
     public static final long IDLE = Long.MAX_VALUE;
 
@@ -14,7 +14,7 @@ public final class Worker {
     private volatile boolean woken;
 
     /// @param step returns the nanoseconds until it is due again, or [#IDLE]
-    public Worker(String name, LongSupplier step) {
+    public PollingThread(String name, LongSupplier step) {
         thread = Thread.ofPlatform().daemon().stackSize(Chores.HAND_STACK_BYTES).name(name).unstarted(() -> run(step));
         thread.start();
     }

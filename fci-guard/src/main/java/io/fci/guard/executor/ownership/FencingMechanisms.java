@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 /// @param reboots whether `selfFence` resets the machine, and so stops what survives a kill
 /// @param launcher whether a launcher enforces the deadline if the guard hangs
 /// @param watchdog whether a watchdog resets the machine when the lease expires
-public record Safeguards(Consumer<String> selfFence, boolean reboots, boolean launcher, boolean watchdog) {
+public record FencingMechanisms(Consumer<String> selfFence, boolean reboots, boolean launcher, boolean watchdog) {
     /// For an executor that serves no lease thread.
-    public static final Safeguards NONE = new Safeguards(reason -> {
+    public static final FencingMechanisms NONE = new FencingMechanisms(reason -> {
         throw new IllegalStateException(reason);
     }, false, false, false);
 }

@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /// The callbacks for one event of a lease, and the thread that waits for it. Thread-safe.
-final class Callbacks {
+final class LeaseEventListeners {
     private final BooleanSupplier cancelled;
     private final List<Runnable> waiting = new ArrayList<>();
 
-    Callbacks(BooleanSupplier cancelled) {
+    LeaseEventListeners(BooleanSupplier cancelled) {
         this.cancelled = cancelled;
     }
 

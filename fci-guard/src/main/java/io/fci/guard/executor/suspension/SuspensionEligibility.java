@@ -1,10 +1,10 @@
 package io.fci.guard.executor.suspension;
 
 import io.fci.guard.executor.ownership.EpochTable;
+import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
-import io.fci.guard.executor.ownership.Safeguards;
-import io.fci.guard.executor.ownership.Worker;
+import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.host.Freezers;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.lease.OpenGroup;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /// Decides which open groups this machine can suspend, and tells the lease thread, the launcher and the daemon.
 /// Changes are made under the monitor of the [EpochTable], so none outlives its epoch.
-final class Obstacles implements OpenGroups {
+final class SuspensionEligibility implements OpenGroups {
     private static final long FIRST_SCAN_NANOS = 1_000_000_000;
     private static final long MAX_SCAN_INTERVAL_NANOS = 600_000_000_000L;
     private static final long RETRY_NANOS = 1_000_000_000;
@@ -43,7 +43,7 @@ final class Obstacles implements OpenGroups {
     /// Keeps an obstacle that has gone, as empty, because the daemon may have been away at that time.
     private final Map<GroupEpoch, Optional<GroupStopReason>> reported = new ConcurrentHashMap<>();
 
-    Obstacles(LeaseGrant lease, EpochTable epochs, Optional<Freezers> freezers, Safeguards safeguards,
+    SuspensionEligibility(LeaseGrant lease, EpochTable epochs, Optional<Freezers> freezers, FencingMechanisms fencing,
             LauncherFiles files, Consumer<ToDaemon> daemon, Log log) {
         this.lease = lease;
         this.epochs = epochs;
@@ -51,9 +51,9 @@ final class Obstacles implements OpenGroups {
         this.files = files;
         this.daemon = daemon;
         this.log = log;
-        if (safeguards.watchdog()) {
+        if (fencing.watchdog()) {
             nodeObstacle = Optional.of(GroupStopReason.WATCHDOG);
-        } else if (freezers.isEmpty() || !safeguards.launcher()) {
+        } else if (freezers.isEmpty() || !fencing.launcher()) {
             nodeObstacle = Optional.of(GroupStopReason.NO_FREEZER);
         } else {
             nodeObstacle = Optional.empty();
@@ -154,7 +154,7 @@ final class Obstacles implements OpenGroups {
             scan(due.get().getKey(), due.get().getValue());
             return 0;
         }
-        long next = scans.values().stream().mapToLong(scan -> scan.dueNanos() - now).min().orElse(Worker.IDLE);
+        long next = scans.values().stream().mapToLong(scan -> scan.dueNanos() - now).min().orElse(PollingThread.IDLE);
         return published ? next : Math.min(next, RETRY_NANOS);
     }
 
