@@ -708,8 +708,9 @@ class SuspensionTest {
         var order = run.resolve("order");
         stopOrder(new GroupTerms.StopStep("web", 15, 60_000), new GroupTerms.StopStep("db", 15, 60_000));
         service("web", "echo web >> " + order + "; exit", "/bin/false");
+        // The fake machine does not kill the command, so it ends when the test's directory is removed.
         service("db", "echo db >> " + order + "; exit", "/bin/sh", "-c",
-                "touch " + run.resolve("hangs") + "; sleep 1000");
+                "touch %s; while [ -e %1$s ]; do sleep 0.1; done".formatted(run.resolve("hangs")));
         guard.executor.apply(new MachineEffect.HandOver(orders));
         until("the second command hangs", () -> Files.exists(run.resolve("hangs")));
         guard.skip(70 * SECOND);
