@@ -70,14 +70,12 @@ class LauncherEscalationTest {
     @Test
     void aLateWakeUpAndAVerifyingGuardShareOneExtension() throws Exception {
         setTime("uptime", ESCALATE - 1);
-        expire();
         assertKilledAt(LATEST);
     }
 
     @Test
     void aSlowFreezeIsNotTakenForAPause() throws Exception {
         setTime("frozen-at", ESCALATE + 1);
-        expire();
         assertKilledAt(LATEST);
     }
 
@@ -85,7 +83,6 @@ class LauncherEscalationTest {
     void afterAPauseTheTimeCountsFromTheFreeze() throws Exception {
         setTime("uptime", 5_000);
         setTime("frozen-at", 5_010);
-        expire();
         assertKilledAt(5_010 + WINDOW + (WINDOW + 1) / 2);
     }
 
@@ -98,8 +95,10 @@ class LauncherEscalationTest {
     }
 
     private void assertKilledAt(int time) throws Exception {
-        // Sweeps go in the order of names, so the kill of this group proves that the other one was spared.
+        // Its limit ends just before. Sweeps go in the order of names, so its kill proves that the other was spared.
+        Files.writeString(home.resolve("suspendable/witness.7"), (time - 1 - FREEZE) + " lease\n");
         var witness = group("witness.7");
+        expire();
         setTime("uptime", time - 1);
         assertKilled(witness);
         assertThat(home.resolve("killed/orders.7")).doesNotExist();

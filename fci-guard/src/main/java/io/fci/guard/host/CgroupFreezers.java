@@ -3,6 +3,7 @@ package io.fci.guard.host;
 import io.fci.guard.containment.Cgroups;
 import io.fci.guard.containment.Containment;
 import io.fci.guard.containment.ProcFiles;
+import io.fci.guard.linux.DescriptorTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,8 @@ final class CgroupFreezers implements Freezers {
 
     @Override
     public void warmUp(GroupEpoch of) throws IOException {
+        // The first call links native code.
+        DescriptorTables.isShared(0, 0);
         for (var tree : existingTrees(of)) {
             Cgroups.isFreezerSet(tree);
             allFrozen(tree);
