@@ -32,6 +32,10 @@ public final class SuspensionStatistics {
         if (message instanceof ToDaemon.Suspended suspended) {
             begin(suspended);
         } else if (message instanceof ToDaemon.Resumed resumed) {
+            if (current.isEmpty()) {
+                // It ended while no daemon was connected.
+                suspensions.merge(resumed.reason(), 1L, Long::sum);
+            }
             finish(resumed.millis());
         } else if (message instanceof ToDaemon.LeaseLost lost) {
             losses.merge(lost.reason(), 1L, Long::sum);
