@@ -18,6 +18,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,7 +132,7 @@ class PlacementPropertyTest {
             boolean stops = owner.isPresent() && state.nodes().values().stream().filter(n -> n.voter() && n.isUp()
                     && n.quiet().isEmpty() && n.unattended().isEmpty() && !owner.get().equals(n.name()))
                     .count() < state.majority();
-            if (stops || (owner.isPresent() && group.hasOutsideService())) {
+            if (stops || (owner.isPresent() && group.hasOutsideService() && group.takeover() == Takeover.LEASE)) {
                 assertThat(Placement.standby(state, group)).as("everything stops with %s", owner).isEmpty();
                 continue;
             }

@@ -47,6 +47,16 @@ class RecoveryWaitTest {
     }
 
     @Test
+    void aServiceOutsideTheLeaseStillBlocksItsGroup() {
+        play("obstacle web outside_service");
+        recover(former.state());
+        assertThat(state.groups().get(WEB).outsideServiceBlock()).isPresent();
+
+        recover(state);
+        assertThat(state.groups().get(WEB).outsideServiceBlock()).as("after a second recovery").isPresent();
+    }
+
+    @Test
     void groupsStartAfterTheLongestLimit() {
         play("set suspend_limit 30s", "group other resources app offline", "limit other 2min");
         recover(former.state());

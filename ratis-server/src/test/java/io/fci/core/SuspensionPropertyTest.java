@@ -108,6 +108,17 @@ class SuspensionPropertyTest {
         }
     }
 
+    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+    void aKillByTheGuardStartsNoSuccessorBesideAService(@ForAll("histories") History history) {
+        for (var moment : history.moments()) {
+            if (moment.command() instanceof Command.Released released && released.byGuard().isPresent()
+                    && moment.before().group(released.group()).filter(Group::hasOutsideService).isPresent()
+                    && moment.after().revision() > moment.before().revision()) {
+                assertThat(moment.after().group(released.group()).flatMap(Group::owner)).as(moment::toString).isEmpty();
+            }
+        }
+    }
+
     private static State apply(State state, Command command) {
         return Cluster.rehearse(state, Proposal.of(command), 0).state();
     }

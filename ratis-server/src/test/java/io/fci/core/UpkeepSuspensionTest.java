@@ -198,6 +198,14 @@ class UpkeepSuspensionTest {
                 key().epoch(), Optional.of(StopReason.OUTSIDE_SERVICE)));
     }
 
+    @Test
+    void aServiceOutsideTheLeaseIsReportedDuringAHandover() {
+        online("app");
+        upkeep.stoppingByGuard(key(), StopReason.HANDED_OVER, Optional.empty(), now);
+        upkeep.suspensionObstacle(key(), Optional.of(StopReason.OUTSIDE_SERVICE));
+        assertThat(told(settle())).anyMatch(Command.ReportSuspensionObstacle.class::isInstance);
+    }
+
     private void assertReleased(Command.GuardStop cause) {
         var deeds = settle();
         assertThat(all(Deed.Begin.class, deeds)).isEmpty();

@@ -27,6 +27,7 @@ import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Stopping;
@@ -220,6 +221,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             unless = "an operator moves it: its priority is 0";
         } else if (owned.intent() instanceof Intent.Run && !group.holds().locked().isEmpty()) {
             unless = "it is unlocked";
+        } else if (owned.intent() instanceof Intent.Run && group.hasOutsideService()) {
+            unless = "an operator stops it: a service that it requested runs outside the lease";
         } else {
             unless = "another node can take it";
         }
@@ -318,7 +321,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static String takenOver(Group group, NodeName owner, List<NodeName> order) {
-        if (group.hasOutsideService()) {
+        if (group.hasOutsideService() && group.takeover() == Takeover.LEASE) {
             return "it waits for an operator, because a service that it requested from systemd or Docker would keep"
                     + " running";
         }

@@ -111,7 +111,8 @@ public final class ReplacementPlanner {
 
     private boolean canMove(State state, Group group) {
         return group.spec().startsByItself() && group.holds().maintenance().isEmpty()
-                && group.holds().locked().isEmpty() && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
+                && !group.hasOutsideService() && group.holds().locked().isEmpty()
+                && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
                 && Placement.best(state, group.name(), group.spec(), List.of(self)).isPresent();
     }
 

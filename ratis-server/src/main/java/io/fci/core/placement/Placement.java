@@ -8,6 +8,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.RequirementState;
 import io.fci.core.state.State;
+import io.fci.core.state.Takeover;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -117,7 +118,7 @@ public final class Placement {
 
     /// Nodes that could take the group if its owner were lost now, the one that would first; empty: it has no redundancy.
     public static List<NodeName> standby(State state, Group group) {
-        return group.owner().filter(owner -> group.hasOutsideService()
+        return group.owner().filter(owner -> (group.hasOutsideService() && group.takeover() == Takeover.LEASE)
                 || !Majority.remains(state, List.of(owner.node()))).isPresent()
                         ? List.of()
                         : expected(state, group);

@@ -44,7 +44,8 @@ public final class UnattendedGroups {
     }
 
     private static boolean mayLeave(Group group, Intent intent) {
-        return intent instanceof Intent.Stop || (group.spec().startsByItself() && group.holds().locked().isEmpty());
+        return intent instanceof Intent.Stop
+                || (group.spec().startsByItself() && group.holds().locked().isEmpty() && !group.hasOutsideService());
     }
 
     private static boolean hasSuccessor(State state, Group group, NodeName owner) {

@@ -301,6 +301,7 @@ public final class Upkeep {
         notices.retain(group, ordered);
         if (ordered.stream().anyMatch(notices::isStopping)) {
             reportStopTrouble(orders.groups().getFirst(), state.group(group).orElseThrow(), now);
+            reportObstacle(orders.groups().getFirst(), state, state.group(group).orElseThrow(), now);
             agenda.plan(group, now + STOPPING_LOOK_MILLIS);
             return;
         }

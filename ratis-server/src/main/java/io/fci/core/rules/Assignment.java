@@ -9,6 +9,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
+import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -140,8 +141,7 @@ final class Assignment {
         var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty())).withProbes(ProbeState.NONE);
         turn.put(offline);
         Operations.succeed(turn, offline);
-        turn.event(Severity.INFO, "GROUP_OFFLINE", offline, group.lastOwner(),
-                MessageCode.GROUP_OFFLINE.of(group.name()));
+        report(turn, "GROUP_OFFLINE", group, group.lastOwner(), MessageCode.GROUP_OFFLINE.of(group.name()));
     }
 
     static void delete(Turn turn, Group group) {
@@ -150,7 +150,14 @@ final class Assignment {
         }
         Operations.succeed(turn, group);
         turn.remove(group.name());
-        turn.event(Severity.INFO, "GROUP_DELETED", group, Optional.empty(), MessageCode.GROUP_DELETED.of(group.name()));
+        report(turn, "GROUP_DELETED", group, Optional.empty(), MessageCode.GROUP_DELETED.of(group.name()));
+    }
+
+    /// The state forgets a service outside the lease here, so the event is its last trace.
+    private static void report(Turn turn, String reason, Group group, Optional<NodeName> node, Message message) {
+        var block = group.outsideServiceBlock();
+        turn.event(block.isPresent() ? Severity.WARNING : Severity.INFO, reason, group, node,
+                block.map(why -> MessageCode.CLAUSES.of(message, why)).orElse(message));
     }
 
     /// All resources offline, first attempt, budgets full.

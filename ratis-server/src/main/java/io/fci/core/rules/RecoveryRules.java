@@ -65,7 +65,9 @@ public final class RecoveryRules {
                 .allMatch(member -> turn.state().nodes().get(member.name()).isEnrolled());
         turn.put(managed ? MembershipState.INITIAL.asChanged() : MembershipState.INITIAL);
         var hosts = before.nodes().values().stream().filter(node -> !node.witness()).map(Node::name).toList();
-        before.groups().values().forEach(group -> release(turn, group, hosts));
+        before.groups().values().forEach(group -> release(turn, group.lastOwner()
+                .filter(recovery.declaredOff()::contains).map(node -> OutsideServices.machineDown(group, node))
+                .orElse(group), hosts));
         // Only now do the explanations see that no other group has an owner.
         WaitingGroups.place(turn);
         return turn.state().with(turn.events());
@@ -163,8 +165,9 @@ public final class RecoveryRules {
         var takeover = group.waiting().map(Ownership.Waiting::takeover)
                 .filter(earlier -> earlier.compareTo(group.takeover()) > 0).orElse(group.takeover());
         if (takeover != Takeover.LEASE) {
-            var waiting = group.withOwnership(new Ownership.Waiting(hosts.getFirst(), turn.revision(), takeover, next,
-                    turn.now(), turn.wall(), hosts));
+            var waiting = OutsideServices.await(group,
+                    new Ownership.Waiting(hosts.getFirst(), turn.revision(), takeover, next,
+                            turn.now(), turn.wall(), hosts));
             // As in any start from offline, the operation makes the start wait for probes.
             turn.put(online
                     ? Operations.begin(turn, waiting, Operation.Kind.ONLINE, Operation.Cause.INITIAL_PLACEMENT,
@@ -175,7 +178,9 @@ public final class RecoveryRules {
         } else if (next instanceof Next.Delete) {
             Assignment.delete(turn, group);
         } else {
-            turn.put(group.withOwnership(new Ownership.Unowned(Optional.empty())));
+            turn.put(online
+                    ? OutsideServices.free(group)
+                    : group.withOwnership(new Ownership.Unowned(Optional.empty())));
         }
     }
 

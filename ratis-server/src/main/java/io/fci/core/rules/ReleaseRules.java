@@ -62,7 +62,7 @@ public final class ReleaseRules {
                         Cause.NODE_LOST, why, OptionalLong.of(turn.now() - stop.stoppedMillis()));
         Operations.step(turn, begun, Action.STOP, "epoch " + owned.epoch(), Optional.of(owned.node()),
                 stop.stoppedMillis(), Optional.empty());
-        var free = begun.withOwnership(new Unowned(Optional.empty()));
+        var free = OutsideServices.free(begun);
         turn.event(Severity.WARNING, "GROUP_STOPPED_BY_GUARD", free, Optional.of(owned.node()),
                 MessageCode.GROUP_STOPPED_BY_GUARD.of(group.name(), owned.node(), owned.epoch(), why), "epoch",
                 Long.toString(owned.epoch()), "stop_reason", stop.reason().name(), "cause", stop.lease().name());

@@ -8,7 +8,6 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.EpochState;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -101,12 +100,14 @@ public final class TakeoverRules {
         }
     }
 
-    /// A service outside the lease survives the lease and the guard's teardown. Only the machine's shutdown ends it.
+    private static Group withProof(Group group, Loss loss) {
+        return loss.proof() == Proof.TURNED_OFF || loss.proof() == Proof.CONFIRMED
+                ? OutsideServices.machineDown(group, loss.node())
+                : group;
+    }
+
     private static Group free(Group group, Loss loss) {
-        boolean machineIsDown = loss.proof() == Proof.TURNED_OFF || loss.proof() == Proof.CONFIRMED;
-        return group.withOwnership(new Unowned(group.hasOutsideService() && !machineIsDown
-                ? Optional.of(MessageCode.OUTSIDE_SERVICE_MAY_RUN.of(loss.node()))
-                : Optional.empty()));
+        return OutsideServices.free(withProof(group, loss));
     }
 
     /// The owner's guard has stopped everything, which is proof enough for every policy.
@@ -138,10 +139,8 @@ public final class TakeoverRules {
 
     private static void await(Turn turn, Group group, Loss loss, Next next) {
         var takeover = group.takeover();
-        var waiting = Assignment.fresh(turn, group).withOwnership(new Waiting(loss.node(), loss.incarnation(), takeover,
-                next, turn.now(), turn.wall()))
-                .withEpochState(EpochState.NONE
-                        .withObstacle(group.epochState().obstacle().filter(_ -> group.hasOutsideService())));
+        var waiting = OutsideServices.await(withProof(Assignment.fresh(turn, group), loss),
+                new Waiting(loss.node(), loss.incarnation(), takeover, next, turn.now(), turn.wall()));
         turn.put(waiting);
         turn.event(Severity.CRITICAL, "GROUP_WAITING", waiting, Optional.of(loss.node()),
                 MessageCode.GROUP_WAITING.of(group.name(), loss.node(), switch (takeover) {
@@ -156,7 +155,7 @@ public final class TakeoverRules {
                 Math.max(0, turn.now() - waiting.since()), Optional.empty());
         var remaining = waiting.without(loss.node());
         if (remaining.isPresent()) {
-            turn.put(group.withOwnership(remaining.get()));
+            turn.put(withProof(group, loss).withOwnership(remaining.get()));
             return;
         }
         var free = free(group, loss);

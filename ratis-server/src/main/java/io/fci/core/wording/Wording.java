@@ -110,7 +110,7 @@ public final class Wording {
             case NOT_JOINED -> "has not joined yet";
             case IS_DOWN -> "is down ({0})";
             case OUTSIDE_SERVICE_MAY_RUN -> "a service that it requested from systemd or Docker may still run on {0};"
-                    + " make sure that this service is stopped, then bring the group online";
+                    + " stop it before you bring the group online";
             case MANUAL_START_ONLY -> "its priority is 0, so only an operator can start it";
             case NO_ELIGIBLE_NODE -> "no node may run it: {0}";
             case IS_ELIGIBLE -> "may run it";

@@ -91,7 +91,7 @@ final class SuspensionEligibility implements OpenGroups {
                 return;
             }
             var group = describe(open.get());
-            report(of, group);
+            report(open.get(), group);
             if (group.killAtExpiry().isEmpty()) {
                 files.allowSuspension(of, group.terms());
             } else {
@@ -100,14 +100,15 @@ final class SuspensionEligibility implements OpenGroups {
         }
     }
 
-    private void report(GroupEpoch of, OpenGroup group) {
+    private void report(OpenEpoch open, OpenGroup group) {
+        var of = open.id();
         var obstacle = freezers.isPresent() && freezers.get().hasOutsideService(of)
                 ? Optional.of(GroupStopReason.OUTSIDE_SERVICE)
                 : group.obstacle().filter(_ -> group.terms().suspendLimitMillis() > 0);
         var before = reported.getOrDefault(of, Optional.empty());
-        // A teardown forgets the service without stopping it. It begins after the withdrawal, hence this order.
+        // A kill forgets the service without stopping it. It does so after the mark or the withdrawal, hence this order.
         boolean forgotten = before.equals(Optional.of(GroupStopReason.OUTSIDE_SERVICE))
-                && lease.state().incarnation() != group.claim().incarnation();
+                && (open.killed().isPresent() || lease.state().incarnation() != open.incarnation());
         if (!obstacle.equals(before) && !forgotten) {
             reported.put(of, obstacle);
             daemon.accept(new ToDaemon.SuspensionObstacle(group.claim(), obstacle));
