@@ -41,8 +41,9 @@ final class MembershipOracle {
         leasesMustLast = expected;
     }
 
+    /// A machine that was replaced while it was suspended ends its lease only at the limit, when all else is well.
     void leaseLost(Host host, String why) {
-        if (faultless || leasesMustLast) {
+        if ((faultless || leasesMustLast) && world.host(host.name) == host) {
             throw new Violation("the healthy node " + host + " loses its lease: " + why);
         }
     }
