@@ -36,14 +36,14 @@ class LeaseConfirmationTest {
     }
 
     @Test
-    void aLostLinkIsAFailureAtTheNextRenewal() throws Exception {
+    void aLostLinkIsAFailureAtTheNextRenewal() throws HandsRefused, InterruptedException {
         hands.leaseLeftMillis(3_000, 2_900, 3_000, 1);
         LeaseConfirmation.beforeFailure(hands, ORDERS, LINK_DOWN);
         assertThat(hands.left(ORDERS)).as("the first answer that it did not use").isEqualTo(Duration.ofMillis(1));
     }
 
     @Test
-    void otherFailuresWaitForNoRenewal() throws Exception {
+    void otherFailuresWaitForNoRenewal() throws HandsRefused, InterruptedException {
         hands.leaseLeftMillis(3_000, 1);
         LeaseConfirmation.beforeFailure(hands, ORDERS, new AgentFailed("it exited"));
         assertThat(hands.left(ORDERS)).as("the first answer that it did not use").isEqualTo(Duration.ofMillis(1));

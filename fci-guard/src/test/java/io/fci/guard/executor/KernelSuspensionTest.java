@@ -149,7 +149,7 @@ class KernelSuspensionTest {
             killedWithoutAThaw(pid);
         }
 
-        private long startOrders() throws Exception {
+        private long startOrders() throws IOException, InterruptedException {
             guard.succeed(new HandsRequest.Open(ORDERS, TERMS));
             addAddress(ORDERS, "four", VIP4, 24);
             addAddress(ORDERS, "six", VIP6, 64);

@@ -18,6 +18,7 @@ import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.protocol.ToGuard;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -27,8 +28,10 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,24 +63,28 @@ class StopActionsTest {
                 new LeaseFiles(home, lease, _ -> {}), events::add, FencingMechanisms.NONE, _ -> {});
     }
 
-    private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
+    private HandsAnswer ask(HandsRequest.Claimed request)
+            throws ExecutionException, InterruptedException, TimeoutException {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
         return answer.get(20, TimeUnit.SECONDS);
     }
 
-    private void start(String resource, String work, String undo) throws Exception {
+    private void start(String resource, String work, String undo)
+            throws ExecutionException, InterruptedException, TimeoutException {
         start(ORDERS, resource, work, undo, 30_000);
     }
 
-    private void online(String group, String resource, String undo, int undoMillis) throws Exception {
+    private void online(String group, String resource, String undo, int undoMillis)
+            throws ExecutionException, InterruptedException, TimeoutException {
         var claim = new Claim(1, group, 7);
         assertThat(ask(new HandsRequest.Open(claim))).isEqualTo(DONE);
         start(claim, resource, "true", undo, undoMillis);
         assertThat(((HandsAnswer.Said) ask(new HandsRequest.Listen(claim, resource, 15_000))).well()).isTrue();
     }
 
-    private void start(Claim claim, String resource, String work, String undo, int undoMillis) throws Exception {
+    private void start(Claim claim, String resource, String work, String undo, int undoMillis)
+            throws ExecutionException, InterruptedException, TimeoutException {
         var answer = ask(new HandsRequest.Spawn(claim, resource, List.of("/bin/sh", "-c", work),
                 Map.of("WORK", this.work.toString(), "OCF_RESKEY_CRM_meta_timeout", "1"), Optional.empty(),
                 Optional.empty(), new HandsRequest.Completed(
@@ -86,21 +93,21 @@ class StopActionsTest {
         assertThat(answer).isInstanceOf(HandsAnswer.Spawned.class);
     }
 
-    private HandsAnswer.Said said(String resource) throws Exception {
+    private HandsAnswer.Said said(String resource) throws ExecutionException, InterruptedException, TimeoutException {
         return (HandsAnswer.Said) ask(new HandsRequest.Listen(ORDERS, resource, 10_000));
     }
 
-    private HandsAnswer undo(String resource) throws Exception {
+    private HandsAnswer undo(String resource) throws ExecutionException, InterruptedException, TimeoutException {
         return ask(new HandsRequest.Undo(ORDERS, resource, 10_000));
     }
 
-    private void end(String resource) throws Exception {
+    private void end(String resource) throws ExecutionException, InterruptedException, TimeoutException {
         assertThat(ask(new HandsRequest.Kill(ORDERS, resource))).isEqualTo(DONE);
         assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(DONE);
     }
 
     @Test
-    void whatWasDoneIsThereUntilItIsTakenBack() throws Exception {
+    void whatWasDoneIsThereUntilItIsTakenBack() throws ExecutionException, InterruptedException, TimeoutException {
         start("disk", "touch $WORK", "rm $WORK");
         assertThat(said("disk")).isEqualTo(new HandsAnswer.Said(true, "its program has completed"));
         assertThat(work).exists();
@@ -115,7 +122,7 @@ class StopActionsTest {
     }
 
     @Test
-    void aKillAloneTakesNothingBack() throws Exception {
+    void aKillAloneTakesNothingBack() throws ExecutionException, InterruptedException, TimeoutException {
         start("disk", "touch $WORK", "rm $WORK");
         assertThat(said("disk").well()).isTrue();
         assertThat(ask(new HandsRequest.Kill(ORDERS, "disk"))).isEqualTo(DONE);
@@ -126,7 +133,8 @@ class StopActionsTest {
     }
 
     @Test
-    void whatCannotBeTakenBackSaysWhyAndStays() throws Exception {
+    void whatCannotBeTakenBackSaysWhyAndStays()
+            throws ExecutionException, IOException, InterruptedException, TimeoutException {
         // A stop command that fails is repeated until its timeout expires.
         start(ORDERS, "disk", "touch $WORK", "test ! -e $WORK || { echo target is busy; exit 32; }", 2_000);
         assertThat(said("disk").well()).isTrue();
@@ -140,7 +148,7 @@ class StopActionsTest {
 
     /// What is left running has its output, too, and nobody waits for that.
     @Test
-    void programsThatLeaveADaemonAreDoneAllTheSame() throws Exception {
+    void programsThatLeaveADaemonAreDoneAllTheSame() throws ExecutionException, InterruptedException, TimeoutException {
         start("disk", "touch $WORK; sleep 1000 &", "rm $WORK; sleep 1000 &");
         assertThat(said("disk").well()).isTrue();
         assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
@@ -148,7 +156,8 @@ class StopActionsTest {
     }
 
     @Test
-    void whatHangsWhenItTakesBackIsEndedInTimeAndTriedAgain() throws Exception {
+    void whatHangsWhenItTakesBackIsEndedInTimeAndTriedAgain()
+            throws ExecutionException, IOException, InterruptedException, TimeoutException {
         start("disk", "touch $WORK", "trap '' TERM; test ! -e $WORK || { sleep 1000; sleep 1000; }");
         assertThat(said("disk").well()).isTrue();
         assertThat(ask(new HandsRequest.Undo(ORDERS, "disk", 300)))
@@ -168,7 +177,8 @@ class StopActionsTest {
     }
 
     @Test
-    void whatAProgramBeganBeforeItFailedIsTakenBackToo() throws Exception {
+    void whatAProgramBeganBeforeItFailedIsTakenBackToo()
+            throws ExecutionException, InterruptedException, TimeoutException {
         start("disk", "touch $WORK; exit 3", "rm $WORK");
         // It may end while it is asked, or before.
         assertThat(ask(new HandsRequest.Listen(ORDERS, "disk", 10_000))).satisfiesAnyOf(
@@ -182,7 +192,7 @@ class StopActionsTest {
     }
 
     @Test
-    void whereNobodyCouldEndAUnitNothingIsBegun() throws Exception {
+    void whereNobodyCouldEndAUnitNothingIsBegun() throws ExecutionException, InterruptedException, TimeoutException {
         assertThat(ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/sleep", "1000"), Map.of(), Optional.empty(),
                 Optional.empty(), new HandsRequest.Attending(List.of("/bin/false"), 2_000),
                 HandsRequest.Terms.usual()))).isInstanceOfSatisfying(HandsAnswer.Refused.class,
@@ -218,7 +228,8 @@ class StopActionsTest {
 
     /// Each command can finish only while the other runs.
     @Test
-    void groupsAreCleanedUpConcurrently() throws Exception {
+    void groupsAreCleanedUpConcurrently()
+            throws ExecutionException, IOException, InterruptedException, TimeoutException {
         Shell.run("mkfifo", work.toString());
         online("a", "disk", "echo > $WORK", 30_000);
         online("b", "disk", "cat $WORK", 30_000);
@@ -262,14 +273,14 @@ class StopActionsTest {
     }
 
     @Test
-    void aStopCommandIsToldItsOwnTimeout() throws Exception {
+    void aStopCommandIsToldItsOwnTimeout() throws ExecutionException, InterruptedException, TimeoutException {
         online("orders", "disk", "echo $FCI_TIMEOUT_MILLIS $OCF_RESKEY_CRM_meta_timeout", 60_000);
         assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, "10000 10000\n"));
     }
 
     @Test
     @Tag("thorough")
-    void startAndStopCommandsExtendTheirTimeouts() throws Exception {
+    void startAndStopCommandsExtendTheirTimeouts() throws ExecutionException, InterruptedException, TimeoutException {
         var extend = "echo 600000000 > $FCI_EXTEND_TIMEOUT_FILE; ";
         start("disk", extend + "exec sleep 1000", extend + "sleep 3.5");
         assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.TimeoutExtended.class,
@@ -281,7 +292,7 @@ class StopActionsTest {
     }
 
     @Test
-    void aNewDaemonIsToldWhichStopCommandsItOwes() throws Exception {
+    void aNewDaemonIsToldWhichStopCommandsItOwes() throws ExecutionException, InterruptedException, TimeoutException {
         online("a", "disk", "true", 60_000);
         online("b", "disk", "true", 60_000);
         online("b", "plain", "", 60_000);

@@ -248,7 +248,7 @@ class FreezersTest {
     }
 
     @Test
-    void onlyWhatLiesOutsideTheSlicesOfGroupsIsUngrouped() throws Exception {
+    void onlyWhatLiesOutsideTheSlicesOfGroupsIsUngrouped() throws IOException, InterruptedException {
         var unit = start(joining(ORDERS_UNIT, "echo; exec cat"));
         var strays = List.of(start(joining("fci.slice", IDLE)), start(joining("fci.slice/old.service", IDLE)),
                 start(joining("fci.slice/fci-own.slice/box.scope", IDLE)));
@@ -345,7 +345,7 @@ class FreezersTest {
     }
 
     @Test
-    void aRingIsFoundByItsDescriptorMappingOrThread() throws Exception {
+    void aRingIsFoundByItsDescriptorMappingOrThread() throws IOException, InterruptedException {
         resource(OTHER, IDLE);
         for (var kind : List.of("descriptor", "mapping", "thread")) {
             var user = new ProcessBuilder(

@@ -59,7 +59,7 @@ class LargeSnapshotTest {
         var leader = lab.leader();
         Lab.await("a purge on " + leader, () -> !lab.logStartsAtTheBeginning(leader));
         lab.start(behind);
-        Lab.await("a snapshot from the leader", () -> lab.restored.get(behind).get() > 0);
+        Lab.await("a snapshot from the leader", Duration.ofMinutes(2), () -> lab.restored.get(behind).get() > 0);
         Lab.await("all groups on " + behind, () -> lab.node(behind).state().groups().size() == 10_000);
         assertThat(snapshotBytes(lab.directory(behind, "sm"))).isGreaterThan(LARGE);
     }

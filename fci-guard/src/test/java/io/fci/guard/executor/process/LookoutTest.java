@@ -8,6 +8,7 @@ import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -40,7 +41,7 @@ class LookoutTest {
         return catchThrowableOfType(RefusedException.class, () -> read(file));
     }
 
-    private Path pipe(String name) throws Exception {
+    private Path pipe(String name) throws IOException, InterruptedException {
         var pipe = home.resolve(name);
         Shell.run("mkfifo", pipe.toString());
         return pipe;
@@ -77,7 +78,7 @@ class LookoutTest {
     }
 
     @Test
-    void aCallerGivesUpWhenTheTimeoutExpires() throws Exception {
+    void aCallerGivesUpWhenTheTimeoutExpires() throws IOException, InterruptedException {
         var pipe = pipe("pipe");
         var refused = catchThrowableOfType(RefusedException.class,
                 () -> new Lookout(1, 1, 150_000_000, BootClock::now)
