@@ -86,6 +86,7 @@ final class TeardownRehearsal {
         freezers.thaw(GROUP);
         freezers.freeze(GROUP);
         await("a test process did not freeze", () -> freezers.isFrozen(GROUP));
+        freezers.warmUp(GROUP);
         freezers.usesIoUring(GROUP);
         freezers.killSpawnedWhileFrozen(GROUP);
         freezers.killUngrouped();

@@ -108,6 +108,7 @@ final class CgroupFreezers implements Freezers {
         // The first call links native code.
         DescriptorTables.isShared(0, 0);
         for (var tree : existingTrees(of)) {
+        ioUring.prepare();
             Cgroups.isFreezerSet(tree);
             allFrozen(tree);
             Cgroups.threads(tree);
@@ -163,7 +164,7 @@ final class CgroupFreezers implements Freezers {
         for (var tree : existingTrees(of)) {
             pids.addAll(Cgroups.processesBelow(tree));
         }
-        return pids.stream().anyMatch(IoUring::mayBeUsedBy);
+        return pids.stream().anyMatch(ioUring::mayBeUsedBy);
     }
 
     @Override

@@ -2,24 +2,64 @@ package io.fci.guard.host;
 
 import io.fci.guard.containment.ProcFiles;
 import io.fci.guard.linux.DescriptorTables;
+import io.fci.guard.linux.RegisteredRings;
+import io.fci.guard.log.Log;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Finds the use of io_uring, whose requests the kernel continues while their process is frozen.
-///
-/// @param requestCache the directory of the slab cache from which the kernel allocates all requests
-record IoUring(Path requestCache) {
-    static final IoUring KERNEL = new IoUring(Path.of("/sys/kernel/slab/io_kiocb"));
-
+/// Finds the use of io_uring, whose requests the kernel continues while their process is frozen. A ring lives only as
+/// long as it has a descriptor, a mapping or a registration.
+final class IoUring {
     private static final String RING = "anon_inode:[io_uring]";
-    /// The number of `io_uring_enter` on amd64 and arm64.
-    private static final String ENTER = "426 ";
-    private static final Pattern PINNED = Pattern.compile("\nVmPin:\\s*[1-9]");
+    /// The releases before Linux 5.18, which cannot register rings.
+    private static final Pattern OLD_KERNEL = Pattern.compile("([34]\\.|5\\.(1[0-7]|[0-9])\\b).*");
+
+    private final Path requestCache;
+    private final Path btf;
+    private final Log log;
+    private final boolean mayRegister;
+    /// Empty if the guard cannot see registrations.
+    private volatile Optional<RegisteredRings> registrations = Optional.empty();
+    private boolean loaded;
+
+    /// @param requestCache the directory of the slab cache from which the kernel allocates all requests
+    IoUring(Path requestCache, Path btf, String kernelRelease, Log log) {
+        this.requestCache = requestCache;
+        this.mayRegister = !OLD_KERNEL.matcher(kernelRelease).matches();
+        this.btf = btf;
+        this.log = log;
+    }
+
+    static IoUring ofKernel(Log log) {
+        return new IoUring(Path.of("/sys/kernel/slab/io_kiocb"), Path.of("/sys/kernel/btf/vmlinux"),
+                System.getProperty("os.version"), log);
+    }
+
+    /// Too slow for the verification of a freeze, so call it earlier.
+    synchronized void prepare() {
+        if (!loaded) {
+            registrations = load();
+            loaded = true;
+        }
+    }
+
+    private Optional<RegisteredRings> load() {
+        try {
+            return Optional.of(RegisteredRings.load(btf));
+        } catch (IOException e) {
+            if (mayRegister) {
+                log.warn("Cannot see registered io_uring rings, so groups with the takeover policy lease are suspended"
+                        + " only while nothing on this machine uses io_uring", "error", e.getMessage());
+            }
+            return Optional.empty();
+        }
+    }
 
     /// Whether the whole machine is known to have no request, which saves the search. A frozen process cannot submit
     /// one. The setting `kernel.io_uring_disabled` would prove nothing, because existing rings keep working.
@@ -35,12 +75,17 @@ record IoUring(Path requestCache) {
     /// Also true if the process cannot be examined.
     ///
     /// @param pid 0 for a process outside this pid namespace
-    static boolean mayBeUsedBy(int pid) {
+    boolean mayBeUsedBy(int pid) {
         try {
-            return pid == 0 || hasRing(Path.of("/proc/" + pid));
+            return pid == 0 || mayHaveRegisteredRing(pid) || hasRing(Path.of("/proc/" + pid));
         } catch (IOException e) {
             return ProcFiles.exists(pid);
         }
+    }
+
+    private boolean mayHaveRegisteredRing(int pid) throws IOException {
+        prepare();
+        return registrations.isPresent() ? registrations.get().anyOf(pid) : mayRegister;
     }
 
     private static boolean hasRing(Path process) throws IOException {
@@ -52,12 +97,9 @@ record IoUring(Path requestCache) {
             var thread = threads.resolve(name);
             int id = Integer.parseInt(name);
             try {
-                if (isInsideRing(id, thread)) {
-                    return true;
-                }
                 if (!memorySearched) {
-                    var maps = read(thread, "maps");
-                    if (maps.contains(RING) || hasRegisteredBuffers(thread, maps)) {
+                    var maps = Files.readString(thread.resolve("maps"), StandardCharsets.ISO_8859_1);
+                    if (maps.contains(RING)) {
                         return true;
                     }
                     memorySearched = !maps.isEmpty();
@@ -75,29 +117,6 @@ record IoUring(Path requestCache) {
             }
         }
         return false;
-    }
-
-    /// Whether the thread waits in `io_uring_enter`, or is a ring's worker or polling thread. Both reveal a ring that is
-    /// only registered.
-    private static boolean isInsideRing(int id, Path thread) throws IOException {
-        // Empty where ptrace is forbidden, which must not make every group a suspect.
-        var call = ProcFiles.read(id, "syscall");
-        if (call.startsWith(ENTER)) {
-            return true;
-        }
-        // The last field is the program counter, which the kernel's threads lack. This saves a read for all others.
-        boolean runsUserCode = call.contains(" 0x") && !call.endsWith(" 0x0\n");
-        return !runsUserCode && read(thread, "comm").startsWith("iou-");
-    }
-
-    /// RDMA and perf events count as pinned memory too.
-    private static boolean hasRegisteredBuffers(Path thread, String maps) throws IOException {
-        return PINNED.matcher(read(thread, "status")).find() && !maps.contains("/dev/infiniband/")
-                && !maps.contains("anon_inode:[perf_event]");
-    }
-
-    private static String read(Path thread, String file) throws IOException {
-        return Files.readString(thread.resolve(file), StandardCharsets.ISO_8859_1);
     }
 
     private static boolean hasRingDescriptor(Path task) throws IOException {

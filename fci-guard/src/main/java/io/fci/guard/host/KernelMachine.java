@@ -54,6 +54,6 @@ public record KernelMachine(Processes processes, Processes daemon, Processes und
                 new CgroupProcesses(undoing, Optional.empty(), Optional.of(containment)),
                 new KernelAddresses(netlink, tables, files),
                 new KernelTunnels(netlink, log), gate,
-                Optional.of(new CgroupFreezers(cgroup, slices, containment, IoUring.KERNEL)), List.copyOf(all));
+                Optional.of(new CgroupFreezers(cgroup, slices, containment, IoUring.ofKernel(log))), List.copyOf(all));
     }
 }

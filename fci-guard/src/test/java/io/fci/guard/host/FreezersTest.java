@@ -30,6 +30,7 @@ class FreezersTest {
     private static final String OTHER_UNIT = "fci.slice/fci-my.7.slice/web.service";
     private static final String IDLE = "echo; exec sleep 1000";
     private static final int TIMEOUT_MILLIS = 30_000;
+    private static final Path BTF = Path.of("/sys/kernel/btf/vmlinux");
     private static final int KILLED = 128 + 9;
     /// Its child stays between `vfork` and `exec` until the FIFO has a writer.
     private static final String SPAWNER = """
@@ -120,7 +121,11 @@ class FreezersTest {
 
     private Freezers freezers(long manager) {
         var units = new UnitSlices(new GroupSlices(top.resolve("fci.slice"), run.resolve("fci.slice")), (int) manager);
-        return new CgroupFreezers(top.resolve("n1"), Optional.of(units), containment, new IoUring(run));
+        return new CgroupFreezers(top.resolve("n1"), Optional.of(units), containment, ioUring(BTF, "6.12.0"));
+    }
+
+    private IoUring ioUring(Path btf, String kernelRelease) {
+        return new IoUring(run, btf, kernelRelease, System.out::println);
     }
 
     @AfterEach
@@ -366,19 +371,36 @@ class FreezersTest {
     }
 
     @Test
-    void aRegisteredRingIsFoundByItsBuffers() throws Exception {
+    void aRegisteredRingWithBuffersIsFound() throws Exception {
         startHiddenRing("buffers");
         freeze(ORDERS);
         assertThat(freezers.usesIoUring(ORDERS)).isTrue();
     }
 
     @Test
-    void aRegisteredRingIsFoundByAThreadThatWaitsForIt() throws Exception {
+    void aRegisteredRingForWhichAThreadWaitsIsFound() throws Exception {
         startHiddenRing("waiting");
         Deadline.until("it is found", TIMEOUT_MILLIS, () -> freezers.usesIoUring(ORDERS));
-        assumeTrue(System.getProperty("os.arch").equals("amd64"), "arm64 forgets the call of a frozen thread");
         freeze(ORDERS);
         assertThat(freezers.usesIoUring(ORDERS)).isTrue();
+    }
+
+    @Test
+    void aRegisteredRingThatLeavesNoTraceInProcIsFound() throws Exception {
+        resource(OTHER, IDLE);
+        startHiddenRing("idle");
+        freeze(ORDERS);
+        assertThat(freezers.usesIoUring(ORDERS)).isTrue();
+        assertThat(freezers.usesIoUring(OTHER)).isFalse();
+    }
+
+    @Test
+    void everyProcessIsASuspectWhereRegistrationsExistButCannotBeSeen() throws Exception {
+        int pid = (int) resource(ORDERS, IDLE).pid();
+        var damaged = Files.write(run.resolve("damaged"), new byte[]{(byte) 0x9F, (byte) 0xEB, 1});
+        assertThat(ioUring(run.resolve("missing"), "6.1.0-37-amd64").mayBeUsedBy(pid)).isTrue();
+        assertThat(ioUring(damaged, "5.18.2").mayBeUsedBy(pid)).isTrue();
+        assertThat(ioUring(run.resolve("missing"), "5.15.0-91-generic").mayBeUsedBy(pid)).isFalse();
     }
 
     @Test
@@ -397,7 +419,7 @@ class FreezersTest {
 
     @Test
     void onlyAnEmptyRequestCacheSavesTheSearch() throws Exception {
-        var ioUring = new IoUring(run);
+        var ioUring = ioUring(BTF, "6.12.0");
         assertThat(ioUring.hasNoRequests()).isFalse();
         Files.writeString(run.resolve("total_objects"), "32 N0=32\n");
         assertThat(ioUring.hasNoRequests()).isFalse();
