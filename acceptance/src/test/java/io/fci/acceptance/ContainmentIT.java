@@ -179,6 +179,7 @@ class ContainmentIT {
         run("systemctl start other");
         awaitEvent("asked for other.service");
         await("the log knows the service", "fci explain g | grep 'waits for an operator\\|is blocked'");
+        await("the guard knows that", "test ! -L /run/fci/delegated/other.service");
         var pid = lines("systemctl show -p MainPID other");
         for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
             var guard = run("cat /run/fci/guard.pid").strip();
@@ -190,6 +191,23 @@ class ContainmentIT {
         run("fci delete g --force");
         assertThat(lines("systemctl show -p MainPID other; systemctl stop other")).isEqualTo(pid)
                 .doesNotContain("MainPID=0");
+    }
+
+    @Test
+    void aServiceThatTheLogDoesNotKnowEndsWithTheOwnership() {
+        var request = "until rm /run/request; do sleep 0.1; done 2> /dev/null; systemctl start other; sleep infinity";
+        for (var crash : List.of("kill -KILL $(cat /run/fci/guard.pid)", "systemctl kill -s KILL fci")) {
+            create(PROCESS, request);
+            machines.owner("n1", "g");
+            run("pkill -STOP -u fci java; touch /run/request");
+            await("the guard has noticed the request", "test -d /run/fci/delegated/other.service");
+            var guard = run("cat /run/fci/guard.pid").strip();
+            machines.on("n1", crash);
+            await("the service is stopped", "systemctl is-active other | grep -x 'inactive\\|failed'");
+            await("there is a new guard", "grep -vx " + guard + " /run/fci/guard.pid");
+            machines.awaitNodes();
+            deleteLeavesNothing();
+        }
     }
 
     private void await(String what, String command) {

@@ -206,6 +206,15 @@ class UpkeepSuspensionTest {
         assertThat(told(settle())).anyMatch(Command.ReportSuspensionObstacle.class::isInstance);
     }
 
+    @Test
+    void theGuardLearnsWhenTheLogHasRecordedAServiceOutsideTheLease() {
+        online("app");
+        upkeep.suspensionObstacle(key(), Optional.of(StopReason.OUTSIDE_SERVICE));
+        assertThat(terms(settle())).as("the report alone proves nothing").isEmpty();
+        perform("obstacle sql outside_service");
+        assertThat(terms(settle())).extracting(GuardTerms::serviceRecorded).containsExactly(true);
+    }
+
     private void assertReleased(Command.GuardStop cause) {
         var deeds = settle();
         assertThat(all(Deed.Begin.class, deeds)).isEmpty();

@@ -256,7 +256,7 @@ public final class MonitorTwin {
         return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
                 .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
                         Math.toIntExact(stop.timeoutMillis())))
-                .toList());
+                .toList(), terms.serviceRecorded());
     }
 
     private Result bent(Result result) {

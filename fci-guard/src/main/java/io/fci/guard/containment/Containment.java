@@ -61,7 +61,8 @@ public final class Containment implements AutoCloseable {
         this.watch = new CgroupWatch(mount, this::isOfResources, log);
         this.recapture = new ProcessRecapture(mount, units, markers, adopted, worker, log);
         var managers = new ServiceManagers(run);
-        this.delegations = new DelegatedUnits(managers, units, worker, log);
+        this.delegations = new DelegatedUnits(managers, new UnrecordedServices(run, managers, worker, log), mount,
+                units, worker, log);
         this.slices = units.map(GroupSlices::new);
         this.cleaner = slices.map(it -> new SliceCleaner(root, it, managers, log));
         adopted.all().forEach(inherited -> changed.add(inherited.cgroup()));
@@ -106,6 +107,7 @@ public final class Containment implements AutoCloseable {
     public String markingScript(Path cgroup) {
         var origin = markers.register(cgroup);
         origin.killed = false;
+        origin.ownershipEnded = false;
         return ProcessMarkers.script(origin);
     }
 
@@ -143,9 +145,27 @@ public final class Containment implements AutoCloseable {
             origin.killed = true;
         }
         killAdopted(place);
+        if (place.equals(root)) {
+            ownershipEnded(place);
+        }
         if (wake) {
             wakeup.wake();
         }
+    }
+
+    /// The place was killed instead of stopped in order. Stops its [UnrecordedServices]. Safe for the lease thread.
+    public void ownershipEnded(Path place) {
+        for (var origin : markers.below(place)) {
+            origin.ownershipEnded = true;
+        }
+        if (delegations.stopUnrecorded()) {
+            wakeup.wake();
+        }
+    }
+
+    /// @param place the cgroup of a group
+    public void setServiceRecorded(Path place, boolean recorded) {
+        delegations.setRecorded(place, recorded);
     }
 
     /// Kills the scopes and containers of the place. Safe for the lease thread.

@@ -11,38 +11,47 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Services and containers that started right after a resource had asked a manager for them. Neither systemd nor Docker
-/// records who asked, and somebody else may have asked at the same time, so they are never stopped or killed. Instead
-/// the resource fails, and does not count as stopped while one is active. No method blocks: the managers are called on
-/// worker threads.
+/// records who asked, and somebody else may have asked at the same time, so they are left running. Instead the
+/// resource fails, and does not count as stopped while one is active. The only exception is [UnrecordedServices]. No
+/// method blocks: the managers are called on worker threads.
 final class DelegatedUnits {
     /// Each holds a command line of at most 64 KiB.
     private static final int MAX_PENDING = 128;
 
     private final ServiceManagers managers;
+    private final UnrecordedServices unrecorded;
+    private final Path mount;
     private final Optional<String> slice;
     private final Executor worker;
     private final Log log;
     private final Map<String, Delegation> byUnit = new ConcurrentHashMap<>();
+    /// The cgroups of the groups whose failover the Raft log blocks.
+    private final Set<Path> recorded = ConcurrentHashMap.newKeySet();
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
     private static final class Delegation {
         final OriginCgroup origin;
         final int client;
+        final Path cgroup;
         /// Neither the kill at expiry nor a stop action ends it.
         final boolean uncovered;
         final AtomicBoolean busy = new AtomicBoolean();
         volatile boolean warned;
 
-        Delegation(OriginCgroup origin, int client, boolean uncovered) {
+        Delegation(OriginCgroup origin, int client, Path cgroup, boolean uncovered) {
             this.origin = origin;
             this.client = client;
+            this.cgroup = cgroup;
             this.uncovered = uncovered;
         }
     }
 
     /// @param units the slice that the lease covers
-    DelegatedUnits(ServiceManagers managers, Optional<Path> units, Executor worker, Log log) {
+    DelegatedUnits(ServiceManagers managers, UnrecordedServices unrecorded, Path mount, Optional<Path> units,
+            Executor worker, Log log) {
         this.managers = managers;
+        this.unrecorded = unrecorded;
+        this.mount = mount;
         this.slice = units.map(Cgroups::name);
         this.worker = worker;
         this.log = log;
@@ -66,10 +75,57 @@ final class DelegatedUnits {
         return byUnit.values().stream().anyMatch(each -> each.uncovered && each.origin.cgroup.startsWith(place));
     }
 
+    synchronized void setRecorded(Path place, boolean isRecorded) {
+        if (isRecorded && anyUncoveredOf(place) ? recorded.add(place) : recorded.remove(place)) {
+            byUnit.forEach(this::updateUnrecorded);
+        }
+    }
+
+    private synchronized void updateUnrecorded(String unit, Delegation delegation) {
+        if (delegation.uncovered && recorded.stream().noneMatch(delegation.origin.cgroup::startsWith)) {
+            unrecorded.add(unit, delegation.cgroup);
+            // A concurrent end of the ownership either has seen the entry or has set this flag.
+            if (delegation.origin.ownershipEnded) {
+                unrecorded.stop(unit);
+            }
+        } else {
+            unrecorded.remove(unit);
+        }
+    }
+
+    /// Takes no lock.
+    ///
+    /// @return whether a stop may need to be repeated
+    boolean stopUnrecorded() {
+        boolean any = false;
+        for (var entry : byUnit.entrySet()) {
+            if (entry.getValue().origin.ownershipEnded && unrecorded.includes(entry.getKey())) {
+                unrecorded.stop(entry.getKey());
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private synchronized void add(String unit, Delegation delegation) {
+        byUnit.put(unit, delegation);
+        updateUnrecorded(unit, delegation);
+    }
+
+    private synchronized boolean remove(String unit, Delegation delegation) {
+        if (!byUnit.remove(unit, delegation)) {
+            return false;
+        }
+        unrecorded.remove(unit);
+        // The log is about to forget the group's service, and knows nothing of the next one.
+        recorded.removeIf(place -> !anyUncoveredOf(place));
+        return true;
+    }
+
     /// The resource is gone without an orderly stop, for example after the loss of the lease.
     void forget(OriginCgroup origin) {
         byUnit.forEach((unit, delegation) -> {
-            if (delegation.origin.equals(origin) && byUnit.remove(unit, delegation)
+            if (delegation.origin.equals(origin) && remove(unit, delegation) && !unrecorded.includes(unit)
                     && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)) {
                 log.warn("A service that a killed resource asked for may still run", "cgroup", origin.cgroup, "hint",
                         "stop it with: " + ServiceManagers.stopCommand(unit));
@@ -131,7 +187,7 @@ final class DelegatedUnits {
             return;
         }
         boolean uncovered = !covered && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION);
-        byUnit.put(unit, new Delegation(origin, client, uncovered));
+        add(unit, new Delegation(origin, client, mount.resolve(described.slicePath()).resolve(unit), uncovered));
         if (uncovered) {
             var problem = request.problem(unit);
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
@@ -145,7 +201,7 @@ final class DelegatedUnits {
     ///
     /// @return whether there are any
     boolean reviewAwaited() {
-        boolean any = false;
+        boolean any = unrecorded.retry();
         for (var entry : byUnit.entrySet()) {
             if (entry.getValue().origin.killed) {
                 review(entry.getKey());
@@ -169,7 +225,7 @@ final class DelegatedUnits {
 
     private void review(String unit, Delegation delegation) {
         try {
-            if (!managers.isActive(unit) && byUnit.remove(unit, delegation)) {
+            if (!managers.isActive(unit) && remove(unit, delegation)) {
                 delegation.origin.removeProblem(unit);
                 delegation.origin.changed();
             }

@@ -25,6 +25,8 @@ final class OriginCgroup {
     volatile Optional<EscapePolicy> policy = Optional.empty();
     /// Whatever is found of it must be killed.
     volatile boolean killed;
+    /// Its group was killed, and may start elsewhere without waiting for it.
+    volatile boolean ownershipEnded;
     volatile boolean failed;
     /// Counts the attempts to move a process back.
     final AtomicLong recaptures = new AtomicLong();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Queries services of systemd and containers of Docker, both known by their unit's name. Each call runs a
+/// Queries and stops services of systemd and containers of Docker, both known by their unit's name. Each call runs a
 /// program and blocks.
 final class ServiceManagers {
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -22,7 +22,19 @@ final class ServiceManagers {
     private final Path run;
 
     /// @param names with its aliases
-    record Unit(List<String> names, boolean isTransient, boolean isOneShot, String slice, String command) {}
+    record Unit(List<String> names, boolean isTransient, boolean isOneShot, String slice, String command) {
+        /// Relative to the root of the cgroups. Each dash in a slice's name is one level: `a.slice/a-b.slice`.
+        Path slicePath() {
+            var path = Path.of("");
+            if (slice.isEmpty() || slice.equals("-.slice")) {
+                return path;
+            }
+            for (int dash = slice.indexOf('-'); dash >= 0; dash = slice.indexOf('-', dash + 1)) {
+                path = path.resolve(slice.substring(0, dash) + ".slice");
+            }
+            return path.resolve(slice);
+        }
+    }
 
     private record Result(boolean succeeded, String output) {
         String orFail() throws IOException {
@@ -89,6 +101,17 @@ final class ServiceManagers {
         var text = run("systemctl", "show", "--property=ActiveState,Job", "--", unit).orFail();
         return !List.of("inactive", "failed").contains(property(text, "ActiveState"))
                 || !property(text, "Job").isEmpty();
+    }
+
+    void stop(String unit) throws IOException {
+        var container = containerOf(unit);
+        var result = container.isPresent()
+                ? run("docker", "stop", "-t", "0", container.get())
+                : run("systemctl", "stop", "--", unit);
+        // Both commands also fail for a unit that no longer exists.
+        if (!result.succeeded() && isActive(unit)) {
+            result.orFail();
+        }
     }
 
     /// What an administrator runs to stop it.

@@ -66,6 +66,7 @@ final class CgroupFreezers implements Freezers {
     public void kill(GroupEpoch of) throws IOException {
         // First, so that no process is moved back after the kill.
         containment.kill(cgroup(of));
+        containment.ownershipEnded(cgroup(of));
         try {
             freeze(of);
         } finally {
@@ -107,8 +108,8 @@ final class CgroupFreezers implements Freezers {
     public void warmUp(GroupEpoch of) throws IOException {
         // The first call links native code.
         DescriptorTables.isShared(0, 0);
-        for (var tree : existingTrees(of)) {
         ioUring.prepare();
+        for (var tree : existingTrees(of)) {
             Cgroups.isFreezerSet(tree);
             allFrozen(tree);
             Cgroups.threads(tree);
@@ -175,6 +176,11 @@ final class CgroupFreezers implements Freezers {
     @Override
     public boolean hasOutsideService(GroupEpoch of) {
         return containment.hasOutsideService(cgroup(of));
+    }
+
+    @Override
+    public void setServiceRecorded(GroupEpoch of, boolean recorded) {
+        containment.setServiceRecorded(cgroup(of), recorded);
     }
 
     @Override

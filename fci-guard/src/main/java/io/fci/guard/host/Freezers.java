@@ -39,6 +39,9 @@ public interface Freezers {
     /// Whether the group has requested a service that neither a kill nor a stop action ends. Does not block.
     boolean hasOutsideService(GroupEpoch of);
 
+    /// Whether the Raft log knows of such a service, and so blocks the failover. Otherwise [#kill] stops the service.
+    default void setServiceRecorded(GroupEpoch of, boolean recorded) {}
+
     /// The listener is called when [#hasForeignCgroup] or [#hasOutsideService] may have changed for a group.
     void onForeignCgroup(Consumer<GroupEpoch> listener);
 

@@ -7,7 +7,8 @@ import java.util.List;
 /// @param suspendLimitMillis how long the group may stay suspended; 0: it is killed when the lease expires
 /// @param fenced a successor waits for fencing or an operator, so requesting the freeze is enough
 /// @param stopOrder the steps of a graceful stop, dependants first
-public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder) {
+/// @param serviceRecorded the Raft log knows that the group has requested a service from systemd or Docker
+public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder, boolean serviceRecorded) {
     public static final GroupTerms KILL_AT_EXPIRY = new GroupTerms(0, false, List.of());
 
     /// @param signal for the resource's main process; 0: none
@@ -28,12 +29,17 @@ public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep>
         }
     }
 
+    public GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder) {
+        this(suspendLimitMillis, fenced, stopOrder, false);
+    }
+
     Packer write(Packer out) {
         return out.i64(suspendLimitMillis).flag(fenced).list(stopOrder,
-                (p, step) -> p.text(step.resource()).i32(step.signal()).i32(step.timeoutMillis()));
+                (p, step) -> p.text(step.resource()).i32(step.signal()).i32(step.timeoutMillis())).flag(serviceRecorded);
     }
 
     static GroupTerms read(Unpacker in) throws WireException {
-        return new GroupTerms(in.i64(), in.flag(), in.list(each -> new StopStep(each.text(), each.i32(), each.i32())));
+        return new GroupTerms(in.i64(), in.flag(), in.list(each -> new StopStep(each.text(), each.i32(), each.i32())),
+                in.flag());
     }
 }

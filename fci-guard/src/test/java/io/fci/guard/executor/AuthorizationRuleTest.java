@@ -36,7 +36,7 @@ class AuthorizationRuleTest {
             "listen", "extensionMillis", "clock", "warmUp");
     private static final Set<String> STOPS = Set.of("kill", "killAll", "interrupt", "endExamination", "remove",
             "removeAll", "removeMarked", "close", "end", "freeze", "killUngrouped", "killSpawnedWhileFrozen",
-            "forgetAddresses", "forgetSourceRoutes");
+            "forgetAddresses", "forgetSourceRoutes", "setServiceRecorded");
     /// These take the authorizer along, and use it for each route or packet.
     private static final Set<String> DELEGATES = Set.of("setRoutes", "restoreSourceRoutes", "tickle");
 

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /// @param suspendLimitMillis 0: the group is killed when the lease expires
 /// @param fenced a successor waits for fencing or an operator
 /// @param stopOrder dependants first
-public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> stopOrder) {
-    public static final GuardTerms KILL_AT_EXPIRY = new GuardTerms(0, false, List.of());
+/// @param serviceRecorded the log knows that the group has requested a service from systemd or Docker
+public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> stopOrder, boolean serviceRecorded) {
+    public static final GuardTerms KILL_AT_EXPIRY = new GuardTerms(0, false, List.of(), false);
 
     /// Bounds a stop that systemd times by the unit's own `TimeoutStopSec=`, which may be infinite.
     public static final long MAX_UNIT_STOP_MILLIS = 3_600_000;
@@ -41,7 +42,8 @@ public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> sto
         return new GuardTerms(suspension.limitMillis(), suspension.fenced(),
                 Stream.concat(dependantsFirst(removed), dependantsFirst(specified.resources()))
                         .filter(spec -> !(spec.kind() instanceof ResourceKind.NetworkName)).map(GuardTerms::stop)
-                        .limit(MAX_STOPS).toList());
+                        .limit(MAX_STOPS).toList(),
+                group.hasOutsideService());
     }
 
     /// Definitions of different times may depend on each other, and then have no order.

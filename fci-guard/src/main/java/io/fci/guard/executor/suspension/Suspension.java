@@ -149,6 +149,7 @@ public final class Suspension {
     /// Writes the files of an epoch that was opened, or whose terms have changed.
     public void opened(OpenEpoch open) throws IOException {
         parts.leaseFiles().open(open.id(), open.incarnation());
+        parts.machine().freezers().ifPresent(it -> it.setServiceRecorded(open.id(), open.terms().serviceRecorded()));
         eligibility.publish(open.id());
         started(open);
     }
