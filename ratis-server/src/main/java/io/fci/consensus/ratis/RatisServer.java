@@ -11,6 +11,7 @@ import io.fci.consensus.ratis.settings.RatisSettings;
 import io.fci.consensus.ratis.statemachine.Replica;
 import io.fci.consensus.ratis.storage.DataMarker;
 import io.fci.consensus.ratis.storage.FounderMarker;
+import io.fci.consensus.ratis.storage.ReplicaRepair;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.consensus.ratis.support.RaftIds;
 import io.fci.consensus.ratis.workaround.Campaigns;
@@ -21,6 +22,7 @@ import io.fci.consensus.ratis.workaround.LogRecovery;
 import io.fci.consensus.ratis.workaround.MemberResolver;
 import io.fci.consensus.ratis.workaround.OfflineLog;
 import io.fci.consensus.ratis.workaround.PromptGrpc;
+import io.fci.consensus.ratis.workaround.RatisInternals;
 import io.fci.consensus.ratis.workaround.Reconnecting;
 import io.fci.consensus.ratis.workaround.ReplayCache;
 import io.fci.consensus.ratis.workaround.SnapshotDirectory;
@@ -132,13 +134,14 @@ final class RatisServer {
     /// @param firstVote asked when this node has never voted, or its log is a copy
     static RatisServer start(ReplicaContext context, String raftId, FirstVote firstVote) throws CannotStart {
         requirePort(context);
+        RatisInternals.verify();
         // When the port is taken Ratis would end the process by itself, without a word that helps.
         ExitUtils.disableSystemExit();
         GRPC.setLevel(Level.WARNING);
         var config = context.config();
         var marker = new DataMarker(config);
         var admission = marker.admit();
-        var recovery = recover(config, marker, raftId);
+        var recovery = recover(context, marker, raftId);
         // Call numbers are never reused under one client ID.
         var client = ClientId.randomId();
         var replica = new Replica(context.applier(), context.clock(), client, context.watcher(), context.fatal());
@@ -212,15 +215,22 @@ final class RatisServer {
     }
 
     /// Repairs what a crash or a disk fault left behind.
-    private static LogRecovery recover(NodeConfig config, DataMarker marker, String raftId) throws CannotStart {
+    private static LogRecovery recover(ReplicaContext context, DataMarker marker, String raftId) throws CannotStart {
+        var config = context.config();
         try {
             SnapshotDirectory.putBack(marker.current().getParent());
             SnapshotDirectory.repairChecksums(marker.current().getParent());
             new TermAndVote(marker.current()).mend(raftId);
             var peers = config.nodes().keySet().stream().map(NodeName::value)
                     .collect(Collectors.toCollection(TreeSet::new));
-            if (config.managed() && new TermAndVote(marker.current()).exists()) {
-                peers = new TreeSet<>(new OfflineLog(marker.log()).voterIds());
+            if (new TermAndVote(marker.current()).exists()) {
+                var others = context.network().directory().voters().stream()
+                        .filter(voter -> !voter.equals(config.node())).map(NodeName::value).toList();
+                new ReplicaRepair(marker.log(), !others.isEmpty()).run(firstVoters(config, raftId).isEmpty());
+                if (config.managed()) {
+                    var listed = new OfflineLog(marker.log()).voterIds();
+                    peers = new TreeSet<>(listed.isEmpty() ? others : listed);
+                }
             }
             peers.remove(raftId);
             var recovery = LogRecovery.run(marker.current(), peers);

@@ -120,27 +120,26 @@ class FailureTest {
                 .hasMessageContaining(file + " is damaged: its SHA-256 does not match");
     }
 
-    /// It would have forgotten whom it voted for, and could vote again in the same term.
+    /// It cannot have voted for another node, so it need not ask anybody.
     @Test
-    void withoutItsTermAndVoteNoReplicaStarts() throws Exception {
+    void aSoleVoterStartsWithoutItsTermAndVote() throws Exception {
         try (var lab = Lab.alone(data, 20_000)) {
             lab.kill(N1);
             var meta = lab.directory(N1, "current").resolve("raft-meta");
-            // A disk that was full leaves this. Alone it need not ask anybody.
+            // A disk that was full leaves this.
             Files.write(meta, new byte[0]);
             lab.start(N1);
             Asking.untilAnswered(() -> lab.node(N1), Asking.create("later"));
             lab.kill(N1);
             Files.writeString(meta, "term");
-            refusedWithTheWayOut(lab);
+            lab.start(N1);
+            Asking.untilAnswered(() -> lab.node(N1), Asking.create("damaged"));
+            lab.kill(N1);
             Files.delete(meta);
-            refusedWithTheWayOut(lab);
+            lab.start(N1);
+            Asking.untilAnswered(() -> lab.node(N1), Asking.create("missing"));
+            assertThat(lab.node(N1).state().groups()).hasSize(3);
         }
-    }
-
-    private static void refusedWithTheWayOut(Lab lab) {
-        assertThatThrownBy(() -> journal(lab.config(N1)).start()).isInstanceOf(CannotStart.class)
-                .hasMessageContaining("resynchronise this node from the others");
     }
 
     @Test

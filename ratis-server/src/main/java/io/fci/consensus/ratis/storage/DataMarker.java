@@ -134,7 +134,7 @@ public final class DataMarker {
         }
         // Before that is mended: should this start end before the node has caught up, the next one must not vote either.
         write(false);
-        logger().warn("The disk was full when this node recorded its vote; it will not vote until it has caught up");
+        logger().warn("The record of this node's vote is missing or damaged; it will not vote until it has caught up");
         return true;
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Optional;
 
 /// A snapshot on disk: the encoded state with its place in the log, then the SHA-256 of that. Ratis checks its own MD5
 /// only when a snapshot arrives from a peer, never when one is loaded; a flipped bit would otherwise become the truth.
@@ -53,7 +54,11 @@ public final class SnapshotFile {
     }
 
     static Snapshot read(Path file, State previous) throws IOException {
-        int length = verifyDigest(file);
+        var damage = damage(file);
+        if (damage.isPresent()) {
+            throw new IOException("snapshot " + file + " is " + damage.get());
+        }
+        int length = Math.toIntExact(Files.size(file) - DIGEST_BYTES);
         try (var in = Files.newInputStream(file)) {
             return SnapshotStream.read(in, length, previous);
         } catch (CodecException e) {
@@ -63,11 +68,11 @@ public final class SnapshotFile {
 
     /// A pass of its own, so that damaged bytes never reach the decoder.
     ///
-    /// @return the length without the digest
-    private static int verifyDigest(Path file) throws IOException {
+    /// @return empty if the digest matches
+    static Optional<String> damage(Path file) throws IOException {
         long size = Files.size(file);
         if (size < DIGEST_BYTES) {
-            throw new IOException("snapshot " + file + " is truncated: it has " + size + " bytes");
+            return Optional.of("truncated: it has " + size + " bytes");
         }
         var digest = StateDigest.newSha256();
         try (var in = Files.newInputStream(file)) {
@@ -75,10 +80,9 @@ public final class SnapshotFile {
             for (long left = size - DIGEST_BYTES; left > 0; left -= BUFFER_BYTES) {
                 digest.update(buffer, 0, in.readNBytes(buffer, 0, (int) Math.min(left, BUFFER_BYTES)));
             }
-            if (!MessageDigest.isEqual(in.readNBytes(DIGEST_BYTES), digest.digest())) {
-                throw new IOException("snapshot " + file + " is damaged: its SHA-256 does not match");
-            }
+            return MessageDigest.isEqual(in.readNBytes(DIGEST_BYTES), digest.digest())
+                    ? Optional.empty()
+                    : Optional.of("damaged: its SHA-256 does not match");
         }
-        return Math.toIntExact(size - DIGEST_BYTES);
     }
 }

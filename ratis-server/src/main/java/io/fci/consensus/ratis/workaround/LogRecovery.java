@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +42,46 @@ public final class LogRecovery implements AutoCloseable {
     /// @param current the directory of the segments; it does not exist at the first start
     /// @param peers the Raft IDs of the other voters
     public static LogRecovery run(Path current, Set<String> peers) throws IOException {
-        // An unknown boot counts as a reboot, which is the cautious case.
-        return run(current, peers,
-                Files.isReadable(BOOT_ID) ? UUID.fromString(Files.readString(BOOT_ID).strip()) : UUID.randomUUID());
+        return run(current, peers, boot());
+    }
+
+    /// An unknown boot counts as a reboot, which is the cautious case.
+    private static UUID boot() throws IOException {
+        return Files.isReadable(BOOT_ID) ? UUID.fromString(Files.readString(BOOT_ID).strip()) : UUID.randomUUID();
+    }
+
+    /// Moves all entries and snapshots aside. The node keeps its term and vote, and then votes like one that has lost the
+    /// end of its log. Call before [#run].
+    ///
+    /// @param log the directory of the log and its snapshots
+    /// @return where the files are now
+    public static Path discard(Path log) throws IOException {
+        var current = log.resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
+        var segments = SegmentFile.scanAll(current);
+        var snapshot = SnapshotDirectory.latest(log);
+        try (var watermark = new LogWatermark(log.resolve("acknowledged"), boot())) {
+            var mark = watermark.read();
+            var last = max(mark.entry(), lastWritten(segments, snapshot, new TermAndVote(current)));
+            long compacted = segments.isEmpty() ? -1 : segments.getFirst().start() - 1;
+            watermark.advance(last.getTerm(), last.getIndex(),
+                    Math.max(mark.commitIndex(), Math.max(snapshot.getIndex(), compacted)));
+            watermark.sync();
+        }
+        var backup = log.resolve("discarded");
+        SegmentRepair.renewBackup(backup);
+        // In this order, the next start still finds the damage after a crash.
+        for (var segment : segments.reversed()) {
+            Files.move(segment.path(), backup.resolve(segment.path().getFileName()));
+        }
+        DurableFiles.syncDirectory(backup);
+        DurableFiles.syncDirectory(current);
+        var snapshots = log.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        if (Files.exists(snapshots)) {
+            Files.move(snapshots, backup.resolve(snapshots.getFileName()));
+        }
+        Files.createDirectory(snapshots);
+        DurableFiles.syncDirectory(log);
+        return backup;
     }
 
     static LogRecovery run(Path current, Set<String> peers, UUID boot) throws IOException {

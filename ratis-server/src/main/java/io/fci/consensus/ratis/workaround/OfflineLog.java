@@ -81,11 +81,7 @@ public final class OfflineLog {
 
     /// The Raft IDs in the newest intact configuration; during a change, those of the old and the new voters.
     public Set<String> voterIds() throws IOException {
-        var file = log.resolve(RaftStorageDirectory.CURRENT_DIR_NAME).resolve("raft-meta.conf");
-        var newest = new AtomicReference<>(
-                Files.exists(file)
-                        ? LogEntryProto.parseFrom(Files.readAllBytes(file))
-                        : LogEntryProto.getDefaultInstance());
+        var newest = new AtomicReference<>(new VoterFile(log).read().orElse(LogEntryProto.getDefaultInstance()));
         intact.read(entry -> {
             if (entry.hasConfigurationEntry() && entry.getIndex() >= newest.get().getIndex()) {
                 newest.set(entry);

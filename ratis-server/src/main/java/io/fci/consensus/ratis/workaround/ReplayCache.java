@@ -1,7 +1,6 @@
 package io.fci.consensus.ratis.workaround;
 
-import static io.fci.consensus.ratis.workaround.RatisInternals.field;
-
+import io.fci.consensus.ratis.workaround.RatisInternals.Field;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.slf4j.Logger;
@@ -18,11 +17,7 @@ public final class ReplayCache {
     ///
     /// @param lastClosedIndex entries up to this index are in closed segments on disk
     public static void allowEviction(RaftLog log, long lastClosedIndex) {
-        try {
-            var limit = (RaftLogIndex) field(field(log, "fileLogWorker"), "safeCacheEvictIndex");
-            limit.updateToMax(lastClosedIndex, change -> LOG.debug("Cache eviction limit updated: change={}", change));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis is not supported", e);
-        }
+        var limit = (RaftLogIndex) Field.EVICTION_LIMIT.of(Field.WORKER.of(log));
+        limit.updateToMax(lastClosedIndex, change -> LOG.debug("Cache eviction limit updated: change={}", change));
     }
 }

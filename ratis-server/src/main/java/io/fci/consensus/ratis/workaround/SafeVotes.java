@@ -41,6 +41,11 @@ final class SafeVotes {
         if (!admitted) {
             return reply.toBuilder().setServerReply(reply.getServerReply().toBuilder().setSuccess(false)).build();
         }
+        if (!reply.getServerReply().getSuccess() && !reply.getShouldShutdown()
+                && UnlistedCandidates.vote(division, request)) {
+            reply = reply.toBuilder().setTerm(division.getInfo().getCurrentTerm())
+                    .setServerReply(reply.getServerReply().toBuilder().setSuccess(true)).build();
+        }
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             syncTermAndVote(division);
         }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -57,6 +58,14 @@ record SegmentFile(Path path, long start, OptionalLong end, boolean hasHeader, L
         }
         segments.sort(Comparator.comparingLong(SegmentFile::start));
         return segments;
+    }
+
+    /// The start of the first segment, by the names of the files; empty without one.
+    static OptionalLong firstIndex(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.map(file -> NAME.matcher(file.getFileName().toString())).filter(Matcher::matches)
+                    .mapToLong(name -> Long.parseLong(name.group(name.group(1) != null ? 1 : 2))).min();
+        }
     }
 
     static String name(long first, long last, boolean open) {

@@ -121,17 +121,22 @@ final class SegmentRepair {
         if (damaged.isEmpty()) {
             return;
         }
+        renewBackup(backup);
+        for (var segment : damaged) {
+            DurableFiles.write(backup.resolve(segment.path().getFileName()), out -> Files.copy(segment.path(), out));
+            LOG.warn("Removing unusable data from a log segment: segment={} backup={}", segment.path(), backup);
+        }
+        DurableFiles.syncDirectory(backup.getParent());
+    }
+
+    /// Creates the directory empty, and keeps the previous one beside it.
+    static void renewBackup(Path backup) throws IOException {
         if (Files.exists(backup)) {
             var previous = backup.resolveSibling(backup.getFileName() + ".previous");
             FileUtils.deleteFully(previous);
             Files.move(backup, previous);
         }
         Files.createDirectory(backup);
-        for (var segment : damaged) {
-            DurableFiles.write(backup.resolve(segment.path().getFileName()), out -> Files.copy(segment.path(), out));
-            LOG.warn("Removing unusable data from a log segment: segment={} backup={}", segment.path(), backup);
-        }
-        DurableFiles.syncDirectory(backup.getParent());
     }
 
     private boolean losesData(int position) {

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
@@ -119,16 +120,26 @@ public final class SnapshotDirectory {
 
     /// The position of the snapshot that Ratis will load: the newest one, preferring those with an MD5 file.
     static TermIndex latest(Path group) throws IOException {
+        return latestFile(group).map(Path::toFile).map(SimpleStateMachineStorage::getTermIndexFromSnapshotFile)
+                .orElse(TermIndex.INITIAL_VALUE);
+    }
+
+    public static Optional<Path> latestFile(Path group) throws IOException {
         var snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
         if (!Files.exists(snapshots)) {
-            return TermIndex.INITIAL_VALUE;
+            return Optional.empty();
         }
         return named(snapshots, "").stream().map(Path::toFile)
                 .filter(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches())
                 .max(Comparator.comparing((File file) -> MD5FileUtil.getDigestFileForFile(file).exists())
                         .thenComparing(SimpleStateMachineStorage::getTermIndexFromSnapshotFile))
-                .map(SimpleStateMachineStorage::getTermIndexFromSnapshotFile)
-                .orElse(TermIndex.INITIAL_VALUE);
+                .map(File::toPath);
+    }
+
+    /// Whether entries are missing between the snapshot and the log.
+    public static boolean hasGap(Path group) throws IOException {
+        return SegmentFile.firstIndex(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME))
+                .orElse(0) > latest(group).getIndex() + 1;
     }
 
     /// Like [#latest], but fails on a gap between snapshot and log, with which Ratis would start and apply nothing.

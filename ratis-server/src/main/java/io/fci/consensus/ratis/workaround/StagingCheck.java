@@ -1,8 +1,7 @@
 package io.fci.consensus.ratis.workaround;
 
-import static io.fci.consensus.ratis.workaround.RatisInternals.field;
-import static io.fci.consensus.ratis.workaround.RatisInternals.method;
-
+import io.fci.consensus.ratis.workaround.RatisInternals.Field;
+import io.fci.consensus.ratis.workaround.RatisInternals.Method;
 import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 
@@ -13,17 +12,12 @@ public final class StagingCheck {
 
     /// Does nothing unless this node leads and is adding a voter. Uses reflection, because Ratis has no method for it.
     public static void run(RaftServer.Division division) {
-        try {
-            // Ratis runs the same check under this lock.
-            synchronized (division) {
-                var role = field(division, "role");
-                var leader = (Optional<?>) method(role, "getLeaderState").invoke(role);
-                if (leader.isPresent() && (Boolean) method(leader.get(), "inStagingState").invoke(leader.get())) {
-                    method(leader.get(), "checkStaging").invoke(leader.get());
-                }
+        // Ratis runs the same check under this lock.
+        synchronized (division) {
+            var leader = (Optional<?>) Method.LEADER_STATE.call(Field.ROLE_INFO.of(division));
+            if (leader.isPresent() && (Boolean) Method.IN_STAGING.call(leader.get())) {
+                Method.CHECK_STAGING.call(leader.get());
             }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis is not supported", e);
         }
     }
 }

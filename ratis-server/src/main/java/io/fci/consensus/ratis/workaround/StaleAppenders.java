@@ -1,8 +1,7 @@
 package io.fci.consensus.ratis.workaround;
 
-import static io.fci.consensus.ratis.workaround.RatisInternals.field;
-import static io.fci.consensus.ratis.workaround.RatisInternals.method;
-
+import io.fci.consensus.ratis.workaround.RatisInternals.Field;
+import io.fci.consensus.ratis.workaround.RatisInternals.Method;
 import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 
@@ -14,19 +13,14 @@ public final class StaleAppenders {
     /// Does nothing unless this node leads and no change is in progress. Uses reflection, because Ratis has no method
     /// for it.
     public static void remove(RaftServer.Division division) {
-        try {
-            // Ratis changes its configuration and its appenders under this lock.
-            synchronized (division) {
-                var configuration = division.getRaftConf();
-                var role = field(division, "role");
-                var leader = (Optional<?>) method(role, "getLeaderState").invoke(role);
-                if (leader.isPresent() && configuration.getPreviousPeers().isEmpty()
-                        && !(Boolean) method(leader.get(), "inStagingState").invoke(leader.get())) {
-                    method(leader.get(), "updateSenders", configuration.getClass()).invoke(leader.get(), configuration);
-                }
+        // Ratis changes its configuration and its appenders under this lock.
+        synchronized (division) {
+            var configuration = division.getRaftConf();
+            var leader = (Optional<?>) Method.LEADER_STATE.call(Field.ROLE_INFO.of(division));
+            if (leader.isPresent() && configuration.getPreviousPeers().isEmpty()
+                    && !(Boolean) Method.IN_STAGING.call(leader.get())) {
+                Method.UPDATE_SENDERS.call(leader.get(), configuration);
             }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis is not supported", e);
         }
     }
 }

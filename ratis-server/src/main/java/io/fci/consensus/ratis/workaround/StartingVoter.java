@@ -1,8 +1,7 @@
 package io.fci.consensus.ratis.workaround;
 
-import static io.fci.consensus.ratis.workaround.RatisInternals.field;
-import static io.fci.consensus.ratis.workaround.RatisInternals.method;
-
+import io.fci.consensus.ratis.workaround.RatisInternals.Field;
+import io.fci.consensus.ratis.workaround.RatisInternals.Method;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
@@ -20,19 +19,12 @@ public final class StartingVoter {
         if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING) {
             return;
         }
-        try {
-            // Ratis makes the same transition under this lock.
-            synchronized (division) {
-                if (((AtomicBoolean) field(division, "startComplete")).get()
-                        && ((LifeCycle) field(division, "lifeCycle"))
-                                .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
-                    var role = field(division, "role");
-                    method(role, "startFollowerState", division.getClass(), Object.class).invoke(role, division,
-                            "an election may need this voter");
-                }
+        // Ratis makes the same transition under this lock.
+        synchronized (division) {
+            if (((AtomicBoolean) Field.START_COMPLETE.of(division)).get() && ((LifeCycle) Field.LIFE_CYCLE.of(division))
+                    .compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
+                Method.START_FOLLOWER.call(Field.ROLE_INFO.of(division), division, "an election may need this voter");
             }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis is not supported", e);
         }
     }
 }

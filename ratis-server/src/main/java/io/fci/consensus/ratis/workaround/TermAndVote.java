@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /// has forgotten its vote, while its log is as it was.
 public final class TermAndVote {
     private static final Pattern TERM = Pattern.compile("^term=(\\d{1,18})$", Pattern.MULTILINE);
+    private static final Pattern VOTE = Pattern.compile("^votedFor=[!-~]*$", Pattern.MULTILINE);
 
     private final Path current;
     private final Path file;
@@ -28,9 +29,13 @@ public final class TermAndVote {
         return Files.exists(file);
     }
 
+    /// Whether the file is empty or damaged, or missing beside a log.
     public boolean isForgotten() throws IOException {
-        // A zeroed sector leaves as little as a full disk.
-        return exists() && Files.readString(file, StandardCharsets.ISO_8859_1).chars().allMatch(c -> c == 0);
+        if (!exists()) {
+            return Files.isDirectory(current) && SegmentFile.firstIndex(current).isPresent();
+        }
+        var text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        return !TERM.matcher(text).find() || !VOTE.matcher(text).find();
     }
 
     /// The recorded term; 0 if it is forgotten.

@@ -110,7 +110,7 @@ class DataMarkerTest {
 
     private void createLog() throws IOException {
         Files.createDirectories(current());
-        Files.writeString(current().resolve("raft-meta"), "term=1");
+        Files.writeString(current().resolve("raft-meta"), "term=1\nvotedFor=\n");
     }
 
     private Path current() {
