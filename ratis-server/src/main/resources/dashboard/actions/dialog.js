@@ -87,7 +87,7 @@ async function perform(method, request, repeated, report) {
   let operation;
   try {
     report({ phase: "sending" });
-    operation = (await call(method, request)).operation;
+    operation = (await call(method, request, repeated ? { "fci-final-answer": "true" } : {})).operation;
     while (report({ phase: "accepted", operation }) && isRunning(operation)) {
       operation = (await call("OperationService/WaitOperation", { name: operation?.name, timeout: "2s" })).operation;
     }

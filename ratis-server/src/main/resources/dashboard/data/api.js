@@ -47,9 +47,14 @@ function post(path, request, options) {
   return send(path, { method: "POST", body: JSON.stringify(request), ...options, headers });
 }
 
-/** @param {string} method such as "GroupService/MoveGroup" @param {object} request @returns {Promise<any>} */
-export async function call(method, request) {
-  return (await post(`/api/fci.v1.${method}`, request)).json();
+/**
+ * @param {string} method such as "GroupService/MoveGroup"
+ * @param {object} request
+ * @param {Record<string, string>} headers
+ * @returns {Promise<any>}
+ */
+export async function call(method, request, headers = {}) {
+  return (await post(`/api/fci.v1.${method}`, request, { headers })).json();
 }
 
 /**

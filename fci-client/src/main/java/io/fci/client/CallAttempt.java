@@ -43,6 +43,11 @@ final class CallAttempt<Q, A> {
 
     /// Sends the request and asks for the first response.
     void start(Endpoint endpoint, Channels.Lane lane, MethodDescriptor<Q, A> method, Q request, CallOptions options) {
+        start(endpoint, lane, method, request, options, session.cluster().headers());
+    }
+
+    void start(Endpoint endpoint, Channels.Lane lane, MethodDescriptor<Q, A> method, Q request, CallOptions options,
+            Metadata headers) {
         var transport = session.channels().transport();
         var previous = context.attach();
         boolean started = false;
@@ -57,7 +62,7 @@ final class CallAttempt<Q, A> {
                     transport.interceptors());
             call = channel.newCall(method,
                     transport.callCredentials().map(options::withCallCredentials).orElse(options));
-            call.start(new Listener(), session.cluster().headers());
+            call.start(new Listener(), headers);
             started = true;
             call.request(1);
             call.sendMessage(request);

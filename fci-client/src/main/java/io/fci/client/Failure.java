@@ -113,6 +113,11 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED || onlyThisNodeIsFull();
     }
 
+    /// The cluster has recorded the refusal, so no attempt with the request's ID is ever applied.
+    boolean isFinal() {
+        return "true".equals(metadata.get("final"));
+    }
+
     boolean onlyThisNodeIsFull() {
         return reason == ErrorReason.ERROR_REASON_LIMIT_EXCEEDED && "true".equals(metadata.get("ask_another_node"));
     }

@@ -40,7 +40,8 @@ public final class FciClient implements AutoCloseable {
     private FciClient(Builder settings, TransportSettings transport) {
         var channels = new Channels(settings.endpoints, transport);
         session = new Session(new ActionRunner(), channels, new Cluster(settings.clusterId),
-                new EndpointCursor(channels, settings.endpoints.get(0)), settings.budget, settings.perAttempt);
+                new EndpointCursor(channels, settings.endpoints.get(0)), settings.budget, settings.perAttempt,
+                new UnansweredRequests());
         calls = new Calls(session);
         instances = new Instances(calls);
         if (settings.discoverEndpoints) {
@@ -192,6 +193,14 @@ public final class FciClient implements AutoCloseable {
     /// @throws IOException if the file cannot be written or fails verification
     public BackupInfo backup(Path file, boolean replace) throws IOException {
         return BackupDownload.save(session, file, replace);
+    }
+
+    /// Makes the next write with this ID ask for a final answer: if it is refused, no earlier attempt is applied later.
+    /// The client does so by itself after its own [MaybeDoneException].
+    ///
+    /// @param requestId of an attempt by another client or process whose outcome is unknown
+    public void requestFinalAnswer(String requestId) {
+        session.unanswered().add(requestId);
     }
 
     /// {@return the id of the cluster that this client is pinned to; empty until it is configured or a node answers}

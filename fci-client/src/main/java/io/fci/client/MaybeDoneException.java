@@ -4,8 +4,8 @@ import io.fci.v1.ErrorReason;
 import java.util.Map;
 
 /// A mutation whose outcome is not known: it may have taken effect, or may still. Ask again with the same request id: it is
-/// then done once, and the first answer is returned. If a retry was refused after an attempt without an answer, that
-/// refusal is the [#reason] and the cause.
+/// then done once, or refused for good. Another client must call [FciClient#requestFinalAnswer] first. If a retry was
+/// refused and the cluster could not record that, the refusal is the [#reason] and the cause.
 public final class MaybeDoneException extends UnavailableException {
     private static final long serialVersionUID = 1L;
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.UpdateGroupRequest;
 import io.grpc.CallOptions;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
@@ -23,6 +24,8 @@ import java.util.stream.Collectors;
 final class RetryingCall<Q extends Message, A extends Message> {
     /// A shorter attempt could not be answered, and would only make the outcome of a mutation unknown.
     private static final long MIN_ATTEMPT_NANOS = 50_000_000;
+    private static final Metadata.Key<String> FINAL_ANSWER = Metadata.Key.of("fci-final-answer",
+            Metadata.ASCII_STRING_MARSHALLER);
 
     private final Session session;
     private final Scope scope;
@@ -49,6 +52,7 @@ final class RetryingCall<Q extends Message, A extends Message> {
         this.plan = plan;
         budget = session.budget().plus(plan.held());
         end = System.nanoTime() + ActionRunner.nanos(budget);
+        maybeDone = plan.requestId().filter(session.unanswered()::contains).isPresent() && !isDryRun();
     }
 
     CompletableFuture<A> start() {
@@ -75,10 +79,14 @@ final class RetryingCall<Q extends Message, A extends Message> {
         var endpoint = plan.cursor().current();
         var response = new AtomicReference<A>();
         long timeout = Math.min(left, ActionRunner.nanos(session.perAttempt().plus(plan.held())));
+        var headers = session.cluster().headers();
+        if (maybeDone) {
+            headers.put(FINAL_ANSWER, "true");
+        }
         new CallAttempt<Q, A>(session, scope.context(), response::set,
                 outcome -> scope.steps().execute(() -> step(() -> finish(endpoint, outcome, response.get()))))
                 .start(endpoint, plan.held().isZero() ? Channels.Lane.CALLS : Channels.Lane.STREAMS, plan.method(),
-                        plan.request(), CallOptions.DEFAULT.withDeadlineAfter(timeout, TimeUnit.NANOSECONDS));
+                        plan.request(), CallOptions.DEFAULT.withDeadlineAfter(timeout, TimeUnit.NANOSECONDS), headers);
     }
 
     private void finish(Endpoint endpoint, CallAttempt.Outcome outcome, A response) {
@@ -95,6 +103,7 @@ final class RetryingCall<Q extends Message, A extends Message> {
             unsuitable.add(endpoint);
         }
         if (objection.isEmpty() || unsuitable.containsAll(session.channels().endpoints())) {
+            settle();
             result.complete(response);
         } else {
             retry(endpoint, Failure.unavailable(objection.get()));
@@ -145,17 +154,27 @@ final class RetryingCall<Q extends Message, A extends Message> {
         if (maybeDone && !provesNotApplied(failure)) {
             return unanswered(failure.causedBy(error));
         }
+        if (failure.isFinal()) {
+            settle();
+        }
         return error instanceof UnavailableException ? unanswered(failure) : error;
     }
 
-    /// Whether a refusal also settles an earlier attempt that got no answer. Most do not. The cluster does not remember
-    /// refusals, so a delayed attempt can still succeed once the state has changed. A node of an earlier release may
-    /// even refuse a request that was applied. These two reasons are permanent, and follow the lookup of the request id.
+    /// The cluster now gives every attempt with this ID the same answer.
+    private void settle() {
+        if (maybeDone) {
+            plan.requestId().ifPresent(session.unanswered()::remove);
+        }
+    }
+
+    /// Whether a refusal also settles an earlier attempt that got no answer. Unless the cluster has recorded it, a delayed
+    /// attempt can still succeed once the state has changed. A node of an earlier release may even refuse a request that
+    /// was applied. These two reasons are permanent, and follow the lookup of the request id.
     private boolean provesNotApplied(Failure failure) {
         // Without an etag from the caller, the mismatch is the node's own and does not last.
         boolean unconditional = plan.request() instanceof UpdateGroupRequest update
                 && update.getGroup().getMeta().getEtag().isEmpty();
-        return failure.reason() == ErrorReason.ERROR_REASON_REQUEST_ID_REUSED
+        return failure.isFinal() || failure.reason() == ErrorReason.ERROR_REASON_REQUEST_ID_REUSED
                 || (failure.reason() == ErrorReason.ERROR_REASON_ETAG_MISMATCH && !unconditional);
     }
 
@@ -172,6 +191,9 @@ final class RetryingCall<Q extends Message, A extends Message> {
             return new UnavailableException(failure);
         }
         var id = plan.requestId().get();
+        if (maybeDone) {
+            session.unanswered().add(id);
+        }
         return maybeDone
                 ? new MaybeDoneException(failure.saying(failure.message() + ". The request may still have been applied:"
                         + " check, or retry with request id " + id + ", which applies it only once"), id)

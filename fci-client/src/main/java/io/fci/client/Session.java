@@ -7,4 +7,4 @@ import java.time.Duration;
 /// @param preferred the endpoint that calls use until it fails
 /// @param budget the time limit of one call with its retries
 record Session(ActionRunner runner, Channels channels, Cluster cluster, EndpointCursor preferred, Duration budget,
-        Duration perAttempt) {}
+        Duration perAttempt, UnansweredRequests unanswered) {}

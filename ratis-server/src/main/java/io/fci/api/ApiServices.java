@@ -6,6 +6,7 @@ import io.fci.api.access.SessionStore;
 import io.fci.api.call.CallStatistics;
 import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
+import io.fci.api.call.FinalAnswers;
 import io.fci.api.call.Mutations;
 import io.fci.api.call.RequestSize;
 import io.fci.api.call.SameCluster;
@@ -116,7 +117,8 @@ public final class ApiServices implements AutoCloseable {
         var version = BuildInfo.version().orElse("");
         access = new AccessControl(consensus, config.security().tls().isPresent(), config.data());
         // They run in reverse order. A caller that means another cluster is not one of our users.
-        interceptors = List.of(new RedactedInput(), new RequestSize(), access, new SameCluster(clusterId), statistics);
+        interceptors = List.of(new FinalAnswers(), new RedactedInput(), new RequestSize(), access,
+                new SameCluster(clusterId), statistics);
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
         versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.channels(),

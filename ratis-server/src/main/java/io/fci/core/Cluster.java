@@ -150,6 +150,9 @@ public final class Cluster {
         switch (command) {
             case Barrier() -> {
             }
+            case Command.RecordRefusal _ -> {
+                // Only the answer is remembered.
+            }
             case TimePassed c -> TimeRules.passed(turn, c);
             case ClusterInit c -> ClusterRules.init(turn, c);
             case CreateGroup c -> GroupRules.create(turn, c);
@@ -244,6 +247,7 @@ public final class Cluster {
                 case Maintain.Subject.OfNode _ -> Optional.empty();
             };
             case Barrier c -> Optional.empty();
+            case Command.RecordRefusal c -> Optional.empty();
             case TimePassed c -> Optional.empty();
             case ClusterInit c -> Optional.empty();
             case GuardUp c -> Optional.empty();
@@ -285,7 +289,9 @@ public final class Cluster {
             return state;
         }
         var answer = new Requests.Answer(request.digest(), accepted.revision(), accepted.group(), accepted.operation(),
-                accepted.receipt());
+                accepted.receipt(), proposal.command() instanceof Command.RecordRefusal(var refusal)
+                        ? Optional.of(refusal)
+                        : Optional.empty());
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
                 state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(),
                 state.access(), state.membership(), state.notifications(), state.settings(), state.suspensions());

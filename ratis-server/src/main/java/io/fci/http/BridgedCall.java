@@ -1,6 +1,7 @@
 package io.fci.http;
 
 import com.google.protobuf.Message;
+import io.fci.api.call.FinalAnswers;
 import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.grpc.Attributes;
@@ -52,7 +53,7 @@ final class BridgedCall<Q, A> extends ServerCall<Q, A> {
         exchange.onDisconnect(() -> context.cancel(null));
         context.addListener(_ -> cancel(), Runnable::run);
         context.run(() -> {
-            var listener = handler.startCall(this, new Metadata());
+            var listener = handler.startCall(this, headers());
             boolean completed = false;
             try {
                 listener.onMessage(request);
@@ -71,6 +72,13 @@ final class BridgedCall<Q, A> extends ServerCall<Q, A> {
                 }
             }
         });
+    }
+
+    private Metadata headers() {
+        var headers = new Metadata();
+        exchange.header(FinalAnswers.HEADER.name()).filter("true"::equals)
+                .ifPresent(value -> headers.put(FinalAnswers.HEADER, value));
+        return headers;
     }
 
     /// Ends with the call's context at the latest.

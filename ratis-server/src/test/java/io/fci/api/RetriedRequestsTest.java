@@ -1,11 +1,13 @@
 package io.fci.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.fci.api.call.FinalAnswers;
 import io.fci.api.codec.Etag;
 import io.fci.consensus.codec.StateCodec;
 import io.fci.core.command.Command;
@@ -20,6 +22,10 @@ import io.fci.v1.ObjectMeta;
 import io.fci.v1.Operation;
 import io.fci.v1.ResponseHeader;
 import io.fci.v1.SafetyPolicy;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every mutating RPC of the descriptors repeats its first answer. A new RPC fails here until it has a case.
@@ -138,6 +145,50 @@ class RetriedRequestsTest {
         try (var restarted = new TextCalls(StateCodec.decodeState(StateCodec.encode(later)))) {
             expectFirstAnswer(restarted, rpc, request, first, level);
         }
+    }
+
+    /// Each request is refused because its subject is missing or invalid, at first or by a rule in the log.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {"DeleteGroup | name: 'later' | GROUP_NOT_FOUND",
+            "UpdateGroup | group {name: 'later'} update_mask {paths: 'labels.a'} | GROUP_NOT_FOUND",
+            "SetMaintenance | name: 'groups/later' on: true | GROUP_NOT_FOUND",
+            "DrainNode | name: 'n9' | NODE_NOT_FOUND", "UpdateSettings | settings {} | INVALID_FIELD"})
+    void aFinalRefusalIsTheAnswerToEveryLaterAttempt(String rpc, String fields, String reason) throws StartFailed {
+        var request = fields + " request_id: 'once'";
+        State later;
+        try (var api = new TextCalls(cluster(4))) {
+            assertThat(refusalWithFinalAnswer(api, rpc, request)).isEqualTo(reason + " final");
+            api.createOffline("later");
+            later = api.node.journal.state();
+            assertThat(api.refusal(rpc, request)).isEqualTo(reason);
+            assertThat(api.node.journal.state()).isEqualTo(later);
+        }
+        try (var restarted = new TextCalls(StateCodec.decodeState(StateCodec.encode(later)))) {
+            assertThat(refusalWithFinalAnswer(restarted, rpc, request)).isEqualTo(reason + " final");
+        }
+    }
+
+    @Test
+    void aRefusalIsNotFinalUnlessTheCallerAsksAndAllNodesCanRecordIt() throws StartFailed {
+        var request = "name: 'later' request_id: 'once'";
+        try (var old = new TextCalls(cluster(3)); var api = new TextCalls(cluster(4))) {
+            assertThat(refusalWithFinalAnswer(old, "DeleteGroup", request)).isEqualTo("GROUP_NOT_FOUND");
+            assertThat(api.refusal("DeleteGroup", request)).isEqualTo("GROUP_NOT_FOUND");
+            for (var each : List.of(old, api)) {
+                each.createOffline("later");
+                each.call("DeleteGroup", request);
+                assertThat(each.node.journal.state().groups()).isEmpty();
+            }
+        }
+    }
+
+    private static String refusalWithFinalAnswer(TextCalls api, String rpc, String request) {
+        var headers = new Metadata();
+        headers.put(FinalAnswers.HEADER, "true");
+        var channel = ClientInterceptors.intercept(api.node.channel,
+                MetadataUtils.newAttachHeadersInterceptor(headers));
+        var error = catchThrowableOfType(StatusRuntimeException.class, () -> TextCalls.call(channel, rpc, request));
+        return TestNode.reason(error) + (TestNode.info(error).containsMetadata("final") ? " final" : "");
     }
 
     @Test

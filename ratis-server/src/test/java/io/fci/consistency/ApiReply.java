@@ -34,4 +34,7 @@ sealed interface ApiReply {
 
     /// No answer. The write may be applied at any time after the call began, or never.
     record MaybeDone() implements ApiReply {}
+
+    /// A rejection that the log has recorded. [FinalAnswers] replaces it before the search.
+    record FinalRejection(Rejected rejection) implements ApiReply {}
 }

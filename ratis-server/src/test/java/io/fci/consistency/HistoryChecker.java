@@ -23,8 +23,9 @@ final class HistoryChecker {
         return problems(calls, watches, MAX_CONFIGURATIONS);
     }
 
-    static List<String> problems(List<RecordedCall> calls, List<WatchLog> watches, int maxConfigurations) {
+    static List<String> problems(List<RecordedCall> recorded, List<WatchLog> watches, int maxConfigurations) {
         var problems = new ArrayList<String>();
+        var calls = FinalAnswers.resolve(recorded, problems::add);
         var writes = new ArrayList<AppliedWrite>();
         for (var names : linkedNames(calls)) {
             var touching = calls.stream().filter(call -> call.request().names().isEmpty()

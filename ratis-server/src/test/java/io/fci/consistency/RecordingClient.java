@@ -114,12 +114,13 @@ final class RecordingClient {
                 return new ApiReply.NotDone();
             }
         }
-        return switch (e.reason()) {
+        var rejection = switch (e.reason()) {
             case ERROR_REASON_GROUP_NOT_FOUND -> ApiReply.Rejected.NOT_FOUND;
             case ERROR_REASON_GROUP_EXISTS -> ApiReply.Rejected.EXISTS;
             case ERROR_REASON_ETAG_MISMATCH -> ApiReply.Rejected.ETAG_MISMATCH;
             default -> new ApiReply.Rejected(e.toString());
         };
+        return e.metadata().containsKey("final") ? new ApiReply.FinalRejection(rejection) : rejection;
     }
 
     private static Group.Builder whole(String group, String description, Map<String, String> labels) {

@@ -83,6 +83,29 @@ class ScriptedHistoriesTest {
         assertThat(problems()).isEmpty();
     }
 
+    @Test
+    void aRefusedRepeatSettlesTheUnknownOutcomeOfADelayedAttempt() {
+        var others = FaultyCluster.others(follower);
+        var timeout = Duration.ofMillis(500);
+        var client = new RecordingClient("repeating",
+                cluster.client(List.of(follower, others.get(0), others.get(1)), timeout, timeout, 1), log);
+        var pinned = new RecordingClient("pinned", cluster.client(List.of(follower), ATTEMPT, BUDGET, 1), log);
+        var create = new Create("g", "late", Map.of());
+        cluster.untilAnswered(pinned, "connect", new Get("g"));
+        client.call("connect-too", new Get("g"));
+
+        var release = cluster.delayPeers(follower);
+        assertThat(client.call("late", create)).isEqualTo(new ApiReply.MaybeDone());
+        cluster.untilAnswered(quorum, "create", new Create("g", "first", Map.of()));
+        cluster.untilAnswered(client, "late", create);
+        cluster.untilAnswered(quorum, "delete", new Delete("g", Optional.empty()));
+        release.run();
+        cluster.untilAnswered(pinned, "read", new Get("g"));
+
+        assertThat(pinned.call("late", create)).isEqualTo(new ApiReply.FinalRejection(ApiReply.Rejected.EXISTS));
+        assertThat(problems()).isEmpty();
+    }
+
     private List<String> problems() {
         return HistoryChecker.problems(log.calls(), List.of());
     }

@@ -231,7 +231,8 @@ public final class CoreRandom {
     }
 
     Command command() {
-        return switch (random.nextInt(42)) {
+        return switch (random.nextInt(43)) {
+            case 42 -> new Command.RecordRefusal(new Requests.Refused(text(), text()));
             case 39, 40, 41 -> suspensionCommand();
             case 38 -> new Command.ReportRequirements(nodeName(), natural(), groupName(), text(), natural(),
                     named(this::requirementFailure, _ -> number()));
@@ -498,7 +499,7 @@ public final class CoreRandom {
             var answers = new TreeMap<String, Requests.Answer>();
             some(this::text).forEach(id -> answers.put(id,
                     new Requests.Answer(text(), natural(), maybe(this::groupName), maybeNatural(),
-                            maybe(this::receipt))));
+                            maybe(this::receipt), maybe(() -> new Requests.Refused(text(), text())))));
             buckets.put(bucket, answers);
         });
         return new Requests(buckets);

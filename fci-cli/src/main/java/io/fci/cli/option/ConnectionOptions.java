@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// How the cluster is reached: options of every command that does, with the environment behind them.
 public final class ConnectionOptions {
@@ -36,6 +38,9 @@ public final class ConnectionOptions {
     @Option(names = "--tls-dir", paramLabel = "DIR", hidden = true)
     private Path directory = Path.of(System.getenv().getOrDefault("FCI_TLS_DIR", ""));
 
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
     private static final Path CONFIGURATION = Path.of("/etc/fci");
 
     public FciClient open() {
@@ -49,7 +54,10 @@ public final class ConnectionOptions {
                 ? OwnCluster.in(CONFIGURATION).map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400"))
                 : given;
         var builder = NettyChannels.clientBuilder().endpoints(asked.toArray(String[]::new)).budget(budget);
-        return tls().map(builder::tls).orElseGet(builder::plaintext).build();
+        var repeated = Optional.ofNullable(command).flatMap(RequestOptions::finalAnswerFor);
+        var client = tls().map(builder::tls).orElseGet(builder::plaintext).build();
+        repeated.ifPresent(client::requestFinalAnswer);
+        return client;
     }
 
     /// The files that [#open] uses; empty for plain text.

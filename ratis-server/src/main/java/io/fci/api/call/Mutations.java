@@ -12,6 +12,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Names;
+import io.fci.core.state.Requests;
 import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Operation;
@@ -116,9 +117,27 @@ public final class Mutations {
                         && failure.getStatus().getCode() == Status.Code.UNAVAILABLE) {
                     throw e;
                 }
-                return remembered(consensus.barrier(), identity.get()).orElseThrow(() -> e);
+                var state = consensus.barrier();
+                var earlier = remembered(state, identity.get());
+                if (earlier.isEmpty() && !dryRun && FinalAnswers.isRequested() && Feature.FINAL_ANSWERS.isIn(state)) {
+                    return refuseFinally(identity.get(),
+                            e instanceof Malformed malformed ? Statuses.of(malformed) : (StatusRuntimeException) e);
+                }
+                return earlier.orElseThrow(() -> e);
             }
         });
+    }
+
+    /// Records the refusal and throws it. Returns only if an earlier attempt has reached the log first.
+    private Done refuseFinally(Proposal.Request request, StatusRuntimeException refusal) {
+        var judgement = Statuses.judgement(refusal).orElseThrow(() -> refusal);
+        var proposal = new Proposal(Optional.of(request), principal.get(), new Command.RecordRefusal(judgement));
+        accepted(consensus.await(consensus.journal().propose(proposal), () -> Consensus.unknown("timed out")));
+        var state = consensus.journal().state();
+        if (state.requests().answer(request.id()).flatMap(Requests.Answer::refused).isPresent()) {
+            throw Statuses.asFinal(refusal);
+        }
+        return remembered(state, request).orElseThrow(() -> Consensus.unknown("the answer is forgotten already"));
     }
 
     private static List<GroupName> ignoredGroups(Message request, boolean dryRun) {

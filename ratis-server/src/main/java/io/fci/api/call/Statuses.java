@@ -2,14 +2,17 @@ package io.fci.api.call;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import io.fci.api.codec.Malformed;
 import io.fci.core.command.Refusal;
+import io.fci.core.state.Requests;
 import io.fci.v1.ErrorReason;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
@@ -24,6 +27,8 @@ public final class Statuses {
     static final String DOMAIN = "fci";
 
     private static final String PREFIX = "ERROR_REASON_";
+    /// The fact which says that no attempt with the request's ID has been or will be applied.
+    private static final String FINAL = "final";
 
     /// Characters of a text that does not fit.
     private static final int LONG = 6_000;
@@ -34,6 +39,10 @@ public final class Statuses {
     private Statuses() {}
 
     public static StatusRuntimeException of(Refusal refusal) {
+        var recorded = refusal.facts().get(Refusal.FINAL_REASON);
+        if (recorded != null) {
+            return of(reasonNamed(recorded), refusal.message(), FINAL, "true");
+        }
         return of(reasonOf(refusal.reason()), refusal.message(), refusal.facts(),
                 Optional.ofNullable(refusal.facts().get("field")));
     }
@@ -99,6 +108,46 @@ public final class Statuses {
                 .addFieldViolations(BadRequest.FieldViolation.newBuilder().setField(path).setDescription(message))
                 .build())));
         return status.build();
+    }
+
+    /// A node of a later release may have recorded a reason that this one does not know.
+    private static ErrorReason reasonNamed(String name) {
+        var value = ErrorReason.getDescriptor().findValueByName(PREFIX + name);
+        return value == null ? ErrorReason.ERROR_REASON_INVALID_FIELD : ErrorReason.valueOf(value);
+    }
+
+    /// Empty unless the error is a judgement of the request, as opposed to a fault or a limit of this node.
+    static Optional<Requests.Refused> judgement(StatusRuntimeException error) {
+        var code = error.getStatus().getCode();
+        return info(error).filter(info -> code != Status.Code.UNAVAILABLE && code != Status.Code.INTERNAL
+                && !info.containsMetadata("ask_another_node"))
+                .map(info -> Requests.Refused.of(info.getReason(), error.getStatus().getDescription()));
+    }
+
+    /// The same error, for a [#judgement] that the log has recorded.
+    static StatusRuntimeException asFinal(StatusRuntimeException error) {
+        var info = info(error).orElseThrow();
+        var facts = new TreeMap<>(info.getMetadataMap());
+        facts.put(FINAL, "true");
+        return of(reasonNamed(info.getReason()), error.getStatus().getDescription(), facts,
+                detail(error, BadRequest.class).map(bad -> bad.getFieldViolations(0).getField()));
+    }
+
+    private static Optional<ErrorInfo> info(StatusRuntimeException error) {
+        return detail(error, ErrorInfo.class);
+    }
+
+    private static <M extends Message> Optional<M> detail(StatusRuntimeException error, Class<M> type) {
+        for (var detail : StatusProto.fromStatusAndTrailers(error.getStatus(), error.getTrailers()).getDetailsList()) {
+            try {
+                if (detail.is(type)) {
+                    return Optional.of(detail.unpack(type));
+                }
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("this class packed the detail", e);
+            }
+        }
+        return Optional.empty();
     }
 
     /// Ends a call outside its handler.

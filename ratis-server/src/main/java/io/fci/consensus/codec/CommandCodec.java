@@ -13,6 +13,7 @@ final class CommandCodec {
         var out = EntryProto.Command.newBuilder();
         switch (command) {
             case Command.Barrier() -> out.setBarrier(EntryProto.Barrier.getDefaultInstance());
+            case Command.RecordRefusal(var refusal) -> out.setRecordRefusal(ReceiptCodec.encode(refusal));
             case Command.TimePassed(var windows) -> out.setTimePassed(EntryProto.TimePassed.newBuilder()
                     .addAllWindows(windows.stream().map(GroupName::value).toList()));
             case Command.RaiseLevel(var level) -> out.setRaiseLevel(EntryProto.RaiseLevel.newBuilder().setLevel(level));
@@ -70,6 +71,8 @@ final class CommandCodec {
                 at.in("barrier").known(in.getBarrier());
                 yield new Command.Barrier();
             }
+            case RECORD_REFUSAL ->
+                new Command.RecordRefusal(ReceiptCodec.refusal(in.getRecordRefusal(), at.in("record_refusal")));
             case TIME_PASSED -> {
                 at.in("time_passed").known(in.getTimePassed());
                 yield new Command.TimePassed(new TreeSet<>(at.in("time_passed").list("windows",

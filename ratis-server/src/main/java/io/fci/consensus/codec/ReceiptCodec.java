@@ -1,7 +1,9 @@
 package io.fci.consensus.codec;
 
 import io.fci.core.state.Receipt;
+import io.fci.core.state.Requests;
 import io.fci.proto.journal.SpecProto;
+import io.fci.proto.journal.StateProto;
 
 /// Receipts, in snapshots and in forwarded outcomes.
 final class ReceiptCodec {
@@ -17,5 +19,14 @@ final class ReceiptCodec {
         at.known(in);
         return new Receipt(in.getUid(), at.natural("generation", in.getGeneration()),
                 at.natural("joined_operation", in.hasJoinedOperation(), in.getJoinedOperation()));
+    }
+
+    static StateProto.FinalRefusal encode(Requests.Refused refusal) {
+        return StateProto.FinalRefusal.newBuilder().setReason(refusal.reason()).setMessage(refusal.message()).build();
+    }
+
+    static Requests.Refused refusal(StateProto.FinalRefusal in, At at) {
+        at.known(in);
+        return new Requests.Refused(in.getReason(), in.getMessage());
     }
 }

@@ -234,6 +234,7 @@ public final class StateCodec {
         answer.group().map(GroupName::value).ifPresent(out::setGroup);
         answer.operation().ifPresent(out::setOperation);
         answer.receipt().map(ReceiptCodec::encode).ifPresent(out::setReceipt);
+        answer.refused().map(ReceiptCodec::encode).ifPresent(out::setRefused);
         return out.build();
     }
 
@@ -247,6 +248,7 @@ public final class StateCodec {
         return new Requests.Answer(in.getDigest(), at.natural("revision", in.getRevision()),
                 at.optional("group", in.hasGroup(), in.getGroup(), SpecCodec.GROUP),
                 at.natural("operation", in.hasOperation(), in.getOperation()),
-                at.optional("receipt", in.hasReceipt(), in.getReceipt(), ReceiptCodec::decode));
+                at.optional("receipt", in.hasReceipt(), in.getReceipt(), ReceiptCodec::decode),
+                at.optional("refused", in.hasRefused(), in.getRefused(), ReceiptCodec::refusal));
     }
 }

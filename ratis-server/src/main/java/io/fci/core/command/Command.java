@@ -18,6 +18,7 @@ import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.Requests;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.Sorted;
@@ -50,6 +51,14 @@ public sealed interface Command {
 
     /// Changes nothing. Whoever sees it applied has seen everything acknowledged before it was proposed.
     record Barrier() implements Command {}
+
+    /// Makes a refusal the answer to the proposal's request, unless an attempt with that ID has been applied.
+    record RecordRefusal(Requests.Refused refusal) implements Command {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.FINAL_ANSWERS);
+        }
+    }
 
     /// What was to happen by now happens: proposed by the leader when [io.fci.core.placement.Deadlines] says that something is
     /// due. Nothing else makes the cluster act by time alone; too early, it does nothing.

@@ -8,6 +8,9 @@ import java.util.TreeMap;
 ///
 /// @param facts what the message says, by name, for programs
 public record Refusal(Reason reason, String message, SortedMap<String, String> facts) {
+    /// The fact of a remembered refusal that holds its original reason.
+    public static final String FINAL_REASON = "final_reason";
+
     public Refusal {
         facts = Sorted.copyOf(facts);
     }

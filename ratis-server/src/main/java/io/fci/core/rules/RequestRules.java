@@ -13,6 +13,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Receipt;
+import io.fci.core.state.Requests;
 import io.fci.core.state.State;
 import java.util.List;
 import java.util.Optional;
@@ -31,10 +32,18 @@ public final class RequestRules {
     /// The outcome of a request whose id is remembered: its first outcome, or a refusal if the content differs.
     public static Optional<Outcome> remembered(State state, Proposal.Request request) {
         return state.requests().answer(request.id()).map(answer -> answer.digest().equals(request.digest())
-                ? new Outcome.Accepted(answer.revision(), answer.group(), answer.operation(), answer.receipt())
+                ? outcome(answer)
                 : new Outcome.Refused(Refusal.of(Refusal.Reason.REQUEST_ID_REUSED,
                         "request id '" + Names.abbreviate(request.id()) + "' was used for another request at revision "
                                 + answer.revision() + "; use a new one")));
+    }
+
+    private static Outcome outcome(Requests.Answer answer) {
+        return answer.refused()
+                .<Outcome>map(refused -> new Outcome.Refused(Refusal.of(Refusal.Reason.STALE, refused.message(),
+                        Refusal.FINAL_REASON, refused.reason())))
+                .orElseGet(() -> new Outcome.Accepted(answer.revision(), answer.group(), answer.operation(),
+                        answer.receipt()));
     }
 
     /// Why the group that has the name now is not the target. The command's own rule reports a missing group.

@@ -102,7 +102,9 @@ public enum Feature {
     /// for them.
     LOSS_REASONS(4),
     /// A node without a working daemon keeps its lease, and hands over the groups that another node can take.
-    UNATTENDED_NODES(4);
+    UNATTENDED_NODES(4),
+    /// The state remembers a refusal if the caller asks for it, so that no earlier attempt is applied afterwards.
+    FINAL_ANSWERS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

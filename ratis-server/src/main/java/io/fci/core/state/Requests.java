@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /// The first answers to client requests, so that a retry after a lost answer gets the same one. Part of the state and of
-/// snapshots, because a retry may reach another leader. Refusals are not kept: they changed nothing, and a retry of a
-/// refused request is judged anew.
+/// snapshots, because a retry may reach another leader. A refusal is kept only if the caller has asked for a final
+/// answer; otherwise a retry is judged anew.
 ///
 /// Kept in buckets, so that adding one copies a few dozen answers and not all of them.
 public record Requests(SortedMap<Integer, SortedMap<String, Answer>> buckets) {
@@ -19,8 +19,23 @@ public record Requests(SortedMap<Integer, SortedMap<String, Answer>> buckets) {
 
     /// @param digest of the request's content
     /// @param receipt empty before [Feature#RECEIPTS], and for commands that need none
+    /// @param refused present if the request must never be applied
     public record Answer(String digest, long revision, Optional<GroupName> group, OptionalLong operation,
-            Optional<Receipt> receipt) {}
+            Optional<Receipt> receipt, Optional<Refused> refused) {}
+
+    /// A final refusal.
+    ///
+    /// @param reason the name of the API's reason, which the rules do not interpret
+    public record Refused(String reason, String message) {
+        private static final int MAX_CHARACTERS = 256;
+
+        /// Shortens the message, because the state keeps thousands of answers.
+        public static Refused of(String reason, String message) {
+            return new Refused(reason, message.length() > MAX_CHARACTERS
+                    ? Names.beginning(message, MAX_CHARACTERS - 3) + "..."
+                    : message);
+        }
+    }
 
     public Requests {
         buckets = Sorted.copyOf(buckets);
