@@ -8,7 +8,6 @@ import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Access;
-import io.fci.core.state.AddressReservation;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
 import io.fci.core.state.ClusterSetting;
@@ -58,6 +57,7 @@ import io.fci.core.state.Receipt;
 import io.fci.core.state.Requests;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.RequirementState;
+import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -280,7 +280,8 @@ public final class CoreRandom {
                     maybe(() -> new Command.GuardStop(of(StopReason.values()), of(LossReason.values()), natural())));
             case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text), maybe(this::conditions));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
-                    maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding))));
+                    maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding),
+                            named(this::text, _ -> resourceName()))));
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
             case 27 -> new Command.ReportNetworks(nodeName(), natural(), some(this::text));
             default -> new Command.ReportResource(nodeName(), natural(), groupName(), natural(), resourceName(),
@@ -295,7 +296,8 @@ public final class CoreRandom {
     private ProbeState probes() {
         return ProbeState.NONE.withResult(nodeName(), some(this::probeFinding))
                 .withRequests(some(this::nodeName), natural()).withStartHeld(flag())
-                .withHeldResources(new TreeSet<>(some(this::resourceName)));
+                .withHeldResources(new TreeSet<>(some(this::resourceName))).withFormerOwner(nodeName())
+                .withFingerprint(resourceName(), text());
     }
 
     private Receipt receipt() {
@@ -407,7 +409,7 @@ public final class CoreRandom {
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
                 new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural(),
-                        some(() -> new AddressReservation(resourceName(), text(), natural())), epochState()),
+                        some(() -> new Reservation(resourceName(), text(), natural())), epochState()),
                 probes(), requirementState());
     }
 

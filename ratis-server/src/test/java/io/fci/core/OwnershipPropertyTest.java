@@ -60,7 +60,7 @@ class OwnershipPropertyTest {
 
     private static boolean isProof(State state, Command command, GroupName group, Owned owned) {
         return switch (command) {
-            case Command.ChangeSettings _,Command.OfInterruptions _ -> false;
+            case Command.ChangeSettings _,Command.OfInterruptions _,Command.RecordRefusal _ -> false;
             case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var byGuard) ->
                 of.equals(group) && isExactly(owned, node, incarnation, epoch)
                         && (owned.intent() instanceof Ownership.Intent.Stop || byGuard.isPresent());
@@ -189,6 +189,7 @@ class OwnershipPropertyTest {
                         case Command.TakeOffline c -> c.group().equals(name);
                         case Command.DeleteGroup c -> c.group().equals(name);
                         case Command.Barrier c -> false;
+                        case Command.RecordRefusal c -> false;
                         case Command.TimePassed c -> false;
                         case Command.DrainNode c -> false;
                         // One resource of a group that is offline is wanted: so is the group.

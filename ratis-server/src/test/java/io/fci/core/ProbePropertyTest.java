@@ -12,6 +12,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +98,7 @@ class ProbePropertyTest {
 
         private void finish(Running done) {
             var schedule = schedules.get(done.node());
-            schedule.report(state, done.round(), done.findings()).ifPresent(this::apply);
+            schedule.report(state, done.round(), done.findings(), Sorted.empty()).ifPresent(this::apply);
             schedule.finished(state, done.round(), now);
         }
 

@@ -16,6 +16,9 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.ProbeState;
+import io.fci.core.state.Provision;
+import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -118,10 +121,78 @@ class ProbeRoundTest {
                 node -> assertThat(ProbeResults.leftovers(state, state.groups().get(OLD), node)).isEmpty());
     }
 
+    @Test
+    void aUnitThatHasLeftItsGroupIsComparedUntilTheOwnerConfirmsItsRemoval() {
+        create(OLD, UNIT);
+        report(OLD, A, List.of());
+        report(OLD, B, List.of());
+        apply(new Command.UpdateGroup(OLD, spec(AGENT), Sorted.empty(), OptionalLong.empty(), true, false));
+        create(NEW, new ResourceKind.SystemdUnit("alias-of-ftpd.service"));
+        assertThat(CompetingGroups.of(state, state.groups().get(NEW))).extracting(CompetingGroups.Competitor::claim)
+                .containsExactly("unit ftpd.service");
+        tell(OLD, new Command.Report.Removed(state.revision()));
+        assertThat(competitors(NEW)).isEmpty();
+    }
+
+    @Test
+    void theOwnersCommandLineIsKeptWhileOfflineAndForgottenWithTheCommand() {
+        create(OLD, process("/srv/start"));
+        report(OLD, A, List.of());
+        report(OLD, B, List.of());
+        tell(OLD, new Command.Report.Online());
+        identify(B, "from a standby");
+        identify(A, "java");
+        apply(new Command.TakeOffline(OLD, OptionalLong.empty()));
+        release(OLD);
+        assertThat(state.groups().get(OLD).probes().fingerprintsOf(RESOURCE)).containsExactly("java");
+
+        apply(new Command.UpdateGroup(OLD, spec(process("/srv/other")), Sorted.empty(), OptionalLong.empty(), true,
+                false));
+        assertThat(state.groups().get(OLD).probes().fingerprints()).isEmpty();
+    }
+
+    @Test
+    void aProcessWhoseCommandLineKeepsChangingIsUnrecognisableAndNoLongerReported() {
+        create(OLD, process("/srv/start"));
+        report(OLD, A, List.of());
+        report(OLD, B, List.of());
+        tell(OLD, new Command.Report.Online());
+        for (int i = 0; i < ProbeState.MAX_FINGERPRINTS; i++) {
+            assertThat(identified()).isNotEmpty();
+            identify(A, "title " + i);
+        }
+        var group = state.groups().get(OLD);
+        assertThat(ProbeResults.isUnrecognisable(group, group.spec().resources().getFirst())).isTrue();
+        assertThat(identified()).isEmpty();
+    }
+
+    private List<ResourceSpec> identified() {
+        var schedule = new ProbeSchedule(A);
+        schedule.due(state, 0);
+        return schedule.due(state, 100_000).getFirst().identified();
+    }
+
+    private static ResourceKind process(String program) {
+        return new ResourceKind.Process(List.of(program), Sorted.empty(), Optional.empty(), Optional.empty(),
+                ResourceKind.Process.SIGTERM, List.of(), new Readiness.Started(), Provision.usual());
+    }
+
+    private void identify(NodeName node, String fingerprint) {
+        apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(), Optional.of(new Command.ProbeResult(
+                OLD, state.revision(), List.of(), Sorted.with(Sorted.empty(), RESOURCE, fingerprint)))));
+    }
+
+    private void tell(GroupName name, Command.Report report) {
+        var group = state.groups().get(name);
+        var owner = group.owner().orElseThrow();
+        apply(new Command.ReportResource(owner.node(), owner.incarnation(), name, owner.epoch(), RESOURCE,
+                group.resource(RESOURCE).attempt(), report, 0));
+    }
+
     /// Runs a round that finds the resource active.
     private Round probe(ProbeSchedule schedule, long now) {
         var round = schedule.due(state, now).getFirst();
-        schedule.report(state, round, ACTIVE).ifPresent(this::apply);
+        schedule.report(state, round, ACTIVE, Sorted.empty()).ifPresent(this::apply);
         schedule.finished(state, round, now);
         return round;
     }
@@ -165,4 +236,6 @@ class ProbeRoundTest {
     private void apply(Command command) {
         state = Cluster.apply(state, new Entry(0, 0, List.of(Proposal.of(command)))).state();
     }
+
+
 }

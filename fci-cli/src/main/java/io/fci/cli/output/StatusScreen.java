@@ -52,6 +52,9 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                 group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
                         + ShortNames.of(name)
                         + ": a partitioned owner runs its stop action after the lease has expired"));
+                group.getStatus().getNotRecognisedByProbeList()
+                        .forEach(name -> lines.add("  probes cannot recognise a second copy of " + ShortNames.of(name)
+                                + ": give it an exec check and probe: PROBE_CHECKS"));
                 lines.add("  if its node is lost, another one takes over " + takeover(group));
                 if (group.getStatus().hasSuspension()) {
                     lines.addAll(suspension(group.getStatus().getSuspension()));

@@ -133,7 +133,8 @@ public final class GuardCodec {
         switch (request) {
             case ProbeRequest.FindAddress r -> out.tag(1).text(r.literal());
             case ProbeRequest.FindMount r -> storage(out.tag(2), r);
-            case ProbeRequest.FindProcess r -> spawn(out.tag(3), r.program());
+            case ProbeRequest.FindProcess r -> spawn(out.tag(3).list(r.fingerprints(), Packer::text), r.program());
+            case ProbeRequest.IdentifyProcess r -> spawn(out.tag(10), r.program());
             case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
@@ -155,7 +156,10 @@ public final class GuardCodec {
         return switch (in.tag()) {
             case 1 -> new ProbeRequest.FindAddress(in.text());
             case 2 -> storage(in);
-            case 3 -> new ProbeRequest.FindProcess(spawn(in));
+            case 3 -> {
+                var fingerprints = in.list(Unpacker::text);
+                yield new ProbeRequest.FindProcess(spawn(in), fingerprints);
+            }
             case 4 -> new ProbeRequest.FindUncontained(in.text(), in.text());
             case 5 -> {
                 int limit = in.i32();
@@ -165,6 +169,7 @@ public final class GuardCodec {
             case 7 -> new ProbeRequest.IdentifyUnit(in.text());
             case 8 -> new ProbeRequest.FindLinkFault(in.text());
             case 9 -> new ProbeRequest.Ping(in.text(), in.i32());
+            case 10 -> new ProbeRequest.IdentifyProcess(spawn(in));
             default -> throw new WireException("unknown kind of probe");
         };
     }

@@ -1,5 +1,7 @@
 package io.fci.guard.protocol;
 
+import java.util.List;
+
 /// A read-only question about this node. It needs neither a lease nor ownership. Except for [Run], the answer is
 /// [HandsAnswer.Said], which is `well` if the guard found nothing. Identities are its text, one on each line.
 public sealed interface ProbeRequest {
@@ -10,7 +12,12 @@ public sealed interface ProbeRequest {
     record FindMount(String device, String directory, String type, String options) implements ProbeRequest {}
 
     /// Does the program run on this node outside FCI?
-    record FindProcess(HandsRequest.Spawn program) implements ProbeRequest {}
+    ///
+    /// @param fingerprints answers to [IdentifyProcess]
+    record FindProcess(HandsRequest.Spawn program, List<String> fingerprints) implements ProbeRequest {}
+
+    /// Which fingerprint has the running resource, if its command line is not the configured one?
+    record IdentifyProcess(HandsRequest.Spawn program) implements ProbeRequest {}
 
     /// Does the running resource have a process that a lease expiry would not kill?
     record FindUncontained(String group, String resource) implements ProbeRequest {}

@@ -165,6 +165,9 @@ public final class GroupWriter {
             if (resource.kind() instanceof ResourceKind.Program program && program.needsStopAction()) {
                 message.addNotCoveredByLease(ApiNames.of(group.name(), resource.name()));
             }
+            if (ProbeResults.isUnrecognisable(group, resource)) {
+                message.addNotRecognisedByProbe(ApiNames.of(group.name(), resource.name()));
+            }
         }
     }
 

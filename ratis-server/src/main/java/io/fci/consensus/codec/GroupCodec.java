@@ -2,7 +2,6 @@ package io.fci.consensus.codec;
 
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
-import io.fci.core.state.AddressReservation;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -11,6 +10,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeState;
 import io.fci.core.state.RequirementState;
+import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.proto.journal.StateProto;
@@ -44,7 +44,7 @@ final class GroupCodec {
         group.operation().ifPresent(out::setOperation);
         group.history().settled().ifPresent(out::setSettled);
         group.reservations().forEach(each -> out.addReservations(StateProto.AddressReservation.newBuilder()
-                .setResource(each.resource().value()).setIp(each.ip()).setRevision(each.revision())));
+                .setResource(each.resource().value()).setIp(each.claim()).setRevision(each.revision())));
         group.former().values().forEach(resource -> out.addFormer(SpecCodec.encode(resource)));
         group.lacks().forEach((node, lacks) -> out.addLacks(LackCodec.encode(node, lacks)));
         if (!group.probes().equals(ProbeState.NONE)) {
@@ -95,9 +95,9 @@ final class GroupCodec {
                         .orElse(RequirementState.NONE));
     }
 
-    private static AddressReservation reservation(StateProto.AddressReservation in, At at) {
+    private static Reservation reservation(StateProto.AddressReservation in, At at) {
         at.known(in);
-        return new AddressReservation(SpecCodec.RESOURCE.apply(in.getResource(), at.in("resource")), in.getIp(),
+        return new Reservation(SpecCodec.RESOURCE.apply(in.getResource(), at.in("resource")), in.getIp(),
                 at.natural("revision", in.getRevision()));
     }
 

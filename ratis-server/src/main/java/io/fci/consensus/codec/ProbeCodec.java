@@ -8,6 +8,7 @@ import io.fci.core.command.Command;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
+import io.fci.core.state.ResourceName;
 import io.fci.proto.journal.ProbeProto;
 import java.util.List;
 import java.util.TreeSet;
@@ -35,8 +36,11 @@ final class ProbeCodec {
 
     static ProbeProto.ReportProbes encode(Command.ReportProbes c) {
         var out = ProbeProto.ReportProbes.newBuilder().setNode(c.node().value()).setIncarnation(c.incarnation());
-        c.result().ifPresent(result -> out.getResultBuilder().setGroup(result.group().value())
-                .setRevision(result.revision()).addAllFindings(encode(result.findings())));
+        c.result().ifPresent(result -> {
+            var message = out.getResultBuilder().setGroup(result.group().value()).setRevision(result.revision())
+                    .addAllFindings(encode(result.findings()));
+            result.fingerprints().forEach((name, value) -> message.addFingerprints(encode(name, List.of(value))));
+        });
         return out.build();
     }
 
@@ -51,7 +55,27 @@ final class ProbeCodec {
         at.known(in);
         return new Command.ProbeResult(GROUP.apply(in.getGroup(), at.in("group")),
                 at.natural("revision", in.getRevision()),
-                at.list("findings", in.getFindingsList(), ProbeCodec::decode));
+                at.list("findings", in.getFindingsList(), ProbeCodec::decode),
+                at.map("fingerprints", in.getFingerprintsList(), ProbeCodec::resource, (each, place) -> {
+                    if (each.getValuesCount() != 1) {
+                        throw place.wrong("needs one value");
+                    }
+                    return fingerprints(each, place).getFirst();
+                }));
+    }
+
+    private static ProbeProto.CommandFingerprints encode(ResourceName resource, List<String> fingerprints) {
+        return ProbeProto.CommandFingerprints.newBuilder().setResource(resource.value()).addAllValues(fingerprints)
+                .build();
+    }
+
+    private static ResourceName resource(ProbeProto.CommandFingerprints in, At at) {
+        return RESOURCE.apply(in.getResource(), at.in("resource"));
+    }
+
+    private static List<String> fingerprints(ProbeProto.CommandFingerprints in, At at) {
+        at.known(in);
+        return List.copyOf(in.getValuesList());
     }
 
     static ProbeProto.ProbeState encode(ProbeState probes) {
@@ -62,6 +86,8 @@ final class ProbeCodec {
                 .forEach((node, found) -> out.addFindingsBuilder().setNode(node.value()).addAllFindings(encode(found)));
         probes.heldResources().forEach(name -> out.addHeldResources(name.value()));
         probes.uncleanNodes().forEach(node -> out.addUncleanNodes(node.value()));
+        probes.formerOwners().forEach(node -> out.addFormerOwners(node.value()));
+        probes.fingerprints().forEach((name, values) -> out.addFingerprints(encode(name, values)));
         return out.build();
     }
 
@@ -73,7 +99,9 @@ final class ProbeCodec {
                 at.map("findings", in.getFindingsList(), (each, place) -> NODE.apply(each.getNode(), place.in("node")),
                         ProbeCodec::findings),
                 in.getStartHeld(), new TreeSet<>(at.list("held_resources", in.getHeldResourcesList(), RESOURCE)),
-                new TreeSet<>(at.list("unclean_nodes", in.getUncleanNodesList(), NODE)));
+                new TreeSet<>(at.list("unclean_nodes", in.getUncleanNodesList(), NODE)),
+                new TreeSet<>(at.list("former_owners", in.getFormerOwnersList(), NODE)),
+                at.map("fingerprints", in.getFingerprintsList(), ProbeCodec::resource, ProbeCodec::fingerprints));
     }
 
     private static long revision(ProbeProto.ProbeState.Request in, At at) {

@@ -449,14 +449,23 @@ public sealed interface Command {
     record ReportProbes(NodeName node, long incarnation, Optional<ProbeResult> result) implements Command {
         @Override
         public Optional<Feature> needs() {
-            return Optional.of(Feature.ACTIVITY_PROBES);
+            return Optional.of(result.filter(each -> !each.fingerprints().isEmpty()).isPresent()
+                    ? Feature.COMMAND_FINGERPRINTS
+                    : Feature.ACTIVITY_PROBES);
         }
     }
 
     /// @param revision that the node had applied when it began to probe
-    record ProbeResult(GroupName group, long revision, List<ProbeFinding> findings) {
+    /// @param fingerprints of the owner's processes whose command line is not the configured one
+    record ProbeResult(GroupName group, long revision, List<ProbeFinding> findings,
+            SortedMap<ResourceName, String> fingerprints) {
         public ProbeResult {
             findings = List.copyOf(findings);
+            fingerprints = Sorted.copyOf(fingerprints);
+        }
+
+        public ProbeResult(GroupName group, long revision, List<ProbeFinding> findings) {
+            this(group, revision, findings, Sorted.empty());
         }
     }
 

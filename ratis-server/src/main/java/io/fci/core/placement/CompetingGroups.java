@@ -1,13 +1,17 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Claims;
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Two groups may name one disk or unit. A probe for activity cannot see that while the other group is starting, moving
@@ -15,7 +19,15 @@ import java.util.stream.Stream;
 /// groups without one, the older does.
 public final class CompetingGroups {
     /// A resource of another group that takes precedence if it is the same disk or unit.
-    public record Competitor(GroupName group, ResourceSpec resource) {}
+    ///
+    /// @param claim as in [Claims]
+    /// @param system says how to resolve the disk; empty for an agent and for a reservation
+    public record Competitor(GroupName group, ResourceName resource, String claim, Optional<FileSystem> system) {
+        public static Competitor of(GroupName group, ResourceSpec resource) {
+            return new Competitor(group, resource.name(), Claims.storageOrUnit(resource.kind()).orElseThrow(),
+                    resource.kind() instanceof FileSystem system ? Optional.of(system) : Optional.empty());
+        }
+    }
 
     private CompetingGroups() {}
 
@@ -32,7 +44,15 @@ public final class CompetingGroups {
         if (group.spec().resources().stream().noneMatch(resource -> mustCompare(group, resource))) {
             return List.of();
         }
-        return state.groups().withFileSystemOrUnit().filter(other -> !other.name().equals(group.name()))
+        var reserved = state.groups().withReservations().filter(other -> !other.name().equals(group.name()))
+                .flatMap(other -> other.reservations().stream()
+                        .map(each -> new Competitor(other.name(), each.resource(), each.claim(), Optional.empty())))
+                .filter(each -> Claims.device(each.claim()).or(() -> Claims.unit(each.claim())).isPresent());
+        return Stream.concat(specified(state, group), reserved).distinct().toList();
+    }
+
+    private static Stream<Competitor> specified(State state, Group group) {
+        return state.groups().withStorageOrUnit().filter(other -> !other.name().equals(group.name()))
                 .filter(other -> state.nodes().keySet().stream()
                         .anyMatch(node -> !state.isWitness(node) && group.spec().mayRunOn(node)
                                 && other.spec().mayRunOn(node)))
@@ -40,9 +60,10 @@ public final class CompetingGroups {
                         || (other.desired() == Group.Desired.ONLINE && isOlder(other, group)))
                 .flatMap(other -> Stream.of(other.spec(), other.inEffect()).flatMap(spec -> spec.resources().stream())
                         .filter(CompetingGroups::isComparable)
+                        // Otherwise the agent's own probe decides, because groups may share what it names.
+                        .filter(resource -> !(resource.kind() instanceof OcfAgent) || other.waiting().isPresent())
                         .filter(resource -> isOlder(other, group) || !isBlocked(state, other, resource.name()))
-                        .map(resource -> new Competitor(other.name(), resource)))
-                .distinct().toList();
+                        .map(resource -> Competitor.of(other.name(), resource)));
     }
 
     /// A resource that was added to a running group and never started. It must not block the group that blocks it.
@@ -58,7 +79,6 @@ public final class CompetingGroups {
     }
 
     private static boolean isComparable(ResourceSpec resource) {
-        var method = ProbeMethod.of(resource);
-        return method == ProbeMethod.MOUNT || method == ProbeMethod.UNIT;
+        return resource.probe() == ProbeMethod.Setting.AUTOMATIC && Claims.storageOrUnit(resource.kind()).isPresent();
     }
 }

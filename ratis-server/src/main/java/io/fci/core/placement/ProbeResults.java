@@ -1,6 +1,5 @@
 package io.fci.core.placement;
 
-import io.fci.core.state.AddressReservation;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -10,14 +9,19 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.ProbeState;
+import io.fci.core.state.Readiness;
+import io.fci.core.state.Reservation;
+import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Evaluates the probe results of a group. Only possible owners that are up count.
+/// Evaluates the probe results of a group. Only possible and former owners that are up count.
 public final class ProbeResults {
     private ProbeResults() {}
 
@@ -31,7 +35,8 @@ public final class ProbeResults {
     /// The nodes whose results a start depends on.
     public static List<NodeName> probers(State state, Group group) {
         return state.nodes().values().stream()
-                .filter(node -> node.isUp() && node.machine().probing() && node.mayHost(group.spec()))
+                .filter(node -> node.isUp() && node.machine().probing()
+                        && (node.mayHost(group.spec()) || group.probes().formerOwners().contains(node.name())))
                 .map(Node::name).toList();
     }
 
@@ -73,7 +78,7 @@ public final class ProbeResults {
     /// Why the owner has not started something yet; empty if nothing is held.
     public static Optional<Message> hold(State state, Group group) {
         if (!group.probes().holdsAny() || group.owner().isEmpty()) {
-            return AddressReservation.awaited(state, group);
+            return Reservation.awaited(state, group);
         }
         var pending = pending(state, group);
         return pending.isEmpty()
@@ -127,6 +132,24 @@ public final class ProbeResults {
         return group.owner().filter(owner -> owner.node().equals(node)).isPresent() && !group.probes().holds(resource);
     }
 
+    /// Whether the node runs the process as it is specified, so that its command line identifies other copies. A pid file
+    /// does that better.
+    public static boolean learnsCommand(Group group, ResourceName resource, NodeName node) {
+        return isManagedOn(group, resource, node) && !group.former().containsKey(resource)
+                && group.spec().resource(resource).filter(spec -> ProbeMethod.of(spec) == ProbeMethod.PROCESS
+                        && !(((ResourceKind.Process) spec.kind()).readiness() instanceof Readiness.Forked(var pidFile)
+                                && pidFile.isPresent()))
+                        .isPresent()
+                && group.resource(resource).phase() == ResourceState.Phase.ONLINE;
+    }
+
+    /// Whether a probe would probably miss a second copy of a process, although the user has not turned it off.
+    public static boolean isUnrecognisable(Group group, ResourceSpec resource) {
+        return resource.probe() == ProbeMethod.Setting.AUTOMATIC
+                && resource.kind() instanceof ResourceKind.Process process && (process.outlivesProcesses()
+                        || group.probes().fingerprintsOf(resource.name()).size() >= ProbeState.MAX_FINGERPRINTS);
+    }
+
     /// The findings that the state stores when a node reports `found`. Those that keep a start held are dropped last.
     public static List<ProbeFinding> toStore(Group group, NodeName node, List<ProbeFinding> found) {
         var order = Comparator
@@ -143,8 +166,9 @@ public final class ProbeResults {
     private static ProbeFinding classify(Group group, NodeName node, ProbeFinding finding) {
         var previous = group.probes().findingsOf(node).stream()
                 .filter(each -> each.resource().equals(finding.resource())).findFirst();
-        boolean unproven = previous.map(ProbeFinding::blocksStart)
-                .orElse(group.meta().strict() && group.probes().requests().containsKey(node));
+        // A former owner has verified its own stop. Its probe often fails for the reason for which the group left it.
+        boolean unproven = previous.map(ProbeFinding::blocksStart).orElse(group.meta().strict()
+                && group.probes().requests().containsKey(node) && !group.probes().formerOwners().contains(node));
         var kind = finding.kind() == ProbeFinding.Kind.UNKNOWN && !unproven
                 ? ProbeFinding.Kind.PROBE_FAILED
                 : finding.kind();

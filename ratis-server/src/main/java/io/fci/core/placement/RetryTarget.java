@@ -8,6 +8,7 @@ import io.fci.core.state.OcfAgent;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy.OnFailure;
+import io.fci.core.state.ResourcePolicy.Retry;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import java.util.List;
@@ -34,8 +35,9 @@ public final class RetryTarget {
         if (owner.pauseState().paused().isPresent()) {
             return Placement.afterFailure(state, group.name(), group.spec(), owner.name(), false);
         }
-        // A resource that is broken everywhere must not interrupt the group's working services forever.
-        if (!budget.isSpent() || (budget.used().size() >= maxRecorded(budget) && hasWorkingService(group, name))) {
+        // A resource that is broken everywhere must not interrupt the group's working services often.
+        if (!budget.isSpent() || (budget.used().size() >= maxRecorded(budget) && hasWorkingService(group, name)
+                && !(Feature.ENDLESS_RETRIES.isIn(state) && hasLongestInterval(group, name)))) {
             return Optional.empty();
         }
         // Soft anti-affinity must yield, or the group could alternate between two sick nodes.
@@ -50,6 +52,12 @@ public final class RetryTarget {
                 && (onFailure == OnFailure.FAIL_OVER || onFailure == OnFailure.RESTART_THEN_FAIL_OVER)
                 && group.spec().startsByItself() && !group.holds().maintains(name)
                 && Deadlines.retry(group, name).isPresent();
+    }
+
+    /// A retry period that the user has set is constant.
+    private static boolean hasLongestInterval(Group group, ResourceName name) {
+        return !(group.spec().resource(name).orElseThrow().policy().retry() instanceof Retry.Soon)
+                || group.resource(name).past().restMillis() >= Retry.Soon.LONGEST;
     }
 
     /// The number of failovers that this rule needs to remember.

@@ -57,13 +57,16 @@ public final class ProbeSchedule {
     /// @param activity resources that must not be active on this node
     /// @param containment resources that this node runs, and whose processes the lease must cover
     /// @param leftovers resources to stop before they are probed
+    /// @param identified processes that this node runs, and whose command line the cluster should know
     public record Round(Group group, long incarnation, long revision, List<ResourceSpec> activity,
-            List<ResourceSpec> containment, List<ResourceSpec> leftovers, List<Competitor> competitors) {
+            List<ResourceSpec> containment, List<ResourceSpec> leftovers, List<Competitor> competitors,
+            List<ResourceSpec> identified) {
         public Round {
             activity = List.copyOf(activity);
             containment = List.copyOf(containment);
             leftovers = List.copyOf(leftovers);
             competitors = List.copyOf(competitors);
+            identified = List.copyOf(identified);
         }
     }
 
@@ -98,14 +101,17 @@ public final class ProbeSchedule {
     }
 
     /// The command that records a round's findings; empty if the cluster neither awaits them nor knows otherwise.
-    public Optional<Command.ReportProbes> report(State state, Round round, List<ProbeFinding> findings) {
+    public Optional<Command.ReportProbes> report(State state, Round round, List<ProbeFinding> findings,
+            SortedMap<ResourceName, String> fingerprints) {
         round.leftovers().forEach(
                 spec -> stopped.computeIfAbsent(round.group().name(), _ -> new TreeSet<>()).add(spec.name()));
         return state.group(round.group().name())
                 .filter(group -> group.probes().requests().containsKey(self)
-                        || !ProbeResults.toStore(group, self, findings).equals(group.probes().findingsOf(self)))
+                        || !ProbeResults.toStore(group, self, findings).equals(group.probes().findingsOf(self))
+                        || fingerprints.entrySet().stream().anyMatch(
+                                each -> !group.probes().fingerprintsOf(each.getKey()).contains(each.getValue())))
                 .map(group -> new Command.ReportProbes(self, round.incarnation(),
-                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings))));
+                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings, fingerprints))));
     }
 
     public void finished(State state, Round round, long now) {
@@ -137,7 +143,8 @@ public final class ProbeSchedule {
                 stopped.remove(name);
             }
             state.group(name)
-                    .filter(group -> group.desired() == Group.Desired.ONLINE && group.spec().mayRunOn(self)
+                    .filter(group -> group.desired() == Group.Desired.ONLINE
+                            && (group.spec().mayRunOn(self) || group.probes().formerOwners().contains(self))
                             && !state.isWitness(self))
                     .ifPresent(group -> {
                         put(new Slot(name, Math.min(due, now + interval(group)), cost(group)));
@@ -178,7 +185,11 @@ public final class ProbeSchedule {
                 ProbeResults.leftovers(state, group, self).stream().filter(managed.negate())
                         .filter(spec -> !stopped.getOrDefault(group.name(), Sorted.emptySet()).contains(spec.name()))
                         .toList(),
-                CompetingGroups.of(state, group));
+                CompetingGroups.of(state, group),
+                resources.stream().filter(spec -> Feature.COMMAND_FINGERPRINTS.isIn(state)
+                        && ProbeResults.learnsCommand(group, spec.name(), self))
+                        // A process that keeps changing its title would cost a log entry in every round.
+                        .filter(spec -> !ProbeResults.isUnrecognisable(group, spec)).toList());
     }
 
     /// The owner would find the group's own mount, such as another subvolume. Its start refuses a foreign one anyway.

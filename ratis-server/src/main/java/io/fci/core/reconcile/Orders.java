@@ -1,6 +1,5 @@
 package io.fci.core.reconcile;
 
-import io.fci.core.state.AddressReservation;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -9,6 +8,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
@@ -49,7 +49,7 @@ public record Orders(List<GroupOrder> groups) {
     /// @param vacated the last owner had it online until it handed over
     /// @param maintained its health is not to be looked at
     /// @param restarts how many there were of late because it failed: the more, the longer it rests before the next
-    /// @param reserved its start waits for an [AddressReservation]; programs are still told its address
+    /// @param reserved its start waits for a [Reservation]; programs are still told its address
     public record ResourceOrder(int attempt, boolean abandoned, boolean vacated, boolean off, boolean maintained,
             int restarts, boolean reserved) {
         /// Whatever it is doing, it is to be stopped.
@@ -116,7 +116,7 @@ public record Orders(List<GroupOrder> groups) {
                 .forEach((name, r) -> resources.put(name, new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
                         group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name),
                         here || group.holds().maintains(name),
-                        r.restarts().size(), AddressReservation.holder(state, group, name).isPresent())));
+                        r.restarts().size(), Reservation.blocks(state, group, name))));
         return new GroupOrder(group.name(), owner.incarnation(), owner.epoch(), owner.intent() instanceof Intent.Run,
                 group.inEffect(), resources);
     }

@@ -1,15 +1,15 @@
 package io.fci.core.reconcile;
 
 import io.fci.core.command.Command;
-import io.fci.core.state.AddressReservation;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import java.util.List;
 
-/// Confirms that reserved addresses are gone. Derived from the state in every round, so that it also covers a resource
+/// Confirms that reserved addresses, disks and other claims are free. Derived from the state in every round, so that it also covers a resource
 /// that never started, a lost report and a new daemon. A group that is stopping confirms with its release instead.
 final class RemovalReports {
     private RemovalReports() {}
@@ -21,7 +21,7 @@ final class RemovalReports {
             return List.of();
         }
         var held = observed.held().get(new Orders.EpochKey(group.name(), owner.epoch()));
-        return group.reservations().stream().map(AddressReservation::resource).distinct()
+        return group.reservations().stream().map(Reservation::resource).distinct()
                 .filter(name -> held == null || isIdle(held, name) || isCurrent(group, held, name))
                 .map(name -> new Command.ReportResource(self, incarnation, group.name(), owner.epoch(), name, 0,
                         new Command.Report.Removed(group.versions().modRevision()), 0))

@@ -49,7 +49,7 @@ final class Assignment {
         if (Feature.FAILBACK_LASTS.isIn(turn.state())) {
             next = next.withSettled(settled(turn, group, node));
         }
-        next = ProbeRules.assigned(turn, next);
+        next = ProbeRules.assigned(turn, next, group.lastOwner().filter(last -> !last.equals(node)));
         Operations.to(turn, next, node);
         Operations.step(turn, next, Operation.Action.ASSIGN, "epoch " + epoch, Optional.of(node), 0, Optional.empty());
         if (GroupStates.of(next) == GroupState.OFFLINE) {
@@ -138,7 +138,8 @@ final class Assignment {
     }
 
     static void goOffline(Turn turn, Group group) {
-        var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty())).withProbes(ProbeState.NONE);
+        var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty()))
+                .withProbes(ProbeState.NONE.withFingerprints(group.probes().fingerprints()));
         turn.put(offline);
         Operations.succeed(turn, offline);
         report(turn, "GROUP_OFFLINE", group, group.lastOwner(), MessageCode.GROUP_OFFLINE.of(group.name()));

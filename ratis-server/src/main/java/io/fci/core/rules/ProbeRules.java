@@ -20,6 +20,7 @@ import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -56,7 +58,7 @@ public final class ProbeRules {
         var before = group.probes().findingsOf(node);
         var after = ProbeResults.toStore(group, node, result.findings());
         var added = after.stream().filter(finding -> !before.contains(finding)).toList();
-        var probes = group.probes().withResult(node, after);
+        var probes = withFingerprints(group, node, result).withResult(node, after);
         if (!probes.holdsAny() && added.stream().anyMatch(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE
                 && ProbeResults.runsProgram(group, finding.resource()))) {
             // The other standbys show whether this is a second copy or shared state.
@@ -81,9 +83,32 @@ public final class ProbeRules {
         resume(turn, turn.group(group.name()));
     }
 
+    private static ProbeState withFingerprints(Group group, NodeName node, Command.ProbeResult result) {
+        var probes = group.probes();
+        for (var each : result.fingerprints().entrySet()) {
+            if (ProbeResults.learnsCommand(group, each.getKey(), node)
+                    && each.getValue().length() <= ProbeState.MAX_FINGERPRINT_LENGTH) {
+                probes = probes.withFingerprint(each.getKey(), each.getValue());
+            }
+        }
+        return probes;
+    }
+
     /// Holds the start of a group that has just been assigned, unless the results on record allow it.
-    static Group assigned(Turn turn, Group group) {
+    ///
+    /// @param previous the last owner, unless that is the new one
+    static Group assigned(Turn turn, Group group, Optional<NodeName> previous) {
         boolean wasOffline = Operations.running(turn, group).filter(o -> o.kind() == Operation.Kind.ONLINE).isPresent();
+        var next = holdForAllNodes(turn, group, wasOffline);
+        // An owner does not probe what it runs, so it has no result on record. A restart by hand leaves a copy there.
+        return previous.filter(_ -> Feature.FORMER_OWNER_PROBES.isIn(turn.state()) && !wasOffline && isProbed(group))
+                .flatMap(turn.state()::node).filter(node -> node.isUp() && node.machine().probing() && node.reports())
+                .map(node -> next.withProbes(next.probes().withStartHeld(true).withFormerOwner(node.name())
+                        .withRequests(List.of(node.name()), turn.revision())))
+                .orElse(next);
+    }
+
+    private static Group holdForAllNodes(Turn turn, Group group, boolean wasOffline) {
         if (!wasOffline && group.probes().equals(ProbeState.NONE)) {
             return group;
         }
@@ -98,6 +123,17 @@ public final class ProbeRules {
 
     /// Requests new results after an update, and holds the programs that the update would start in a running group.
     static Group updated(Turn turn, Group before, Group after) {
+        var fingerprints = new TreeMap<>(after.probes().fingerprints());
+        fingerprints.keySet().removeIf(name -> !command(before, name).equals(command(after, name)));
+        return requestAfterUpdate(turn, before, after.withProbes(after.probes().withFingerprints(fingerprints)));
+    }
+
+    private static Optional<List<String>> command(Group group, ResourceName name) {
+        return group.spec().resource(name).map(ResourceSpec::kind).filter(ResourceKind.Process.class::isInstance)
+                .map(kind -> ((ResourceKind.Process) kind).command());
+    }
+
+    private static Group requestAfterUpdate(Turn turn, Group before, Group after) {
         var changed = new TreeSet<ResourceName>();
         Stream.concat(before.resources().keySet().stream(), after.resources().keySet().stream())
                 .filter(name -> !subject(before, name).equals(subject(after, name))).forEach(changed::add);

@@ -1,19 +1,20 @@
 package io.fci.core.rules;
 
 import io.fci.core.command.Refusal;
-import io.fci.core.state.AddressReservation;
+import io.fci.core.state.Claims;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps an [AddressReservation] until the owner confirms the removal, or its ownership has safely ended.
+/// Keeps a [Reservation] until the owner confirms the removal, or its ownership has safely ended.
 final class ReservationRules {
     private static final int MAX_PER_GROUP = 256;
 
@@ -29,15 +30,18 @@ final class ReservationRules {
                 || !Feature.ADDRESS_RESERVATIONS.isIn(turn.state())) {
             return after.withReservations(before.reservations());
         }
+        boolean allClaims = Feature.CLAIM_RESERVATIONS.isIn(turn.state());
         var old = before.inEffect();
         var now = after.inEffect();
         var reservations = new ArrayList<>(before.reservations());
         for (var resource : old.resources()) {
             var name = resource.name();
-            var ip = old.ip(resource);
-            if (ip.isPresent() && !ip.equals(now.resource(name).flatMap(now::ip))) {
-                reservations.removeIf(each -> each.resource().equals(name) && each.ip().equals(ip.get()));
-                reservations.add(new AddressReservation(name, ip.get(), turn.revision()));
+            var kept = now.resource(name).map(present -> Claims.of(now, present)).orElse(List.of());
+            for (var claim : Claims.of(old, resource)) {
+                if (!kept.contains(claim) && (allClaims || Claims.isAddress(claim))) {
+                    reservations.removeIf(each -> each.resource().equals(name) && each.claim().equals(claim));
+                    reservations.add(new Reservation(name, claim, turn.revision()));
+                }
             }
         }
         return after.withReservations(reservations);
@@ -58,9 +62,9 @@ final class ReservationRules {
         if (!left.equals(group.reservations())) {
             turn.store(group.withReservations(left));
             var node = group.owner().orElseThrow().node();
-            group.reservations().stream().filter(each -> !left.contains(each))
+            group.reservations().stream().filter(each -> !left.contains(each) && Claims.isAddress(each.claim()))
                     .forEach(each -> turn.event(Severity.INFO, "ADDRESS_REMOVED", group, Optional.of(node),
-                            MessageCode.ADDRESS_REMOVED.of(each.ip(), resource, group.name(), node), "resource",
+                            MessageCode.ADDRESS_REMOVED.of(each.claim(), resource, group.name(), node), "resource",
                             resource.value()));
         }
     }

@@ -150,7 +150,7 @@ public final class Turn {
 
     /// Owners and watchers look only at groups that have changed.
     private void wakeClaimants(Group holder) {
-        holder.reservations().forEach(each -> state.groups().withAddress(each.ip()).forEach(this::touch));
+        holder.reservations().forEach(each -> state.groups().claiming(each.claim()).forEach(this::touch));
     }
 
     private void touch(Group group) {

@@ -22,7 +22,7 @@ public record AddressRouting(List<AddressRoute> routes, boolean source) {
                 : Stream.empty()).toList();
     }
 
-    private static List<String> claims(ResourceKind.Address address) {
+    static List<String> claims(ResourceKind.Address address) {
         var claims = new ArrayList<String>();
         address.routing().routes().forEach(route -> claims.add(route.claim()));
         if (address.routing().source() && Networks.isLiteral(address.ip())) {

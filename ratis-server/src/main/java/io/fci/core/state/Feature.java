@@ -104,7 +104,15 @@ public enum Feature {
     /// A node without a working daemon keeps its lease, and hands over the groups that another node can take.
     UNATTENDED_NODES(4),
     /// The state remembers a refusal if the caller asks for it, so that no earlier attempt is applied afterwards.
-    FINAL_ANSWERS(4);
+    FINAL_ANSWERS(4),
+    /// A failed resource keeps moving between nodes at its longest retry interval, even beside a working service.
+    ENDLESS_RETRIES(4),
+    /// A group starts on another node only after its previous owner, if that is up, has probed it.
+    FORMER_OWNER_PROBES(4),
+    /// Probes also look for the command lines that a resource's own process has had.
+    COMMAND_FINGERPRINTS(4),
+    /// A [Reservation] covers all [Claims], not only addresses.
+    CLAIM_RESERVATIONS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -108,7 +108,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     /// @param settled revision since which it is where it is, and was not sent there by somebody or by its own failure: it goes back
     ///        to nodes that came back after that. Empty: since its epoch
     public record History(Optional<NodeName> lastOwner, List<Long> failovers, OptionalLong operation,
-            OptionalLong settled, List<AddressReservation> reservations, EpochState epoch) {
+            OptionalLong settled, List<Reservation> reservations, EpochState epoch) {
         public static final History NONE = new History(Optional.empty(), List.of(), OptionalLong.empty(),
                 OptionalLong.empty(), List.of(), EpochState.NONE);
 
@@ -315,11 +315,11 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
                 epochState()));
     }
 
-    public List<AddressReservation> reservations() {
+    public List<Reservation> reservations() {
         return history.reservations();
     }
 
-    public Group withReservations(List<AddressReservation> next) {
+    public Group withReservations(List<Reservation> next) {
         return next.equals(reservations())
                 ? this
                 : with(new History(lastOwner(), failovers(), operation(), history.settled(), next, epochState()));

@@ -22,10 +22,10 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     }
 
     private enum By {
-        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME, FILE_SYSTEM_OR_UNIT,
+        OWNER, DESTINATION, LOST_OWNER, WITHOUT_ROOM, APART, ADDRESS, NETWORK_NAME, STORAGE_OR_UNIT,
         /// For `placement.requires` and routes.
         REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM,
-        /// By address; the empty key lists every group that has one.
+        /// By claim; the empty key lists every group that has one.
         RESERVATION,
         /// One key; the longest limit comes first.
         SUSPEND_LIMIT
@@ -175,9 +175,24 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         return !ranks(By.RESERVATION, "").isEmpty();
     }
 
-    /// The groups that have an [AddressReservation] for it.
-    public Stream<Group> reserving(String literal) {
-        return find(By.RESERVATION, address(literal));
+    public Stream<Group> withReservations() {
+        return find(By.RESERVATION, "");
+    }
+
+    /// The groups that have a [Reservation] for it.
+    public Stream<Group> reserving(String claim) {
+        return find(By.RESERVATION, address(claim));
+    }
+
+    /// The groups that have one of these [Claims].
+    public Stream<Group> claiming(String claim) {
+        if (Claims.isAddress(claim)) {
+            return withAddress(claim);
+        }
+        return Claims.isRouting(claim)
+                ? withRoutingClaim(claim)
+                : withStorageOrUnit().filter(group -> group.inEffect().resources().stream()
+                        .anyMatch(resource -> Claims.storageOrUnit(resource.kind()).filter(claim::equals).isPresent()));
     }
 
     public Stream<Group> keptApartBy(String key) {
@@ -195,8 +210,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     }
 
     /// In what is specified or in what still runs.
-    public Stream<Group> withFileSystemOrUnit() {
-        return find(By.FILE_SYSTEM_OR_UNIT, "");
+    public Stream<Group> withStorageOrUnit() {
+        return find(By.STORAGE_OR_UNIT, "");
     }
 
     /// Those with a name below that one, in any order and perhaps more than once.
@@ -241,7 +256,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
                 waiting -> waiting.nodes().forEach(node -> keys.add(new Key(By.LOST_OWNER, node.value()))));
         for (var reservation : group.reservations()) {
             keys.add(new Key(By.RESERVATION, ""));
-            keys.add(new Key(By.RESERVATION, address(reservation.ip())));
+            keys.add(new Key(By.RESERVATION, address(reservation.claim())));
         }
         if (waitsForRoom(group)) {
             keys.add(new Key(By.WITHOUT_ROOM, ""));
@@ -262,8 +277,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
                 AddressRouting.claims(spec).forEach(claim -> keys.add(new Key(By.ROUTING_CLAIM, claim)));
                 spec.ips().forEach(ip -> keys.add(new Key(By.ADDRESS, address(ip))));
                 if (spec.resources().stream().map(ResourceSpec::kind)
-                        .anyMatch(kind -> kind instanceof FileSystem || kind instanceof ResourceKind.SystemdUnit)) {
-                    keys.add(new Key(By.FILE_SYSTEM_OR_UNIT, ""));
+                        .anyMatch(kind -> Claims.storageOrUnit(kind).isPresent())) {
+                    keys.add(new Key(By.STORAGE_OR_UNIT, ""));
                 }
                 spec.networkName()
                         .ifPresent(name -> name.names()

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The probe results of a group, and the starts that wait for them.
 ///
@@ -12,16 +13,24 @@ import java.util.function.Predicate;
 /// @param startHeld the owner has started nothing in this epoch, and waits for the results
 /// @param heldResources resources that were added to or changed in the running group, and wait for the results
 /// @param uncleanNodes former owners that were lost before they ran the stop actions, until their probes pass
+/// @param formerOwners nodes that the group has left while they were up, until their probes pass
+/// @param fingerprints the latest command lines that each process had instead of its configured one, oldest first
 public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName, List<ProbeFinding>> findings,
-        boolean startHeld, SortedSet<ResourceName> heldResources, SortedSet<NodeName> uncleanNodes) {
+        boolean startHeld, SortedSet<ResourceName> heldResources, SortedSet<NodeName> uncleanNodes,
+        SortedSet<NodeName> formerOwners, SortedMap<ResourceName, List<String>> fingerprints) {
     public static final ProbeState NONE = new ProbeState(Sorted.empty(), Sorted.empty(), false, Sorted.emptySet(),
-            Sorted.emptySet());
+            Sorted.emptySet(), Sorted.emptySet(), Sorted.empty());
+    /// A process that has had as many command lines probably has a new one at each start.
+    public static final int MAX_FINGERPRINTS = 4;
+    public static final int MAX_FINGERPRINT_LENGTH = 80;
 
     public ProbeState {
         requests = Sorted.copyOf(requests);
         findings = Sorted.copyOf(findings);
         heldResources = Sorted.copyOf(heldResources);
         uncleanNodes = Sorted.copyOf(uncleanNodes);
+        formerOwners = Sorted.copyOf(formerOwners);
+        fingerprints = Sorted.copyOf(fingerprints);
     }
 
     public List<ProbeFinding> findingsOf(NodeName node) {
@@ -41,18 +50,20 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         for (var node : nodes) {
             next = Sorted.with(next, node, revision);
         }
-        return new ProbeState(next, findings, startHeld, heldResources, uncleanNodes);
+        return new ProbeState(next, findings, startHeld, heldResources, uncleanNodes, formerOwners,
+                fingerprints);
     }
 
     public ProbeState withResult(NodeName node, List<ProbeFinding> result) {
+        boolean blocks = result.stream().anyMatch(ProbeFinding::blocksStart);
         return new ProbeState(Sorted.without(requests, node), Sorted.withList(findings, node, result), startHeld,
-                heldResources, result.stream().anyMatch(ProbeFinding::blocksStart)
-                        ? uncleanNodes
-                        : Sorted.without(uncleanNodes, node));
+                heldResources, blocks ? uncleanNodes : Sorted.without(uncleanNodes, node),
+                blocks ? formerOwners : Sorted.without(formerOwners, node), fingerprints);
     }
 
     public ProbeState withUncleanNode(NodeName node) {
-        return new ProbeState(requests, findings, startHeld, heldResources, Sorted.with(uncleanNodes, node));
+        return new ProbeState(requests, findings, startHeld, heldResources, Sorted.with(uncleanNodes, node),
+                formerOwners, fingerprints);
     }
 
     public ProbeState retainFindings(Predicate<ProbeFinding> keep) {
@@ -60,14 +71,39 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         for (var node : findings.keySet()) {
             next = Sorted.withList(next, node, findingsOf(node).stream().filter(keep).toList());
         }
-        return new ProbeState(requests, next, startHeld, heldResources, uncleanNodes);
+        return new ProbeState(requests, next, startHeld, heldResources, uncleanNodes, formerOwners,
+                fingerprints);
     }
 
     public ProbeState withStartHeld(boolean held) {
-        return new ProbeState(requests, findings, held, Sorted.emptySet(), uncleanNodes);
+        return new ProbeState(requests, findings, held, Sorted.emptySet(), uncleanNodes, formerOwners,
+                fingerprints);
     }
 
     public ProbeState withHeldResources(SortedSet<ResourceName> held) {
-        return new ProbeState(requests, findings, startHeld, held, uncleanNodes);
+        return new ProbeState(requests, findings, startHeld, held, uncleanNodes, formerOwners,
+                fingerprints);
+    }
+
+    public ProbeState withFormerOwner(NodeName node) {
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes,
+                Sorted.with(formerOwners, node), fingerprints);
+    }
+
+    public List<String> fingerprintsOf(ResourceName resource) {
+        return fingerprints.getOrDefault(resource, List.of());
+    }
+
+    public ProbeState withFingerprint(ResourceName resource, String fingerprint) {
+        var known = fingerprintsOf(resource);
+        return known.contains(fingerprint)
+                ? this
+                : withFingerprints(Sorted.withList(fingerprints, resource, Stream.concat(
+                        known.stream().skip(Math.max(0, known.size() + 1 - MAX_FINGERPRINTS)), Stream.of(fingerprint))
+                        .toList()));
+    }
+
+    public ProbeState withFingerprints(SortedMap<ResourceName, List<String>> next) {
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, next);
     }
 }

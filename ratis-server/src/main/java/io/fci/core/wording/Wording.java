@@ -420,6 +420,10 @@ public final class Wording {
                     + " if that does not happen, fence or reboot {2}";
             case ADDRESS_AWAITS_PROOF -> "address {0} may still be on {2}, which ran group {1};"
                     + " make sure that {2} is down and confirm it";
+            case CLAIM_AWAITS_REMOVAL -> "{0} waits until {2} confirms its removal from group {1};"
+                    + " if that does not happen, fence or reboot {2}";
+            case CLAIM_AWAITS_PROOF -> "{0} may still be in use on {2}, which ran group {1};"
+                    + " make sure that {2} is down and confirm it";
             case ADDRESS_REMOVED -> "{3} confirms that {1} of {2} has released address {0}";
             case START_AWAITS_GROUP -> "the start waits until group {0} is online";
             case START_AWAITS_RESULTS -> "the start waits for requirement results from {0}";

@@ -1,9 +1,7 @@
 package io.fci.node.probe;
 
 import io.fci.core.placement.CompetingGroups.Competitor;
-import io.fci.core.state.FileSystem;
-import io.fci.core.state.ResourceKind;
-import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.Claims;
 import io.fci.time.Clock;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
@@ -22,7 +20,7 @@ final class DuplicateFinder {
 
     private final GuardProbes guard;
     private final Clock clock;
-    private final Map<ResourceKind, Set<String>> cache = new ConcurrentHashMap<>();
+    private final Map<Competitor, Set<String>> cache = new ConcurrentHashMap<>();
     private volatile long cacheCleared;
 
     DuplicateFinder(GuardProbes guard, Clock clock) {
@@ -32,13 +30,11 @@ final class DuplicateFinder {
     }
 
     /// @return text that follows the node's name
-    Optional<String> find(ResourceSpec resource, List<Competitor> competitors) throws HandsRefused {
-        var kind = resource.kind();
+    Optional<String> find(Competitor own, List<Competitor> competitors) throws HandsRefused {
         for (var other : competitors) {
-            var otherKind = other.resource().kind();
-            if (otherKind.getClass() == kind.getClass()
-                    && !Collections.disjoint(identities(kind), identities(otherKind))) {
-                return Optional.of("finds that " + name(kind) + " is also resource '" + other.resource().name()
+            boolean sameKind = Claims.unit(own.claim()).isPresent() == Claims.unit(other.claim()).isPresent();
+            if (sameKind && !Collections.disjoint(identities(own), identities(other))) {
+                return Optional.of("finds that " + name(own) + " is also resource '" + other.resource()
                         + "' of group '" + other.group() + "' (correct one group, or take it offline)");
             }
         }
@@ -46,34 +42,39 @@ final class DuplicateFinder {
     }
 
     /// Holds no lock while it waits for the guard, which merges concurrent requests for one name.
-    private Set<String> identities(ResourceKind kind) throws HandsRefused {
+    private Set<String> identities(Competitor user) throws HandsRefused {
         if (clock.monotonicNanos() - cacheCleared > CACHE_NANOS) {
             cacheCleared = clock.monotonicNanos();
             cache.clear();
         }
-        var identities = cache.get(kind);
+        var identities = cache.get(user);
         if (identities == null) {
-            identities = resolve(kind);
-            cache.put(kind, identities);
+            identities = resolve(user);
+            cache.put(user, identities);
         }
         return identities;
     }
 
-    private Set<String> resolve(ResourceKind kind) throws HandsRefused {
+    private Set<String> resolve(Competitor user) throws HandsRefused {
         try {
-            return kind instanceof FileSystem system
-                    ? guard.identifyStorage(system.device(), system.directory(), system.format(), system.options())
-                    : guard.identifyUnit(name(kind));
+            if (user.system().isPresent()) {
+                var system = user.system().get();
+                return guard.identifyStorage(system.device(), system.directory(), system.format(), system.options());
+            }
+            if (Claims.device(user.claim()).isPresent()) {
+                return guard.identifyStorage(name(user), "/", "auto", "");
+            }
+            return Claims.unit(user.claim()).isPresent() ? guard.identifyUnit(name(user)) : Set.of(user.claim());
         } catch (HandsRefused e) {
             if (ResourceProber.isTemporary(e)) {
                 throw e;
             }
             // One group's dead storage must not block all others. Its own probe reports the error.
-            return Set.of(name(kind));
+            return Set.of(name(user));
         }
     }
 
-    private static String name(ResourceKind kind) {
-        return kind instanceof FileSystem system ? system.device() : ((ResourceKind.SystemdUnit) kind).unit();
+    private static String name(Competitor user) {
+        return Claims.device(user.claim()).or(() -> Claims.unit(user.claim())).orElse(user.claim());
     }
 }

@@ -94,9 +94,10 @@ public final class ProbeLoop implements AutoCloseable {
                     LOG.debug("Probe findings discarded after a pause: group={}", round.group().name());
                     Thread.sleep(RETRY_MILLIS);
                 } else {
+                    var fingerprints = prober.fingerprints(round);
                     Optional<Command.ReportProbes> report;
                     synchronized (schedule) {
-                        report = schedule.report(journal.state(), round, findings);
+                        report = schedule.report(journal.state(), round, findings, fingerprints);
                     }
                     commit(report);
                 }

@@ -1,6 +1,7 @@
 package io.fci.node.probe;
 
 import io.fci.core.placement.CompetingGroups;
+import io.fci.core.placement.CompetingGroups.Competitor;
 import io.fci.core.preflight.ProbeSchedule.Round;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.HealthCheck;
@@ -12,6 +13,7 @@ import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.resource.health.HealthAnswer;
 import io.fci.resource.systemd.UnitCgroups;
@@ -34,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +78,7 @@ final class ResourceProber {
         for (var resource : round.activity()) {
             try {
                 var duplicate = CompetingGroups.mustCompare(round.group(), resource)
-                        ? duplicates.find(resource, round.competitors())
+                        ? duplicates.find(Competitor.of(round.group().name(), resource), round.competitors())
                         : Optional.<String>empty();
                 (duplicate.isPresent() ? duplicate : activity(round, resource))
                         .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.ACTIVE, message)));
@@ -93,6 +96,25 @@ final class ResourceProber {
                     .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.UNCONTAINED, message)));
         }
         return findings;
+    }
+
+    /// Omits the processes that run with their configured command line.
+    SortedMap<ResourceName, String> fingerprints(Round round) throws HandsRefused {
+        var fingerprints = new TreeMap<ResourceName, String>();
+        for (var resource : round.identified()) {
+            var process = (ResourceKind.Process) resource.kind();
+            try {
+                guard.identifyProcess(claim(round), resource.name().value(),
+                        program(process, process.command(), process.environment()))
+                        .ifPresent(fingerprint -> fingerprints.put(resource.name(), fingerprint));
+            } catch (HandsRefused e) {
+                if (isTemporary(e)) {
+                    throw e;
+                }
+                LOG.debug("Cannot identify a process; retrying: resource={} error={}", resource.name(), e.getMessage());
+            }
+        }
+        return fingerprints;
     }
 
     static boolean isTemporary(HandsRefused refusal) {
@@ -141,7 +163,8 @@ final class ResourceProber {
             case FileSystem system -> guard.findMount(system.device(), system.directory(),
                     system.format(), system.options());
             case ResourceKind.Process process -> guard.findProcess(claim(round), resource.name().value(),
-                    program(process, process.command(), process.environment()));
+                    program(process, process.command(), process.environment()),
+                    round.group().probes().fingerprintsOf(resource.name()));
             case ResourceKind.SystemdUnit service -> unit(round, resource, service);
             case OcfAgent agent -> monitor(round, resource, agent);
             case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> Optional.empty();

@@ -4,6 +4,7 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.ProbeRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -41,8 +42,16 @@ public final class GuardProbes {
         return find(request).orElse("").lines().collect(Collectors.toUnmodifiableSet());
     }
 
-    public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program) throws HandsRefused {
-        return find(() -> new ProbeRequest.FindProcess(GuardLink.wire(claim, resource, program)));
+    /// @param fingerprints results of [#identifyProcess] on any node
+    public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program,
+            List<String> fingerprints) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindProcess(GuardLink.wire(claim, resource, program), fingerprints));
+    }
+
+    /// The fingerprint of the running resource; empty if its configured command identifies it.
+    public Optional<String> identifyProcess(GroupClaim claim, String resource, MainProcess program)
+            throws HandsRefused {
+        return find(() -> new ProbeRequest.IdentifyProcess(GuardLink.wire(claim, resource, program)));
     }
 
     public Optional<String> findUncontained(String group, String resource) throws HandsRefused {

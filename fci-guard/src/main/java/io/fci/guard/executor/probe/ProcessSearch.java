@@ -11,13 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /// Finds a copy of a process resource that runs on this node outside FCI, by its pid file or its command line.
 final class ProcessSearch {
@@ -29,6 +32,9 @@ final class ProcessSearch {
     private static final int COMM_BYTES = 15;
     /// Start times derive from the boot time, which has whole seconds.
     private static final Duration START_TIME_ERROR = Duration.ofSeconds(2);
+    /// Scripts end with these only to stay alive, so unrelated processes have the same command line.
+    private static final Pattern IDLE = Pattern
+            .compile("(?:[^\0]*/)?(?:sleep\0inf(?:inity)?|tail\0-f\0/dev/null)\0");
 
     private final Processes managed;
     private final Supplier<Set<Integer>> supervised;
@@ -42,7 +48,7 @@ final class ProcessSearch {
     }
 
     /// @return text that follows the node's name
-    Optional<String> find(HandsRequest.Spawn program) throws IOException {
+    Optional<String> find(HandsRequest.Spawn program, List<String> fingerprints) throws IOException {
         if (program.beginning() instanceof HandsRequest.Forked(var pidFile) && pidFile.isPresent()) {
             var file = Path.of(pidFile.get());
             int pid = PidFile.read(file);
@@ -58,7 +64,66 @@ final class ProcessSearch {
                 }
             }
         }
+        for (var fingerprint : fingerprints) {
+            var name = CommandFingerprint.name(fingerprint);
+            for (int pid : index().getOrDefault(name, List.of())) {
+                if (hasFingerprint(pid, name, fingerprint) && isSameContext(pid, program) && !isManaged(pid)) {
+                    return Optional.of("runs " + name + " outside of the group, with the command line that "
+                            + program.argv().getFirst() + " gives it (process " + pid + ")");
+                }
+            }
+        }
         return Optional.empty();
+    }
+
+    /// The fingerprint of the resource's oldest process, if a script has replaced itself or the program has changed its
+    /// title.
+    Optional<String> identify(HandsRequest.Spawn program) throws IOException {
+        var members = new ArrayList<Integer>();
+        for (var of : managed.open()) {
+            if (of.group().equals(program.claim().group())) {
+                members.addAll(managed.members(of, program.resource()));
+            }
+        }
+        var oldest = members.stream().min(Comparator.comparing(ProcessSearch::startTime).thenComparing(pid -> pid));
+        if (oldest.isEmpty()) {
+            return Optional.empty();
+        }
+        int pid = oldest.get();
+        for (var command : CommandForms.of(program.argv())) {
+            if (isSameProgram(pid, command, program)) {
+                return Optional.empty();
+            }
+        }
+        var name = read(pid, "comm").replaceFirst("\n\\z", "");
+        var commandLine = read(pid, "cmdline");
+        if (commandLine.isEmpty() || IDLE.matcher(commandLine).matches()) {
+            return Optional.empty();
+        }
+        // A copy that somebody starts by hand has the same directory only if the program itself chooses it.
+        var directory = directory(pid);
+        var initial = Path.of(program.directory().orElse("/"));
+        boolean chosen = !directory.isEmpty() && !Files.isSameFile(PROC.resolve(pid + "/cwd"), initial);
+        return Optional.of(CommandFingerprint.of(name, commandLine, chosen ? directory : ""));
+    }
+
+    private static Instant startTime(int pid) {
+        return ProcessHandle.of(pid).flatMap(process -> process.info().startInstant()).orElse(Instant.MAX);
+    }
+
+    private static boolean hasFingerprint(int pid, String name, String fingerprint) throws IOException {
+        var commandLine = read(pid, "cmdline");
+        return fingerprint.equals(CommandFingerprint.of(name, commandLine, ""))
+                || fingerprint.equals(CommandFingerprint.of(name, commandLine, directory(pid)));
+    }
+
+    /// Empty if the process has exited.
+    private static String directory(int pid) throws IOException {
+        try {
+            return bytes(Files.readSymbolicLink(PROC.resolve(pid + "/cwd")).toString());
+        } catch (NoSuchFileException e) {
+            return "";
+        }
     }
 
     private List<Integer> candidates(String program) throws IOException {
@@ -98,19 +163,28 @@ final class ProcessSearch {
                 || !actual.subList(first + 1, actual.size() - 1).equals(wanted.subList(1, wanted.size()))) {
             return false;
         }
+        var process = PROC.resolve(Integer.toString(pid));
+        try {
+            return isSameContext(pid, program)
+                    && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(
+                            Path.of(command.getFirst()),
+                            first == 0 ? process.resolve("exe") : process.resolve("cwd").resolve(actual.get(first))))
+                    && isSameDirectory(process.resolve("cwd"), program);
+        } catch (NoSuchFileException e) {
+            // The process has exited, or this node does not have the program or its directory.
+            return false;
+        }
+    }
+
+    private static boolean isSameContext(int pid, HandsRequest.Spawn program) throws IOException {
         var environment = List.of(read(pid, "environ").split("\0"));
         var process = PROC.resolve(Integer.toString(pid));
         try {
             return Files.isSameFile(process.resolve("root"), Path.of("/"))
                     && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"))
-                    && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(
-                            Path.of(command.getFirst()),
-                            first == 0 ? process.resolve("exe") : process.resolve("cwd").resolve(actual.get(first))))
-                    && isSameDirectory(process.resolve("cwd"), program)
                     && program.env().entrySet().stream()
                             .allMatch(each -> environment.contains(bytes(each.getKey() + "=" + each.getValue())));
-        } catch (NoSuchFileException e) {
-            // The process has exited, or this node does not have the program or its directory.
+        } catch (NoSuchFileException exited) {
             return false;
         }
     }

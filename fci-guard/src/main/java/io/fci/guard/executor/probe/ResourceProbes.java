@@ -98,10 +98,13 @@ public final class ResourceProbes {
                     String.join("\n", MountProbe.identities(at.device(), at.directory(), at.type(), at.options())))));
             case ProbeRequest.IdentifyUnit(var unit) -> reply.accept(
                     bounded(request, unit, () -> Optional.of(new UnitFiles(Path.of("/")).resolveAlias(unit))));
-            case ProbeRequest.FindProcess(var program) -> reply.accept(demo
+            case ProbeRequest.FindProcess(var program, var fingerprints) -> reply.accept(demo
                     ? said(Optional.empty())
-                    : bounded(List.of(program.claim().group(), program.resource(), program.argv()),
-                            program.argv().getFirst(), () -> processes.find(program)));
+                    : bounded(List.of(program.claim().group(), program.resource(), program.argv(), fingerprints),
+                            program.argv().getFirst(), () -> processes.find(program, fingerprints)));
+            case ProbeRequest.IdentifyProcess(var program) -> reply.accept(demo
+                    ? said(Optional.empty())
+                    : bounded(request, program.argv().getFirst(), () -> processes.identify(program)));
             case ProbeRequest.FindUncontained(var group, var resource) ->
                 reply.accept(said(machine.processes().uncontained(group, resource)));
             case ProbeRequest.FindLinkFault(var name) -> reply.accept(said(linkFault(name)));

@@ -2,6 +2,7 @@ package io.fci.guard.executor.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsRequest;
@@ -98,6 +99,43 @@ class ProcessSearchTest {
                 Optional.of(directory + "/other.pid"))).as("an instance with its own pid file").isEmpty();
     }
 
+    @Test
+    void aProgramThatAWrapperExecutesIsFoundByTheFingerprintOfTheOwnCopy() throws Exception {
+        var wrapper = program(List.of("/bin/sh", "-c", "cd $0 && exec ./serve-with-a-long-name $1",
+                directory.toString(), "orders"), "1", Optional.empty(), Optional.empty());
+        var fingerprint = identify(wrapper).orElseThrow();
+
+        assertThat(search().find(wrapper, List.of())).isEmpty();
+        assertThat(search().find(wrapper, List.of("damaged", fingerprint))).get().asString().contains("process " + pid);
+        stop();
+        start("#!/bin/sh\ncd /", ".");
+        assertThat(search().find(wrapper, List.of(fingerprint))).as("an instance in another directory").isEmpty();
+    }
+
+    @Test
+    void aProgramWithItsConfiguredCommandLineHasNoFingerprint() throws Exception {
+        assertThat(identify(program(List.of(script, "billing"), "1", Optional.empty(), Optional.empty()))).isEmpty();
+    }
+
+    /// Runs the program as a resource for that moment.
+    private Optional<String> identify(HandsRequest.Spawn program) throws Exception {
+        var processes = LoopbackMachine.in(directory).processes();
+        var epoch = new GroupEpoch("orders", 1);
+        processes.open(epoch);
+        // The guard gives each program its own session.
+        var builder = new ProcessBuilder("setsid");
+        builder.command().addAll(processes.joining(epoch, "db", program.argv()));
+        builder.environment().putAll(program.env());
+        var own = builder.start();
+        try {
+            assertThat(own.inputReader().readLine()).isNotNull();
+            return new ProcessSearch(processes, Set::of).identify(program);
+        } finally {
+            own.getOutputStream().close();
+            own.waitFor();
+        }
+    }
+
     private Optional<String> findIn(Path workingDirectory, String... command) throws IOException {
         return find(List.of(command), "1", Optional.of(workingDirectory.toString()), Optional.empty());
     }
@@ -108,8 +146,16 @@ class ProcessSearchTest {
 
     private Optional<String> find(List<String> command, String port, Optional<String> workingDirectory,
             Optional<String> pidFile) throws IOException {
-        return new ProcessSearch(LoopbackMachine.in(directory).processes(), Set::of).find(new HandsRequest.Spawn(
-                new Claim(1, "orders", 1), "db", command, Map.of("PORT", port), Optional.empty(),
-                workingDirectory, new HandsRequest.Forked(pidFile), HandsRequest.Terms.usual()));
+        return search().find(program(command, port, workingDirectory, pidFile), List.of());
+    }
+
+    private ProcessSearch search() throws IOException {
+        return new ProcessSearch(LoopbackMachine.in(directory).processes(), Set::of);
+    }
+
+    private static HandsRequest.Spawn program(List<String> command, String port, Optional<String> workingDirectory,
+            Optional<String> pidFile) {
+        return new HandsRequest.Spawn(new Claim(1, "orders", 1), "db", command, Map.of("PORT", port), Optional.empty(),
+                workingDirectory, new HandsRequest.Forked(pidFile), HandsRequest.Terms.usual());
     }
 }
