@@ -90,6 +90,11 @@ final class LeaseLoop {
             }
 
             @Override
+            public int count() {
+                return groups.count();
+            }
+
+            @Override
             public boolean supportsSuspension() {
                 return groups.supportsSuspension();
             }

@@ -18,6 +18,10 @@ final class GroupSuspension {
     /// The first groups are verified while the others are still being frozen, which takes up to 30 ms on a full node.
     private static final int VERIFY_BATCH = 16;
 
+    /// The freeze of so many groups is verified without a head start.
+    private static final int FEW_GROUPS = 32;
+    private static final long VERIFY_NANOS_PER_GROUP = MILLI;
+
     private final OpenGroups groups;
     private final long reactionNanos;
     private final List<Effect> effects;
@@ -46,6 +50,11 @@ final class GroupSuspension {
 
     boolean isEnabled() {
         return maxLimitNanos > 0;
+    }
+
+    /// How much earlier this node must freeze its groups to verify them all before [#escalation].
+    long headStartNanos() {
+        return isEnabled() ? Math.max(0, groups.count() - FEW_GROUPS) * VERIFY_NANOS_PER_GROUP : 0;
     }
 
     /// Identifies the present or last suspension.

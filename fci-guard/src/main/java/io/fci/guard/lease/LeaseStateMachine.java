@@ -221,6 +221,8 @@ final class LeaseStateMachine {
         long deadline = deadline();
         stallNanos = 0;
         freezeForGate = now + Walls.minGateNanos(deadline - now, profile.leaseNanos()) - FREEZE_LEAD_NANOS;
+        // A head start must not let a few lost heartbeats freeze the node.
+        freezeForGate -= Math.min(groups.headStartNanos(), Math.max(0, freezeForGate - now - profile.leaseNanos() / 2));
         // The launcher first: nothing starts that it has no deadline for.
         tellLauncher(now);
         effects.add(new Effect.Permit(lease.holder().incarnation(), deadline));

@@ -20,6 +20,11 @@ public interface OpenGroups {
     /// In a repeatable order. A group stays listed until its stop is verified and its epoch closed.
     List<OpenGroup> list();
 
+    /// The size of [#list], or slightly more. Called for every renewal.
+    default int count() {
+        return list().size();
+    }
+
     /// False on a node that can suspend no group, because it has a watchdog or lacks a freezer.
     boolean supportsSuspension();
 }

@@ -100,6 +100,28 @@ class SuspensionRulesTest {
     }
 
     @Test
+    void aFullNodeFreezesEarlierButNotWithinHalfALease() {
+        long lone = millisUntilFreeze(1);
+
+        assertThat(millisUntilFreeze(32)).isEqualTo(lone);
+        assertThat(millisUntilFreeze(132)).isBetween(lone - 101, lone - 99);
+        assertThat(millisUntilFreeze(1_000)).isBetween(200L, 251L);
+    }
+
+    private long millisUntilFreeze(int groups) {
+        start(3, LIMIT);
+        for (int i = 1; i < groups; i++) {
+            a.open("group-" + i, LIMIT, false);
+        }
+        guards.run(1_000);
+        long millis = 0;
+        for (; millis < 1_000 && a.effects(MachineEffect.Freeze.class).isEmpty(); millis++) {
+            pauseNetwork(1);
+        }
+        return millis;
+    }
+
+    @Test
     void aNetworkPauseFreezesAndResumesInOrder() {
         start(3, LIMIT);
         pauseNetwork(20_000);

@@ -80,6 +80,10 @@ public final class EpochTable {
         return List.copyOf(open.values());
     }
 
+    public int count() {
+        return open.size();
+    }
+
     /// The addresses on the interfaces with these indexes.
     public List<InetAddress> addressesOn(Set<Integer> links) {
         return open.values().stream().flatMap(each -> each.addresses().entrySet().stream())

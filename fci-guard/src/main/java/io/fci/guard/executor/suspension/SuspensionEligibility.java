@@ -68,6 +68,11 @@ final class SuspensionEligibility implements OpenGroups {
     }
 
     @Override
+    public int count() {
+        return epochs.count();
+    }
+
+    @Override
     public boolean supportsSuspension() {
         return nodeObstacle.isEmpty();
     }
