@@ -84,6 +84,7 @@ public final class Guard {
         StderrLog.warmUp();
         var log = new AsyncLog(settings.logLevel(), StderrLog::write);
         var concerns = new ArrayList<String>();
+        settings.fence().warning().ifPresent(concerns::add);
         var deadlines = deadlines(option(args, "--deadlines"), concerns);
         var priority = priority(option(args, "--priority"));
         var profile = slower(settings.profile(), priority.isPresent() || Self.realTime(), concerns);

@@ -9,7 +9,10 @@ import io.fci.guard.protocol.LeasePlaneStatus;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +42,7 @@ final class PeerTable {
     private static final Comparator<GuardRoster.Member> ADDRESS_PRECEDENCE = Comparator.<GuardRoster.Member, Boolean>comparing(
             member -> member.standing().over())
             .thenComparing(member -> !member.voter()).thenComparingLong(member -> -member.standing().incarnation());
+    private static final int MAX_SHOWN_ADDRESSES = 8;
 
     private final Settings settings;
     private final Profile profile;
@@ -59,8 +63,21 @@ final class PeerTable {
         this.selector = selector;
         rebuild();
         if (sockets.isEmpty()) {
-            throw new IOException(String.join("; ", local.problems()));
+            throw new IOException(String.join("; ", local.problems()) + remedy());
         }
+    }
+
+    /// Empty if the machine has one of the configured addresses, so that the cause is another one.
+    private String remedy() throws SocketException {
+        var present = NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList();
+        if (settings.lease().addresses().stream().map(InetSocketAddress::getAddress)
+                .anyMatch(address -> address.isLoopbackAddress() || present.contains(address))) {
+            return "";
+        }
+        var usable = present.stream().filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                .limit(MAX_SHOWN_ADDRESSES).map(InetAddress::getHostAddress).toList();
+        return "; this machine has " + (usable.isEmpty() ? "no address" : String.join(", ", usable))
+                + ". Restore the configured address, or set the new one in the configuration file and restart FCI";
     }
 
     /// The same object until something changes.

@@ -46,7 +46,8 @@ record Settings(Identity identity, LeaseSettings lease, FenceSettings fence, Dir
     /// What happens when a teardown fails.
     ///
     /// @param watchdog present exactly when it is what fences this node
-    record FenceSettings(SelfFence.Kind kind, Optional<WatchdogSettings> watchdog) {}
+    /// @param warning why `kind` is not the configured one
+    record FenceSettings(SelfFence.Kind kind, Optional<WatchdogSettings> watchdog, Optional<String> warning) {}
 
     /// @param timeoutSeconds until the device restarts the machine
     record WatchdogSettings(Path device, int timeoutSeconds) {}

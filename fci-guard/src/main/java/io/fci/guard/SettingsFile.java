@@ -71,7 +71,7 @@ final class SettingsFile {
         return new Settings(
                 new Settings.Identity(uuid(required("cluster.id")), name("cluster.name"), name("node")),
                 lease(address),
-                new Settings.FenceSettings(selfFence(), watchdog()), new Settings.Directories(run(), path("data")),
+                fence(), new Settings.Directories(run(), path("data")),
                 new Settings.DaemonSettings(command(), uid(), flag("daemon.ports_below_1024")), demo, witness(),
                 stopSeconds(),
                 logLevel());
@@ -164,13 +164,25 @@ final class SettingsFile {
         return isBlank(key) ? Optional.empty() : Optional.of(path(key));
     }
 
+    /// A copied file must not reboot another machine, and a new host name must not stop a node.
+    private Settings.FenceSettings fence() throws SettingsException {
+        var kind = selfFence();
+        var confirmed = values.getProperty("self_fence_confirmed", "").strip();
+        return kind == SelfFence.Kind.REBOOT && !confirmed.equals(hostname)
+                ? new Settings.FenceSettings(SelfFence.Kind.KILL, watchdog(),
+                        Optional.of(
+                                "self_fence is kill instead of reboot, because self_fence_confirmed is '" + confirmed
+                                        + "' and the host name is '" + hostname + "'; correct it and restart FCI"))
+                : new Settings.FenceSettings(kind, watchdog(), Optional.empty());
+    }
+
     private SelfFence.Kind selfFence() throws SettingsException {
         var word = required("self_fence");
         return switch (word) {
             case "kill" -> SelfFence.Kind.KILL;
             case "reboot" -> {
                 var confirmed = values.getProperty("self_fence_confirmed", "").strip();
-                if (!confirmed.equals(hostname)) {
+                if (confirmed.isEmpty()) {
                     throw new SettingsException(
                             "self_fence is reboot, which restarts this machine when a teardown fails:"
                                     + " confirm it with self_fence_confirmed=" + hostname + " (currently '" + confirmed

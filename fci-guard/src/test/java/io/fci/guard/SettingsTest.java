@@ -47,7 +47,6 @@ class SettingsTest {
         refused(GOOD + "log.level=loud", "log.level 'loud' must be one of error, warn, info, debug");
         refused(GOOD.replace("self_fence=kill", ""), "key 'self_fence' is missing: it sets what to do");
         refused(GOOD.replace("=kill", "=reboot"), "confirm it with self_fence_confirmed=host1 (currently '')");
-        refused(GOOD.replace("=kill", "=reboot") + "self_fence_confirmed=host2", "currently 'host2'");
         refused(GOOD.replace("=kill", "=watchdog"), "key 'watchdog.seconds' is missing");
         refused(GOOD.replace("=kill", "=watchdog") + "watchdog.seconds=4", "key 'watchdog.device' is missing");
         refused(GOOD.replace("=kill", "=watchdog") + "watchdog.seconds=4s\nwatchdog.device=/dev/watchdog",
@@ -96,5 +95,12 @@ class SettingsTest {
     private static void refused(String text, String sentence) {
         assertThatThrownBy(() -> SettingsFile.parse(text, "host1")).isInstanceOf(SettingsException.class)
                 .hasMessageContaining(sentence);
+    }
+
+    @Test
+    void aMachineWithAnotherHostNameStartsButIsNeverRebooted() throws SettingsException {
+        var fence = SettingsFile.parse(GOOD.replace("=kill", "=reboot") + "self_fence_confirmed=old", "new").fence();
+        assertThat(fence.kind()).isEqualTo(SelfFence.Kind.KILL);
+        assertThat(fence.warning()).get().asString().contains("'old'", "'new'");
     }
 }

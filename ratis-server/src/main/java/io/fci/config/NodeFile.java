@@ -306,10 +306,8 @@ public final class NodeFile {
         var fence = word(text, SelfFence.values()).orElseThrow(() -> top.wrong("self_fence", text, expected));
         if (fence == SelfFence.REBOOT) {
             var confirmation = "'" + hostname + "', this machine's host name, because self_fence is reboot";
-            var confirmed = top.requiredText("self_fence_confirmed", confirmation);
-            if (!confirmed.equals(hostname)) {
-                throw top.wrong("self_fence_confirmed", confirmed, confirmation);
-            }
+            // Another name must not stop a renamed machine. The guard then does not reboot it, and warns.
+            top.requiredText("self_fence_confirmed", confirmation);
         }
         return fence;
     }

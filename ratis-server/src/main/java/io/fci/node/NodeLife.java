@@ -1,5 +1,6 @@
 package io.fci.node;
 
+import io.fci.consensus.ColdStart;
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeLife implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
     private static final long DECISION_SECONDS = 10;
+    private static final long HOLD_POLL_MILLIS = 50;
 
     private final NodeName self;
     private final Journal journal;
@@ -71,7 +73,13 @@ public final class NodeLife implements AutoCloseable {
     /// @param aliveMillis until when this node was alive before this daemon began, by its own clock
     /// @param isThisMachine whether the member that took this node's name at that revision is known to be this machine
     public record Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis,
-            LongPredicate isThisMachine) {}
+            LongPredicate isThisMachine, Optional<ColdStart> coldStart) {
+        /// Of a node that never waits for other members at its start.
+        public Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis,
+                LongPredicate isThisMachine) {
+            this(decides, ended, aliveMillis, isThisMachine, Optional.empty());
+        }
+    }
 
     /// Why a daemon ends itself that a newer one of its node has replaced.
     public static final class Superseded extends Exception {
@@ -289,6 +297,7 @@ public final class NodeLife implements AutoCloseable {
                 yield step();
             }
             case Deed.Live(var incarnation, var counts) -> {
+                surroundings.coldStart().ifPresent(ColdStart::end);
                 counts.ifPresent(report -> propose(report, "counted-voters"));
                 life.attended(state, now()).ifPresent(report -> propose(report, "attended"));
                 replacement.next(state, incarnation, now()).ifPresent(this::replace);
@@ -299,6 +308,11 @@ public final class NodeLife implements AutoCloseable {
             }
             case Deed.Adopt adoption -> life.answered(adoption, adopt(adoption), now());
             case Deed.Ask request -> {
+                var hold = surroundings.coldStart().flatMap(start -> start.hold(state, request.guard().uuid()));
+                if (hold.isPresent()) {
+                    hold.get().warning().ifPresent(warning -> warn(state, request.last().last(), warning));
+                    yield HOLD_POLL_MILLIS;
+                }
                 boolean refused = ask(request);
                 yield life.asked(request, refused, journal.state(), now());
             }
@@ -329,6 +343,14 @@ public final class NodeLife implements AutoCloseable {
                 yield OwnLife.IDLE_MILLIS;
             }
         };
+    }
+
+    private void warn(State state, long incarnation, String warning) {
+        if (!warning.equals(loggedRefusal)) {
+            loggedRefusal = warning;
+            LOG.warn("This node holds back its first lease: reason={}", warning);
+        }
+        facts.reportConcerns(state, incarnation, Optional.of(warning), now());
     }
 
     private void replace(ReplacementPlanner.Action action) {

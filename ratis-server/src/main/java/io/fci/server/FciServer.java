@@ -24,6 +24,7 @@ import io.fci.core.Cluster;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
 import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
@@ -47,6 +48,7 @@ import io.fci.network.connections.ClientNetworks;
 import io.fci.network.connections.ClientsService;
 import io.fci.network.connections.Remembered;
 import io.fci.network.connections.Telling;
+import io.fci.network.members.DuplicateClaims;
 import io.fci.network.members.MemberListService;
 import io.fci.network.members.MemberTasks;
 import io.fci.node.Departure;
@@ -162,7 +164,9 @@ public final class FciServer implements AutoCloseable {
                     new ClusterHosts(shared.network().directory(), shared.journal()::state),
                     new EarlyProbes(config.node(), shared.journal()::state, shared.guard(), clock,
                             Thread::startVirtualThread));
-            var api = serveApi(shared, news, neighbours);
+            var duplicates = new DuplicateClaims(shared.network().directory(),
+                    node -> holdsLease(shared.journal().state(), news, node), clock);
+            var api = serveApi(shared, news, neighbours, duplicates);
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);
             var dns = answerNames(shared);
@@ -181,6 +185,7 @@ public final class FciServer implements AutoCloseable {
             var members = keepMembers(shared);
             var life = keepLife(shared, losses,
                     () -> Stream.of(dns.map(DnsServer::concerns).orElse(List.of()), members.concerns(),
+                            duplicates.concerns(),
                             publishing.map(Publishing::concerns).orElse(List.of()),
                             shared.credentials().map(Credentials::concerns).orElse(List.of()), monitor.notable(),
                             shared.networks().concerns(), http.concerns(),
@@ -207,7 +212,7 @@ public final class FciServer implements AutoCloseable {
                     new Timekeeper(shared.journal(), clock),
                     new GuardVoice(config.node(), shared.journal()), departure);
             members.start();
-            open(shared);
+            open(shared, members);
             http.start();
             takePart(shared, () -> {
                 api.caughtUp();
@@ -222,7 +227,17 @@ public final class FciServer implements AutoCloseable {
             }, http::nodeIsUp);
         } catch (IOException | CannotStart | StartFailed | Unusable e) {
             throw new CannotServe(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CannotServe(new CannotStart("this node was stopped during startup", e));
         }
+    }
+
+    /// While this node holds a lease, a quorum works and soon declares a member lost that holds none.
+    private static boolean holdsLease(State state, GuardNews news, NodeName member) {
+        return state.node(member).filter(Node::isUp).isPresent()
+                && news.health().filter(health -> health.incarnation() != 0).isPresent()
+                && news.statistics().suspensions().current().isEmpty();
     }
 
     /// The log, which is not opened yet, and the guard, which is not called yet.
@@ -248,7 +263,8 @@ public final class FciServer implements AutoCloseable {
                 new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units);
     }
 
-    private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours) throws StartFailed {
+    private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours, DuplicateClaims duplicates)
+            throws StartFailed {
         var journal = shared.journal();
         var clusterId = config.peerId().toString();
         var peers = shared.network();
@@ -263,7 +279,8 @@ public final class FciServer implements AutoCloseable {
                 keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,
                 measurement,
                 List.of(journal.forwardService(), journal.eraService(), journal.logStreamService(), measurement,
-                        new MemberListService(peers.directory(), name -> Caller.current().isNode(name.value())),
+                        new MemberListService(peers.directory(), name -> Caller.current().isNode(name.value()),
+                                duplicates),
                         new ClientsService(clusterId, neighbours.clients(),
                                 node -> journal.state().node(node).isPresent()),
                         shared.networks().service(),
@@ -325,7 +342,8 @@ public final class FciServer implements AutoCloseable {
                         config.network().internal(), config.address()),
                 concerns, conditions, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis(),
-                        joined -> joined <= directory.current().revision() && !directory.isRemoved()),
+                        joined -> joined <= directory.current().revision() && !directory.isRemoved(),
+                        Optional.of(shared.journal().coldStart())),
                 ending::because));
     }
 
@@ -356,8 +374,9 @@ public final class FciServer implements AutoCloseable {
                 shared.journal().patience());
     }
 
-    private void open(Shared shared) throws CannotStart {
+    private void open(Shared shared, MemberTasks members) throws CannotStart, IOException, InterruptedException {
         shared.guard().start();
+        members.awaitOriginal(shared.journal()::answersAsThisNode, clock);
         if (rehearses) {
             shared.journal().rehearse();
         }

@@ -237,5 +237,4 @@ class ProbeRoundTest {
         state = Cluster.apply(state, new Entry(0, 0, List.of(Proposal.of(command)))).state();
     }
 
-
 }

@@ -67,7 +67,8 @@ final class UnrecordedServices {
     void stop(String unit) {
         var cgroup = cgroups.get(unit);
         if (cgroup != null && due.add(unit)) {
-            log.warn("Stopping a requested service, because the cluster has not recorded it and may fail its group over",
+            log.warn(
+                    "Stopping a requested service, because the cluster has not recorded it and may fail its group over",
                     "unit", unit);
             attempt(unit, cgroup);
         }

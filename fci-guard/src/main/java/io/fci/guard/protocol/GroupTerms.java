@@ -35,7 +35,8 @@ public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep>
 
     Packer write(Packer out) {
         return out.i64(suspendLimitMillis).flag(fenced).list(stopOrder,
-                (p, step) -> p.text(step.resource()).i32(step.signal()).i32(step.timeoutMillis())).flag(serviceRecorded);
+                (p, step) -> p.text(step.resource()).i32(step.signal()).i32(step.timeoutMillis()))
+                .flag(serviceRecorded);
     }
 
     static GroupTerms read(Unpacker in) throws WireException {

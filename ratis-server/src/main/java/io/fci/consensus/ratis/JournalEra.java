@@ -1,7 +1,9 @@
 package io.fci.consensus.ratis;
 
+import io.fci.config.ClusterEra;
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
+import io.fci.consensus.ColdStart;
 import io.fci.consensus.ratis.election.EraWatch;
 import io.fci.consensus.ratis.election.OldLeases;
 import io.fci.consensus.ratis.statemachine.LogApplier;
@@ -29,6 +31,7 @@ final class JournalEra {
     private final LogApplier applier;
     private final Clock clock;
     private final RoleSwitch role;
+    private final ColdStart coldStart;
     private final EraWatch watch;
     private final long createdNanos;
 
@@ -39,13 +42,18 @@ final class JournalEra {
         this.applier = context.applier();
         this.clock = context.clock();
         this.role = role;
+        this.coldStart = new ColdStart(config.node(), ClusterEra.revisionOf(config.era()), clock);
         this.watch = new EraWatch(members, Credentials.forPeers(context.network().credentials()), this::isInContact,
-                context.fatal(), threads);
+                coldStart, context.fatal(), threads);
         this.createdNanos = clock.monotonicNanos();
     }
 
     EraWatch watch() {
         return watch;
+    }
+
+    ColdStart coldStart() {
+        return coldStart;
     }
 
     EraService service() {
@@ -57,7 +65,8 @@ final class JournalEra {
         var last = role.server().map(RatisServer::lastEntry)
                 .orElseGet(() -> TermIndex.valueOf(applied.term(), applied.index()));
         return new EraStatus(config.node().value(), config.era(), role.leader().map(NodeName::value), last.getTerm(),
-                last.getIndex(), state().revision(), config.managed() ? members.apiAddresses() : config.apiAddresses());
+                last.getIndex(), state().revision(), config.managed() ? members.apiAddresses() : config.apiAddresses(),
+                coldStart.isOver());
     }
 
     /// A copied data directory may hold invitations that were claimed since, so only a voter honours them.
@@ -77,8 +86,10 @@ final class JournalEra {
         }
     }
 
+    /// The state alone proves nothing: a node that leads itself has it from before it was turned off.
     private boolean isInContact(NodeName node) {
-        return role.leader().isPresent() && state().node(node).filter(Node::isUp).isPresent();
+        return coldStart.isOver() && coldStart.hasAnswered(node) && role.leader().isPresent()
+                && state().node(node).filter(Node::isUp).isPresent();
     }
 
     private State state() {

@@ -2,6 +2,7 @@ package io.fci.consensus.ratis;
 
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
+import io.fci.consensus.ColdStart;
 import io.fci.consensus.DiskStallListener;
 import io.fci.consensus.Elections;
 import io.fci.consensus.Journal;
@@ -55,6 +56,7 @@ import io.fci.time.Clock;
 import io.fci.time.LatencyHistogram;
 import io.fci.transport.PeerNetwork;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -307,6 +309,15 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     /// Admit nodes of the cluster only.
     public EraService eraService() {
         return era.service();
+    }
+
+    public ColdStart coldStart() {
+        return era.coldStart();
+    }
+
+    /// Whether a daemon of this cluster answers under this node's name at the address. Blocks for seconds at most.
+    public boolean answersAsThisNode(InetAddress address) {
+        return era.watch().answersAsThisNode(address);
     }
 
     /// Waits until a lease from before a recovery cannot be valid any more, and until the other nodes have been asked

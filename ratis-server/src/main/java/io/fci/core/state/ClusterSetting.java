@@ -6,7 +6,10 @@ import java.util.Optional;
 /// A replicated setting of the whole cluster. Each is a duration from 0 to its maximum.
 public enum ClusterSetting {
     /// How long a group may stay suspended after its owner's lease has expired; 0: it stops at expiry.
-    SUSPEND_LIMIT("suspend_limit", Feature.SUSPENSION, 30_000, 0, 600_000);
+    SUSPEND_LIMIT("suspend_limit", Feature.SUSPENSION, 30_000, 0, 600_000),
+    /// How long a quorum that starts holds back its first leases for a member that does not answer. The default is well
+    /// above the 30 s for which spanning tree blocks a port.
+    COLD_START_WAIT("cold_start_wait", Feature.COLD_START_WAIT, 45_000, 45_000, 3_600_000);
 
     private final String key;
     private final Feature feature;
@@ -40,7 +43,7 @@ public enum ClusterSetting {
         return newClusterMillis;
     }
 
-    /// The value that keeps the behaviour of earlier releases.
+    /// The value in a cluster that an earlier release founded.
     public long upgradedMillis() {
         return upgradedMillis;
     }

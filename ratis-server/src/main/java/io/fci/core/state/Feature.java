@@ -112,7 +112,9 @@ public enum Feature {
     /// Probes also look for the command lines that a resource's own process has had.
     COMMAND_FINGERPRINTS(4),
     /// A [Reservation] covers all [Claims], not only addresses.
-    CLAIM_RESERVATIONS(4);
+    CLAIM_RESERVATIONS(4),
+    /// The setting for the wait at a cold start.
+    COLD_START_WAIT(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -4,12 +4,14 @@ import io.fci.config.MemberDirectory;
 import io.fci.config.MemberFile;
 import io.fci.consensus.Journal;
 import io.fci.core.state.NodeName;
+import io.fci.network.members.OriginalCheck.Verdict;
 import io.fci.proto.journal.MemberListProto.GetMembersRequest;
 import io.fci.proto.journal.MemberListServiceGrpc;
 import io.fci.transport.PeerNetwork;
 import io.grpc.StatusRuntimeException;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -48,13 +50,15 @@ final class MemberListPoller implements Runnable {
         wasSilent = silent;
     }
 
-    void askMembers() {
+    Verdict askMembers() {
+        var verdicts = new ConcurrentSkipListSet<>(Set.of(Verdict.NO_ANSWER));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            targets().forEach(member -> threads.execute(() -> ask(member)));
+            targets().forEach(member -> threads.execute(() -> verdicts.add(ask(member))));
         }
+        return verdicts.last();
     }
 
-    private Set<NodeName> targets() {
+    private synchronized Set<NodeName> targets() {
         var targets = new LinkedHashSet<>(directory.voters());
         var rest = directory.others().stream().filter(name -> !targets.contains(name)).toList();
         for (int i = 0; i < OTHERS_PER_ROUND && !rest.isEmpty(); i++) {
@@ -65,7 +69,7 @@ final class MemberListPoller implements Runnable {
         return targets;
     }
 
-    private void ask(NodeName member) {
+    private Verdict ask(NodeName member) {
         var config = directory.config();
         var known = directory.current();
         var request = GetMembersRequest.newBuilder().setClusterId(config.peerId().toString())
@@ -81,7 +85,7 @@ final class MemberListPoller implements Runnable {
                     .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS).getMembers(request.build());
             if (response.getRemoved()) {
                 directory.markRemoved();
-                return;
+                return Verdict.NO_ANSWER;
             }
             if (!response.getListedKey().isEmpty()) {
                 network.credentials().ifPresent(tls -> tls.listedAs(response.getListedKey()));
@@ -89,6 +93,7 @@ final class MemberListPoller implements Runnable {
             if (!response.getMembers().isEmpty()) {
                 MemberFile.parse(config.peerId(), response.getMembers()).ifPresent(directory::offer);
             }
+            return response.getDuplicate() ? Verdict.DUPLICATE : Verdict.ACCEPTED;
         } catch (StatusRuntimeException e) {
             LOG.debug("A peer gave no member list: peer={} error={}", member, e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -96,5 +101,6 @@ final class MemberListPoller implements Runnable {
         } finally {
             channel.shutdownNow();
         }
+        return Verdict.NO_ANSWER;
     }
 }

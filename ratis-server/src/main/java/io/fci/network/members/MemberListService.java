@@ -17,11 +17,13 @@ import java.util.function.Predicate;
 public final class MemberListService extends MemberListServiceGrpc.MemberListServiceImplBase {
     private final MemberDirectory directory;
     private final Predicate<NodeName> isCaller;
+    private final DuplicateClaims duplicates;
 
     /// @param isCaller whether the present call comes from this member
-    public MemberListService(MemberDirectory directory, Predicate<NodeName> isCaller) {
+    public MemberListService(MemberDirectory directory, Predicate<NodeName> isCaller, DuplicateClaims duplicates) {
         this.directory = directory;
         this.isCaller = isCaller;
+        this.duplicates = duplicates;
     }
 
     @Override
@@ -43,10 +45,12 @@ public final class MemberListService extends MemberListServiceGrpc.MemberListSer
         var known = directory.current();
         var entry = known.member(name).filter(member -> member.joined() <= request.getRevision());
         boolean member = entry.isPresent() && isCaller.test(name);
-        if (member && !addresses.isEmpty()) {
+        boolean duplicate = member && !addresses.isEmpty() && duplicates.isDuplicate(name, addresses);
+        if (member && !addresses.isEmpty() && !duplicate) {
             directory.announce(name, addresses);
         }
-        var response = GetMembersResponse.newBuilder().setRemoved(known.hasRemoved(name, request.getRevision()));
+        var response = GetMembersResponse.newBuilder().setRemoved(known.hasRemoved(name, request.getRevision()))
+                .setDuplicate(duplicate);
         if (known.revision() > request.getRevision()) {
             entry.ifPresent(listed -> response.setListedKey(listed.tlsKey()));
             if (member) {

@@ -1,13 +1,18 @@
 package io.fci.network.members;
 
+import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal;
+import io.fci.time.Clock;
 import io.fci.transport.PeerNetwork;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -15,6 +20,7 @@ import java.util.stream.Stream;
 public final class MemberTasks implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    private final MemberDirectory directory;
     private final MemberListPoller poller;
     private final MemberFileKeeper file;
     private final NodeEnrolment enrolment;
@@ -24,6 +30,7 @@ public final class MemberTasks implements AutoCloseable {
     /// @param guardKey the guard's public key: empty until the guard has reported, "" if it has none
     public MemberTasks(Supplier<NodeConfig> nodeFile, PeerNetwork network, Journal journal,
             Supplier<Optional<String>> guardKey, Consumer<Throwable> fatal) {
+        this.directory = network.directory();
         this.poller = new MemberListPoller(network, journal::leadership);
         this.file = new MemberFileKeeper(network.directory(), fatal);
         this.enrolment = new NodeEnrolment(nodeFile, network, journal, guardKey);
@@ -34,6 +41,14 @@ public final class MemberTasks implements AutoCloseable {
     public void start() {
         repeat("member-list", poller);
         repeat("member-file", file);
+    }
+
+    /// Call before the log is opened. Does not return on a copy of a node that runs at another address.
+    ///
+    /// @param answersAsThisNode whether a daemon answers under this node's name at the address
+    public void awaitOriginal(Predicate<InetAddress> answersAsThisNode, Clock clock)
+            throws IOException, InterruptedException {
+        new OriginalCheck(directory, poller::askMembers, answersAsThisNode, clock).await();
     }
 
     /// The node has applied everything that was committed before its start.

@@ -47,7 +47,9 @@ public final class CertificateSigner {
         // A common name has at most 64 characters, and a cluster's name up to 63.
         var subject = new X500Principal("CN=FCI CA,O=" + clusterName);
         try {
-            return sign(builder(subject, subject, keys.getPublic(), now, CA_LIFETIME)
+            // Nothing renews a CA, so it must stay valid when a clock that was ahead is corrected.
+            return sign(builder(subject, subject, keys.getPublic(), now.minus(CA_LIFETIME),
+                    CA_LIFETIME.multipliedBy(2))
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
                     keys.getPrivate());

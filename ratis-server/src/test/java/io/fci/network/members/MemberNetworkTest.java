@@ -21,8 +21,10 @@ import io.fci.consensus.ratis.transport.EraClient;
 import io.fci.consensus.ratis.workaround.Admission;
 import io.fci.consensus.ratis.workaround.MemberResolver;
 import io.fci.core.state.NodeName;
+import io.fci.network.members.OriginalCheck.Verdict;
 import io.fci.proto.journal.VersionProto.GetVersionRequest;
 import io.fci.proto.journal.VersionServiceGrpc;
+import io.fci.time.ManualClock;
 import io.fci.time.SystemClock;
 import io.fci.transport.PeerNetwork;
 import io.fci.transport.tls.Credentials;
@@ -48,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -89,16 +92,18 @@ class MemberNetworkTest {
     private static Tls namesake;
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Set<NodeName> leaseHolders = ConcurrentHashMap.newKeySet();
+    private final ManualClock clock = new ManualClock();
     private int port;
     private int raftPort;
 
-    private record Running(PeerNetwork network, ApiServer server, FakeJournal journal) {
+    private record Running(PeerNetwork network, ApiServer server, FakeJournal journal, DuplicateClaims duplicates) {
         MemberDirectory directory() {
             return network.directory();
         }
 
-        void poll() {
-            new MemberListPoller(network, journal::leadership).askMembers();
+        Verdict poll() {
+            return new MemberListPoller(network, journal::leadership).askMembers();
         }
     }
 
@@ -171,12 +176,14 @@ class MemberNetworkTest {
         directory.offer(known);
         var network = new PeerNetwork(directory, Credentials.read(config, directory, new SystemClock()));
         var journal = new FakeJournal(name);
+        var duplicates = new DuplicateClaims(directory, leaseHolders::contains, clock);
         var server = ApiServer.start(config, network, journal, AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE,
                 TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, ClusterProbe.NONE,
-                List.of(new MemberListService(directory, node -> Caller.current().isNode(node.value()))));
+                List.of(new MemberListService(directory, node -> Caller.current().isNode(node.value()),
+                        duplicates)));
         opened.push(network);
         opened.push(server);
-        return new Running(network, server, journal);
+        return new Running(network, server, journal, duplicates);
     }
 
     private Channel channel(Running from, NodeName to) {
@@ -342,6 +349,45 @@ class MemberNetworkTest {
         var moved = start(N2, second, both(), ELSEWHERE);
         pollUntil(moved, () -> n1.directory().addressesOf(N2).contains(InetAddress.ofLiteral(ELSEWHERE)));
         assertThat(call(channel)).isEqualTo(Status.Code.OK);
+    }
+
+    @Test
+    void aCopyOfANodeIsNotFollowedWhileTheOriginalHoldsItsLease() throws Exception {
+        var n1 = start(N1, first, both(), A1);
+        var copy = start(N2, second, both(), ELSEWHERE);
+        leaseHolders.add(N2);
+        pollUntil(copy, () -> copy.poll() == Verdict.DUPLICATE);
+        assertThat(n1.duplicates().concerns()).as("it may be a node that has just moved").isEmpty();
+
+        clock.advance(DuplicateClaims.CONFIRMED.toMillis());
+        pollUntil(copy, () -> !n1.duplicates().concerns().isEmpty());
+
+        assertThat(n1.duplicates().concerns()).singleElement().asString().contains(ELSEWHERE + " ", A2 + ";");
+        assertThat(n1.directory().addressesOf(N2)).containsExactly(InetAddress.ofLiteral(A2));
+        clock.advance(60_000);
+        assertThat(n1.duplicates().concerns()).as("once the copy is off").isEmpty();
+    }
+
+    @Test
+    void aCopyStaysOutAfterTheOriginalHasGoneUntilItsMarkerIsRemoved(@TempDir Path data) throws Exception {
+        var usual = config(N2, second, ELSEWHERE);
+        var directory = MemberDirectory.of(new NodeConfig(usual.identity(), new NodeConfig.Directories(data, data),
+                usual.network(), usual.dns(), usual.profile(), usual.selfFencing(), usual.security(), usual.programs())
+                .asManaged(new NodeConfig.Managed(Optional.empty(), false, Map.of())));
+        directory.offer(both());
+        var marker = data.resolve("duplicate");
+        var answers = new ArrayDeque<>(
+                List.of(Verdict.NO_ANSWER, Verdict.DUPLICATE, Verdict.ACCEPTED, Verdict.ACCEPTED));
+
+        new OriginalCheck(directory, () -> {
+            clock.advance(DuplicateClaims.CONFIRMED.toMillis());
+            if (answers.size() == 1) {
+                assertThat(marker.toFile().delete()).as("the marker exists").isTrue();
+            }
+            return answers.remove();
+        }, _ -> false, clock).await();
+
+        assertThat(answers).isEmpty();
     }
 
     @Test

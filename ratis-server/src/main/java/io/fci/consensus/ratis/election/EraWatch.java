@@ -4,12 +4,14 @@ import io.fci.config.ClusterEra;
 import io.fci.config.DurableFiles;
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
+import io.fci.consensus.ColdStart;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.consensus.ratis.support.Fatal;
 import io.fci.consensus.ratis.transport.EraClient;
 import io.fci.core.state.NodeName;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,6 +35,7 @@ public final class EraWatch implements Runnable {
     private final MemberDirectory members;
     private final Supplier<Optional<SslContext>> tls;
     private final Predicate<NodeName> inContact;
+    private final ColdStart coldStart;
     private final Fatal fatal;
     private final Executor threads;
     private final CountDownLatch firstRound = new CountDownLatch(1);
@@ -40,12 +43,12 @@ public final class EraWatch implements Runnable {
     /// @param inContact whether a peer takes part in this era, so that it need not be asked
     /// @param threads may be blocked
     public EraWatch(MemberDirectory members, Supplier<Optional<SslContext>> tls, Predicate<NodeName> inContact,
-            Fatal fatal,
-            Executor threads) {
+            ColdStart coldStart, Fatal fatal, Executor threads) {
         this.config = members.config();
         this.members = members;
         this.tls = tls;
         this.inContact = inContact;
+        this.coldStart = coldStart;
         this.fatal = fatal;
         this.threads = threads;
     }
@@ -55,7 +58,7 @@ public final class EraWatch implements Runnable {
         try {
             for (var timeout = FIRST_TIMEOUT; !isSuperseded(timeout); timeout = INTERVAL) {
                 firstRound.countDown();
-                Thread.sleep(INTERVAL);
+                coldStart.awaitNextRound(INTERVAL);
             }
         } catch (InterruptedException e) {
             LOG.debug("Stopped checking the eras of peers");
@@ -67,27 +70,40 @@ public final class EraWatch implements Runnable {
         firstRound.await();
     }
 
+    public boolean answersAsThisNode(InetAddress address) {
+        try (var client = new EraClient(config, config.ports().at(address).api(), tls.get())) {
+            return client.status(INTERVAL) instanceof EraClient.Probe.Reported(var status)
+                    && status.node().equals(config.node().value());
+        }
+    }
+
     private boolean isSuperseded(Duration timeout) {
         var answers = members.others().stream()
                 .filter(peer -> !inContact.test(peer))
                 .flatMap(peer -> members.addressesOf(peer).stream().map(address -> CompletableFuture
-                        .supplyAsync(() -> laterEra(peer, config.ports().at(address).api(), timeout), threads)))
+                        .supplyAsync(() -> supersedes(peer, config.ports().at(address).api(), timeout), threads)))
                 .toList();
-        var later = answers.stream().flatMap(answer -> answer.join().stream()).findFirst();
-        later.ifPresent(this::stop);
-        return later.isPresent();
+        return answers.stream().map(CompletableFuture::join).toList().contains(true);
     }
 
-    private Optional<NodeName> laterEra(NodeName peer, String address, Duration timeout) {
+    /// Acts on the answer at once, without waiting for the members that are silent.
+    private boolean supersedes(NodeName peer, String address, Duration timeout) {
         try (var client = new EraClient(config, address, tls.get())) {
-            return client.status(timeout) instanceof EraClient.Probe.Reported(var status)
-                    && ClusterEra.revisionOf(status.era()) > ClusterEra.revisionOf(config.era())
-                            ? Optional.of(peer)
-                            : Optional.empty();
+            if (!(client.status(timeout) instanceof EraClient.Probe.Reported(var status))) {
+                return false;
+            }
+            if (ClusterEra.revisionOf(status.era()) > ClusterEra.revisionOf(config.era())) {
+                stop(peer);
+                return true;
+            }
+            if (status.node().equals(peer.value())) {
+                coldStart.answered(peer, status.running() && status.era().equals(config.era()));
+            }
+            return false;
         }
     }
 
-    private void stop(NodeName peer) {
+    private synchronized void stop(NodeName peer) {
         try {
             DurableFiles.write(ClusterEra.supersededFile(config.data()),
                     (config.peerId() + "\n").getBytes(StandardCharsets.US_ASCII));

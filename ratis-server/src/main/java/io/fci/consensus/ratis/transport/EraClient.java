@@ -61,7 +61,7 @@ public final class EraClient implements AutoCloseable {
             }
             return new Probe.Reported(new EraStatus(reply.getNode(), era,
                     Optional.of(reply.getLeader()).filter(leader -> !leader.isEmpty()), reply.getTerm(),
-                    reply.getIndex(), reply.getRevision(), reply.getMembersMap()));
+                    reply.getIndex(), reply.getRevision(), reply.getMembersMap(), reply.getRunning()));
         } catch (StatusRuntimeException e) {
             return switch (e.getStatus().getCode()) {
                 case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> new Probe.Unreached(Causes.sentence(e));

@@ -46,7 +46,8 @@ public final class EraService extends EraServiceGrpc.EraServiceImplBase {
         }
         var now = status.get();
         var reply = EraStatusReply.newBuilder().setNode(now.node()).setLeader(now.leader().orElse(""))
-                .setTerm(now.term()).setIndex(now.index()).setRevision(now.revision()).putAllMembers(now.members());
+                .setTerm(now.term()).setIndex(now.index()).setRevision(now.revision()).putAllMembers(now.members())
+                .setRunning(now.running());
         now.era().ifPresent(era -> reply.setEra(era.id().toString()).setEraRevision(era.revision()));
         caller.onNext(reply.build());
         caller.onCompleted();
