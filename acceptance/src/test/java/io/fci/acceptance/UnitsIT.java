@@ -4,6 +4,7 @@ import static io.fci.acceptance.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,6 +76,10 @@ class UnitsIT {
             ExecStop=/bin/sleep infinity
             TimeoutStopSec=infinity
             END
+            printf '[Service]\\nType=oneshot\\nExecStart=/bin/sleep 4242\\n' > job.service
+            printf '[Timer]\\nOnCalendar=*:*:*\\nAccuracySec=1ms\\nPersistent=true\\n' > job.timer
+            printf '[Path]\\nPathExists=/etc\\nUnit=job.service\\n' > inbox.path
+            printf '[Socket]\\nListenStream=4242\\nService=idle@socket.service\\n' > port.socket
             systemctl daemon-reload
             """;
 
@@ -241,6 +246,69 @@ class UnitsIT {
         run("n1", "fci create pg --unit postgresql@15-main --offline && fci create maria --unit mysql --offline");
         told("pg", "echo manual > /etc/postgresql/15/main/start.conf");
         told("maria", "systemctl disable --now mariadb.socket");
+    }
+
+    @Test
+    void aTimersJobRunsOnTheOwnerOnlyAndEndsWithTheLease() {
+        assertThat(machines.on("n1", "fci create cron --process '/usr/bin/systemctl start job.timer'"
+                + " --remain-after-exit --stop-command '/usr/bin/systemctl stop job.timer'").err())
+                .contains("--unit job.timer");
+        create("cron", "n1", "- {id: timer, systemd_unit: {unit: job.timer}}");
+        awaitJobOnlyOn("n1");
+        run("n1", "fci create inbox --unit inbox.path --no-wait");
+        told("inbox", "is also resource 'timer' of group 'cron'");
+        run("n1", "fci offline inbox");
+
+        run("n1", "fci move cron n2");
+        assertThat(jobNodes()).doesNotContain("n1");
+        awaitJobOnlyOn("n2");
+
+        machines.partition("n2");
+        try {
+            assertThat(eventually("another node runs the job", LIMIT, this::jobNodes,
+                    nodes -> nodes.contains("n1") || nodes.contains("n3"))).hasSize(1);
+        } finally {
+            machines.heal("n2");
+        }
+        machines.awaitNodes();
+        eventually("the timer has stopped", LIMIT, () -> machines.on("n2", "systemctl is-active job.timer job").code(),
+                code -> code != 0);
+        assertThat(run("n1", "fci status")).doesNotContain("outside the lease");
+
+        run("n1", "fci offline cron");
+        run("n3", "systemctl start --no-block job");
+        awaitJobOnlyOn("n3");
+        run("n1", "fci online inbox --no-wait");
+        told("inbox", "runs job.service outside of the group");
+        run("n3", "systemctl stop job");
+        awaitJobOnlyOn(machines.owner("n1", "inbox"));
+    }
+
+    @Test
+    void aSocketsServiceEndsWithItsGroup() {
+        create("port", "n1", "- {id: socket, systemd_unit: {unit: port.socket}}");
+        run("n1", "bash -c ': < /dev/tcp/127.0.0.1/4242'");
+        eventually("the service runs in the group's slice", LIMIT,
+                () -> run("n1", "systemctl show -p ControlGroup idle@socket"), out -> out.contains("/fci-port."));
+
+        run("n1", "fci move port n2");
+
+        assertThat(machines.on("n1", "systemctl is-active port.socket idle@socket").out().lines())
+                .containsExactly("inactive", "inactive");
+        run("n2", "systemctl is-active port.socket");
+    }
+
+    private void awaitJobOnlyOn(String node) {
+        assertThat(eventually("the job runs on " + node, LIMIT, this::jobNodes, nodes -> nodes.contains(node)))
+                .containsExactly(node);
+    }
+
+    /// A frozen job does not count.
+    private List<String> jobNodes() {
+        return DebianMachines.NODES.stream().filter(node -> machines.on(node, """
+                pid=$(pgrep -fx '/bin/sleep 4242') &&
+                grep -q 'frozen 0' "/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$pid/cgroup)/cgroup.events"
+                """).code() == 0).toList();
     }
 
     private void create(String group, String node, String resources) {

@@ -113,7 +113,8 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         long epoch = group.owner().orElseThrow().epoch();
         return group.inEffect().resources().stream().<Started>mapMulti((spec, out) -> {
             var state = group.resource(spec.name());
-            if (spec.kind() instanceof ResourceKind.SystemdUnit unit && state.phase() == ResourceState.Phase.ONLINE) {
+            if (spec.kind() instanceof ResourceKind.SystemdUnit unit && !unit.isTrigger()
+                    && state.phase() == ResourceState.Phase.ONLINE) {
                 out.accept(new Started(epoch, spec.name(), state.attempt(), unit.unit()));
             }
         }).toList();

@@ -19,8 +19,9 @@ public final class ProcessOptions {
             + " by a shell. Repeatable.")
     private List<String> processes = new ArrayList<>();
 
-    @Option(names = "--unit", paramLabel = "UNIT", description = "systemd service to keep running, such as nginx or nginx.service. Repeatable. Of the"
-            + " options in this section, only --check, --start-timeout and --stop-timeout apply to it.")
+    @Option(names = "--unit", paramLabel = "UNIT", description = "systemd service, timer, path or socket to keep"
+            + " running, such as nginx or backup.timer. Repeatable. Of the options in this section, only --check,"
+            + " --start-timeout and --stop-timeout apply to it.")
     private List<String> units = new ArrayList<>();
 
     @Option(names = "--ocf", paramLabel = "'AGENT NAME=VALUE...'", converter = OcfConverter.class, description = "OCF resource agent and its parameters, such as 'heartbeat:Dummy state=/run/dummy'."

@@ -87,7 +87,10 @@ final class ManagerClients {
         if (match.isPresent()) {
             var request = new ManagerRequest(program.get(), words.subList(1, words.size()), ProcFiles.link(pid, "cwd"));
             var client = new Client(pid, match.get().origin(), request, BootClock.now());
-            request.untracked().ifPresent(problem -> report(client, problem));
+            var problem = request.untracked();
+            if (problem.isPresent()) {
+                report(client, problem.get());
+            }
             if (request.mayStartAny() && !isExempt(client)) {
                 remember(client);
                 action.accept(client);
@@ -97,9 +100,12 @@ final class ManagerClients {
     }
 
     /// Failing the resource would leave the work behind, on every node that tries it.
-    private void report(Client client, String problem) {
+    private void report(Client client, String problem) throws IOException {
         var origin = client.origin();
-        if (origin.policy.isPresent() && !origin.is(EscapePolicy.Kind.WITH_STOP_ACTION)
+        boolean covered = client.request().startsJobs()
+                ? isExempt(client)
+                : origin.is(EscapePolicy.Kind.WITH_STOP_ACTION);
+        if (origin.policy.isPresent() && !covered
                 && origin.addProblem(client.request().client().name(), problem)) {
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
         }

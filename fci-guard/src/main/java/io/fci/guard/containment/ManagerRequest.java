@@ -59,7 +59,7 @@ record ManagerRequest(Client client, List<String> words, String directory) {
             case SYSTEMD_RUN -> setsTimer()
                     ? !words.contains("healthcheck")
                     : isForUserManager() && !words.contains("--scope");
-            case SYSTEMCTL -> isForUserManager() && hasStartVerb();
+            case SYSTEMCTL -> (isForUserManager() || startsJobs()) && hasStartVerb();
             case DOCKER, COMPOSE -> false;
             case MACHINECTL -> words.contains("shell") || words.contains("start");
             case AT -> Collections.disjoint(words, AT_QUERIES);
@@ -70,10 +70,18 @@ record ManagerRequest(Client client, List<String> words, String directory) {
         var manager = switch (client) {
             case AT -> "at";
             case MACHINECTL -> "machinectl";
-            case SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE -> setsTimer() ? "a systemd timer" : "systemd --user";
+            case SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE -> setsTimer() || startsJobs()
+                    ? "a systemd timer or path unit"
+                    : "systemd --user";
         };
         return Optional.of("has started work through " + manager + ", outside the lease, and FCI cannot stop it;"
                 + " run the program directly or as a systemd_unit, then restart the resource");
+    }
+
+    /// Whether it names a unit whose jobs go on after the unit has stopped, so that a stop action does not end them.
+    boolean startsJobs() {
+        return client == Client.SYSTEMCTL
+                && words.stream().anyMatch(word -> word.endsWith(".timer") || word.endsWith(".path"));
     }
 
     private boolean isForUserManager() {

@@ -30,10 +30,47 @@ public record UnitFiles(Path root) {
     private static final int MAX_FILE_BYTES = 256 << 10;
 
     /// Refuses a unit that is missing or masked, that systemd would start by itself, or that keeps no process running.
+    /// For a timer, path or socket unit, the service that it starts is checked too.
     public void require(String name) throws IOException, RefusedException {
-        var file = find(name).orElseThrow(() -> lacking(name, "has no unit " + name));
+        requireDisabled(name, name);
+        var unit = service(name);
+        boolean triggered = !name.endsWith(".service");
+        if (triggered) {
+            if (unit.equals(resolveAlias(name))) {
+                throw lacking(name, "cannot confine " + name + ", which starts a service for each connection"
+                        + " (Accept=yes); run the program as a process with systemd-socket-activate --accept");
+            }
+            if (!unit.endsWith(".service")) {
+                throw lacking(name, "cannot confine " + name + ", which starts " + unit + " and not a service");
+            }
+            requireDisabled(name, unit);
+        }
+        if (TRUE.matcher(setting(unit, "Service", "RemainAfterExit")).matches()
+                || (!triggered && setting(unit, "Service", "Type").equals("oneshot"))) {
+            throw lacking(name, unsupervisable(unit));
+        }
+    }
+
+    private String unsupervisable(String unit) throws IOException {
+        var script = setting(unit, "Unit", "SourcePath");
+        if (script.startsWith("/etc/init.d/")) {
+            return "cannot supervise " + unit + ", which wraps an init script; run '" + script
+                    + " start' as a process with forking, pid_file and SYSTEMCTL_SKIP_REDIRECT=1";
+        }
+        var problem = "cannot supervise " + unit + " (Type=oneshot or RemainAfterExit=yes); ";
+        if (find(stem(unit) + ".timer").isPresent() && setting(unit, "Service", "RemainAfterExit").isEmpty()) {
+            return problem + "name its timer: " + stem(unit) + ".timer";
+        }
+        return problem + (find(stem(unit) + "@.service").isPresent()
+                ? "name an instance: " + stem(unit) + "@INSTANCE.service"
+                : "use a process with remain_after_exit");
+    }
+
+    /// @param resource the unit that the resource names
+    private void requireDisabled(String resource, String name) throws IOException, RefusedException {
+        var file = find(name).orElseThrow(() -> lacking(resource, "has no unit " + name));
         if (Files.size(file) == 0) {
-            throw lacking(name, "has " + name + " masked, so it cannot be started; allow it with: systemctl unmask "
+            throw lacking(resource, "has " + name + " masked, so it cannot be started; allow it with: systemctl unmask "
                     + name);
         }
         var unit = resolveAlias(name);
@@ -42,29 +79,17 @@ public record UnitFiles(Path root) {
             var remedy = ", regardless of which node owns the group; on every node: systemctl disable --now "
                     + (enabled.startsWith(root.resolve(CONFIGURED_UNTIL_BOOT)) ? "--runtime " : "") + other;
             if (other.equals(name) || other.equals(unit)) {
-                throw lacking(name, "has " + other + " enabled: systemd would start it at boot" + remedy);
+                throw lacking(resource, "has " + other + " enabled: systemd would start it at boot" + remedy);
             }
             if (triggers(other, unit)) {
-                throw lacking(name, "has " + other + " enabled, which would start " + unit + remedy);
+                throw lacking(resource, "has " + other + " enabled, which would start " + unit + remedy);
             }
         }
         for (var generated : wantedIn(GENERATED)) {
             if (generated.endsWith(name) || generated.endsWith(unit)) {
-                throw lacking(name, "has " + unit + " enabled by a generator, so it starts at boot; on every node: "
+                throw lacking(resource, "has " + unit + " enabled by a generator, so it starts at boot; on every node: "
                         + generatorRemedy(unit));
             }
-        }
-        if (setting(unit, "Service", "Type").equals("oneshot")
-                || TRUE.matcher(setting(unit, "Service", "RemainAfterExit")).matches()) {
-            var script = setting(unit, "Unit", "SourcePath");
-            if (script.startsWith("/etc/init.d/")) {
-                throw lacking(name, "cannot supervise " + unit + ", which wraps an init script; run '" + script
-                        + " start' as a process with forking, pid_file and SYSTEMCTL_SKIP_REDIRECT=1");
-            }
-            throw lacking(name, "cannot supervise " + unit + " (Type=oneshot or RemainAfterExit=yes); "
-                    + (find(stem(unit) + "@.service").isPresent()
-                            ? "name an instance: " + stem(unit) + "@INSTANCE.service"
-                            : "use a process with remain_after_exit"));
         }
     }
 
@@ -84,6 +109,16 @@ public record UnitFiles(Path root) {
 
     /// Whether `trigger` is a socket, timer or path unit that starts `service`.
     private boolean triggers(String trigger, String service) throws IOException {
+        return target(trigger).equals(Optional.of(service));
+    }
+
+    /// The real name of the unit whose processes run for `name`: the one that it triggers, or else itself.
+    public String service(String name) throws IOException {
+        var unit = resolveAlias(name);
+        return target(unit).orElse(unit);
+    }
+
+    private Optional<String> target(String trigger) throws IOException {
         var target = switch (trigger.substring(stem(trigger).length())) {
             // With Accept=yes it starts a new instance of a template for each connection.
             case ".socket" -> TRUE.matcher(setting(trigger, "Socket", "Accept")).matches()
@@ -95,14 +130,15 @@ public record UnitFiles(Path root) {
         };
         var file = target.flatMap(_ -> find(trigger));
         if (file.isEmpty() || Files.size(file.get()) == 0) {
-            return false;
+            return Optional.empty();
         }
-        var named = target.orElseThrow().replace("%i", instance(trigger));
-        return resolveAlias(named.isEmpty() ? stem(trigger) + ".service" : named).equals(service);
+        var named = target.orElseThrow().replace("%i", instance(trigger)).replace("%N", stem(trigger))
+                .replace("%p", stem(trigger).replaceFirst("@.*", ""));
+        return Optional.of(resolveAlias(named.isEmpty() ? stem(trigger) + ".service" : named));
     }
 
     /// An alias is a link to another unit in the search path. A link to a file elsewhere keeps its own name.
-    public String resolveAlias(String name) throws IOException {
+    private String resolveAlias(String name) throws IOException {
         var link = find(name).filter(Files::isSymbolicLink);
         if (link.isEmpty()) {
             return name;

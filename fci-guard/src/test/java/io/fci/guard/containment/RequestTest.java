@@ -36,6 +36,7 @@ class RequestTest {
     @Test
     void workForAManagerThatFciCannotFollowIsReported() {
         assertThat(List.of("systemctl --user start db", "systemd-run --unit db --user sleep 1", "at now",
+                "systemctl --user enable --now db.timer",
                 "machinectl shell app@ /srv/db", "systemd-run --on-active=1h /srv/db"))
                 .allMatch(line -> request(line).untracked().isPresent())
                 .noneMatch(line -> request(line).mayStart("db.service"));
@@ -44,6 +45,13 @@ class RequestTest {
                 "machinectl list")).noneMatch(line -> request(line).untracked().isPresent());
         assertThat(List.of("systemd-run -q mysqld --user mysql", "run0 -u app /srv/db"))
                 .allMatch(line -> request(line).mayStart("run-1.service"));
+    }
+
+    @Test
+    void startingATimerOrPathUnitIsReported() {
+        assertThat(request("systemctl start nightly.timer").untracked()).isPresent();
+        assertThat(request("systemctl enable --now inbox.path").untracked()).isPresent();
+        assertThat(request("systemctl stop nightly.timer").untracked()).isEmpty();
     }
 
     @Test

@@ -56,6 +56,31 @@ class UnitFilesTest {
         assertThat(lack(PAGE)).isEmpty();
     }
 
+    @Test
+    void aTriggerIsCheckedWithItsService() throws IOException {
+        Files.writeString(packaged.resolve("job.timer"), "[Timer]");
+        Files.writeString(packaged.resolve("inbox@.path"), "[Path]\nUnit=job.service");
+        assertThat(lack("job.timer")).isEqualTo("has no unit job.service");
+        var job = Files.writeString(packaged.resolve("job.service"), "[Service]\nType=oneshot");
+        assertThat(lack("job.timer")).isEmpty();
+        assertThat(lack("job.service")).endsWith("name its timer: job.timer");
+        assertThat(new UnitFiles(root).service("inbox@a.path")).isEqualTo("job.service");
+
+        want("etc/systemd/system/paths.target.wants", packaged.resolve("inbox@.path"), "inbox@a.path");
+        assertThat(lack("job.timer")).startsWith("has inbox@a.path enabled, which would start job.service");
+        Files.delete(configured.resolve("paths.target.wants/inbox@a.path"));
+        want("etc/systemd/system/multi-user.target.wants", job, "job.service");
+        assertThat(lack("job.timer")).startsWith("has job.service enabled");
+    }
+
+    @Test
+    void aTriggerMustStartOneService() throws IOException {
+        Files.writeString(packaged.resolve("echo.socket"), "[Socket]\nAccept=yes");
+        Files.writeString(packaged.resolve("all.timer"), "[Timer]\nUnit=jobs.target");
+        assertThat(lack("echo.socket")).contains("Accept=yes");
+        assertThat(lack("all.timer")).contains("starts jobs.target and not a service");
+    }
+
     private void want(String directory, Path file, String name) throws IOException {
         Files.createSymbolicLink(Files.createDirectories(root.resolve(directory)).resolve(name), file);
     }

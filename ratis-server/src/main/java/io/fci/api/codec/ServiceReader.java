@@ -21,7 +21,8 @@ final class ServiceReader {
     private static final int MOST_PIDS = 4 << 20;
 
     /// What systemd allows in names. A template without an instance is none.
-    private static final Pattern UNIT = Pattern.compile("[A-Za-z0-9_:][A-Za-z0-9:_.@\\\\-]{0,246}(?<!@)\\.service");
+    private static final Pattern UNIT = Pattern
+            .compile("[A-Za-z0-9_:][A-Za-z0-9:_.@\\\\-]{0,246}(?<!@)\\.(service|timer|path|socket)");
     private static final Pattern UNIT_TYPE = Pattern
             .compile("\\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)\\z");
 
@@ -30,13 +31,13 @@ final class ServiceReader {
     /// Like `systemctl`, takes a name without a type for a service.
     static ResourceKind.SystemdUnit unit(String field, String given) {
         var unit = UNIT_TYPE.matcher(given).find() ? given : given + ".service";
-        if (unit.endsWith("@.service")) {
+        if (unit.matches(".*@\\.(service|timer|path|socket)")) {
             throw Malformed.field(field, "unit '" + Names.abbreviate(given)
                     + "' is a template; add the instance, like postgresql@15-main.service");
         }
         if (!UNIT.matcher(unit).matches()) {
             throw Malformed.field(field, "unit '" + Names.abbreviate(given)
-                    + "' is not the name of a service, like nginx.service or postgresql@15-main.service"
+                    + "' is not the name of a service, timer, path or socket, like nginx.service or backup@db.timer"
                     + (given.contains("@") ? "; systemd-escape encodes other characters of an instance" : ""));
         }
         return new ResourceKind.SystemdUnit(unit);

@@ -51,6 +51,7 @@ public final class SpecRules {
         boolean graphIsRight = wrong.size() == beforeGraph;
         if (graphIsRight) {
             StorageRules.check(wrong, state, self, spec);
+            TriggerRules.check(wrong, state, self, spec);
         }
         int before = wrong.size();
         addresses(wrong, state, self, spec);

@@ -114,7 +114,9 @@ public enum Feature {
     /// A [Reservation] covers all [Claims], not only addresses.
     CLAIM_RESERVATIONS(4),
     /// The setting for the wait at a cold start.
-    COLD_START_WAIT(4);
+    COLD_START_WAIT(4),
+    /// A timer, path or socket unit is a resource, and a process that starts one with `systemctl` is refused.
+    TRIGGER_UNITS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

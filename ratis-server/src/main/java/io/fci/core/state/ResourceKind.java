@@ -283,6 +283,11 @@ public sealed interface ResourceKind {
     record SystemdUnit(String unit) implements Program {
         private static final String PROGRAM = "fci-unit";
 
+        /// Whether it is a timer, path or socket unit, whose work is done by the service that it starts.
+        public boolean isTrigger() {
+            return unit.endsWith(".timer") || unit.endsWith(".path") || unit.endsWith(".socket");
+        }
+
         @Override
         public Process process() {
             return new Process(List.of(PROGRAM, "run", unit), Sorted.empty(), Optional.empty(), Optional.empty(),

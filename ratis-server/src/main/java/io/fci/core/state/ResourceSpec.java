@@ -31,6 +31,9 @@ public record ResourceSpec(ResourceName name, List<AnyOf> dependsOn, ResourcePol
 
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     Optional<Feature> needs() {
+        if (kind instanceof ResourceKind.SystemdUnit unit && unit.isTrigger()) {
+            return Optional.of(Feature.TRIGGER_UNITS);
+        }
         if (kind instanceof OcfAgent ocf && ocf.safeWithoutFencing()) {
             return Optional.of(Feature.STORAGE_RULES);
         }

@@ -179,9 +179,14 @@ final class ResourceProber {
         }
         var unit = service.unit();
         var overBus = units.runs(unit);
-        return (overBus.isPresent() ? overBus.get() : isActiveWithoutBus(round, resource, service))
-                ? Optional.of(UnitStates.describeCopy(unit))
-                : Optional.empty();
+        if (overBus.isPresent() ? overBus.get() : isActiveWithoutBus(round, resource, service)) {
+            return Optional.of(UnitStates.describeCopy(unit));
+        }
+        // A job goes on after its timer has stopped.
+        var job = service.isTrigger()
+                ? guard.identifyUnit(unit).stream().filter(name -> name.endsWith(".service")).findFirst()
+                : Optional.<String>empty();
+        return job.isPresent() ? unit(round, resource, new ResourceKind.SystemdUnit(job.get())) : Optional.empty();
     }
 
     /// Root reaches systemd through its private socket.

@@ -107,7 +107,8 @@ final class SystemdBus implements AutoCloseable {
             idle.put(unit, path);
             var properties = connection.getRemoteObject(SYSTEMD, path, Properties.class, false);
             if (IDLE.contains(properties.<String>Get(UNIT, STATE))
-                    && !UnitCgroups.hasProcesses(properties.Get(SERVICE, "ControlGroup"))) {
+                    && !(unit.endsWith(".service")
+                            && UnitCgroups.hasProcesses(properties.Get(SERVICE, "ControlGroup")))) {
                 return false;
             }
             idle.remove(unit);

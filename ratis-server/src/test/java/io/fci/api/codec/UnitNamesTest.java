@@ -16,7 +16,14 @@ class UnitNamesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"postgresql@,template", "postgresql@.service,template", "web.socket,not the name of a service",
+    @ValueSource(strings = {"backup@db.timer", "inbox.path", "web.socket"})
+    void triggersKeepTheirType(String name) {
+        assertThat(ServiceReader.unit("unit", name)).matches(unit -> unit.unit().equals(name) && unit.isTrigger());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgresql@,template", "postgresql@.service,template", "backup@.timer,template",
+            "web.target,not the name of a service",
             "'',not the name of a service", "web*,not the name of a service", "web@/srv/a b,systemd-escape"})
     void otherNamesAreRefused(String name, String reason) {
         assertThatThrownBy(() -> ServiceReader.unit("unit", name)).hasMessageContaining(reason);
