@@ -104,7 +104,9 @@ function ActionForm({ action }) {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
   useLayoutEffect(() => dialog.current?.showModal(), []);
   // Sending the same values again is a retry, which the cluster recognises by this ID.
-  const requestId = useMemo(newRequestId, [values]);
+  // A refusal may be final for its ID, so the next attempt is a new request.
+  const [refusals, setRefusals] = useState(0);
+  const requestId = useMemo(newRequestId, [values, refusals]);
 
   const version = stateVersion(current());
   const editing = !progress || progress.phase === "refused";
@@ -121,6 +123,7 @@ function ActionForm({ action }) {
     if (!canSend) return;
     perform(action.method, { ...action.request(values), requestId }, progress?.phase === "unknown", (next) => {
       setProgress(next);
+      if (next.phase === "refused") setRefusals(refusals + 1);
       return Boolean(dialog.current?.open);
     });
   };

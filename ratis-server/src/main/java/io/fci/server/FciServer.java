@@ -24,7 +24,6 @@ import io.fci.core.Cluster;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.State;
 import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
@@ -165,7 +164,8 @@ public final class FciServer implements AutoCloseable {
                     new EarlyProbes(config.node(), shared.journal()::state, shared.guard(), clock,
                             Thread::startVirtualThread));
             var duplicates = new DuplicateClaims(shared.network().directory(),
-                    node -> holdsLease(shared.journal().state(), news, node), clock);
+                    node -> shared.journal().state().node(node).filter(Node::isUp).isPresent(),
+                    () -> shared.journal().state().node(config.node()).isPresent() && holdsLease(news), clock);
             var api = serveApi(shared, news, neighbours, duplicates);
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);
@@ -234,9 +234,8 @@ public final class FciServer implements AutoCloseable {
     }
 
     /// While this node holds a lease, a quorum works and soon declares a member lost that holds none.
-    private static boolean holdsLease(State state, GuardNews news, NodeName member) {
-        return state.node(member).filter(Node::isUp).isPresent()
-                && news.health().filter(health -> health.incarnation() != 0).isPresent()
+    private static boolean holdsLease(GuardNews news) {
+        return news.health().filter(health -> health.incarnation() != 0).isPresent()
                 && news.statistics().suspensions().current().isEmpty();
     }
 

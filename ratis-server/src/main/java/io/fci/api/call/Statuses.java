@@ -120,7 +120,9 @@ public final class Statuses {
     static Optional<Requests.Refused> judgement(StatusRuntimeException error) {
         var code = error.getStatus().getCode();
         return info(error).filter(info -> code != Status.Code.UNAVAILABLE && code != Status.Code.INTERNAL
-                && !info.containsMetadata("ask_another_node"))
+                && !info.containsMetadata("ask_another_node")
+                // An old etag never matches again, and its caller may read anew and write with the same ID.
+                && reasonNamed(info.getReason()) != ErrorReason.ERROR_REASON_ETAG_MISMATCH)
                 .map(info -> Requests.Refused.of(info.getReason(), error.getStatus().getDescription()));
     }
 

@@ -7,6 +7,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeMethod;
+import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
@@ -46,6 +47,7 @@ public final class CompetingGroups {
         }
         var reserved = state.groups().withReservations().filter(other -> !other.name().equals(group.name()))
                 .flatMap(other -> other.reservations().stream()
+                        .filter(each -> Reservation.concerns(other, each.claim(), group))
                         .map(each -> new Competitor(other.name(), each.resource(), each.claim(), Optional.empty())))
                 .filter(each -> Claims.device(each.claim()).or(() -> Claims.unit(each.claim())).isPresent());
         return Stream.concat(specified(state, group), reserved).distinct().toList();

@@ -17,7 +17,6 @@ import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
-import io.fci.core.state.ProbeState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
@@ -139,7 +138,7 @@ final class Assignment {
 
     static void goOffline(Turn turn, Group group) {
         var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty()))
-                .withProbes(ProbeState.NONE.withFingerprints(group.probes().fingerprints()));
+                .withProbes(ProbeRules.whileOffline(turn, group));
         turn.put(offline);
         Operations.succeed(turn, offline);
         report(turn, "GROUP_OFFLINE", group, group.lastOwner(), MessageCode.GROUP_OFFLINE.of(group.name()));

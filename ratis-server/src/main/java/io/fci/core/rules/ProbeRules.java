@@ -101,11 +101,28 @@ public final class ProbeRules {
         boolean wasOffline = Operations.running(turn, group).filter(o -> o.kind() == Operation.Kind.ONLINE).isPresent();
         var next = holdForAllNodes(turn, group, wasOffline);
         // An owner does not probe what it runs, so it has no result on record. A restart by hand leaves a copy there.
-        return previous.filter(_ -> Feature.FORMER_OWNER_PROBES.isIn(turn.state()) && !wasOffline && isProbed(group))
+        return previous.filter(_ -> Feature.FORMER_OWNER_PROBES.isIn(turn.state()) && isProbed(group))
                 .flatMap(turn.state()::node).filter(node -> node.isUp() && node.machine().probing() && node.reports())
-                .map(node -> next.withProbes(next.probes().withStartHeld(true).withFormerOwner(node.name())
-                        .withRequests(List.of(node.name()), turn.revision())))
-                .orElse(next);
+                .map(node -> {
+                    var name = node.name();
+                    var probes = next.probes().withStartHeld(true).withRequests(List.of(name), turn.revision());
+                    // Such a node has not just verified its stop, so it is probed as strictly as any standby.
+                    boolean asStandby = node.mayHost(group.spec()) && (wasOffline
+                            || group.probes().requests().containsKey(name)
+                            || group.probes().uncleanNodes().contains(name));
+                    return next.withProbes(asStandby ? probes : probes.withFormerOwner(name));
+                }).orElse(next);
+    }
+
+    /// What remains of the results when the group goes offline. Only its mark gets a node probed that may not host it.
+    static ProbeState whileOffline(Turn turn, Group group) {
+        var kept = ProbeState.NONE.withFingerprints(group.probes().fingerprints());
+        for (var name : group.probes().formerOwners()) {
+            if (turn.state().node(name).filter(node -> !node.mayHost(group.spec())).isPresent()) {
+                kept = kept.withFormerOwner(name);
+            }
+        }
+        return kept;
     }
 
     private static Group holdForAllNodes(Turn turn, Group group, boolean wasOffline) {
@@ -184,7 +201,8 @@ public final class ProbeRules {
             for (var group : turn.state().groups().values()) {
                 if (group.desired() == Group.Desired.ONLINE && turn.state().nodes().get(node).mayHost(group.spec())
                         && group.spec().resources().stream().map(ProbeMethod::of).anyMatch(ProbeRules::startsAtBoot)) {
-                    turn.put(group.withProbes(group.probes().withRequests(List.of(node), turn.revision())));
+                    turn.put(group.withProbes(
+                            group.probes().withoutFormerOwner(node).withRequests(List.of(node), turn.revision())));
                 }
             }
         }

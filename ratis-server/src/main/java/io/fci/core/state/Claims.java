@@ -75,6 +75,15 @@ public final class Claims {
         return claim.startsWith("the ");
     }
 
+    static boolean isVolumeGroup(String claim) {
+        return claim.startsWith(VOLUME_GROUP);
+    }
+
+    /// A volume group includes its logical volumes.
+    static boolean volumesOverlap(String one, String other) {
+        return (one + "/").startsWith(other + "/") || other.startsWith(one + "/");
+    }
+
     public static Optional<String> device(String claim) {
         return nameAfter(DISK, claim);
     }

@@ -90,6 +90,11 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
                 Sorted.with(formerOwners, node), fingerprints);
     }
 
+    public ProbeState withoutFormerOwner(NodeName node) {
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes,
+                Sorted.without(formerOwners, node), fingerprints);
+    }
+
     public List<String> fingerprintsOf(ResourceName resource) {
         return fingerprints.getOrDefault(resource, List.of());
     }

@@ -1,6 +1,7 @@
 package io.fci.core.state;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Something exclusive that a resource no longer has, but that may still be in use on the group's node. No other group
 /// starts it.
@@ -32,10 +33,23 @@ public record Reservation(ResourceName resource, String claim, long revision) {
         boolean online = group.resource(name).phase() == ResourceState.Phase.ONLINE;
         return spec.resource(name).stream().flatMap(resource -> Claims.of(spec, resource).stream())
                 .filter(claim -> !online || Claims.isAddress(claim))
-                .flatMap(claim -> state.groups().reserving(claim).filter(other -> !other.name().equals(group.name()))
+                .flatMap(claim -> holders(state, claim).filter(other -> !other.name().equals(group.name()))
+                        .filter(other -> concerns(other, claim, group))
                         .filter(other -> !Claims.isRouting(claim) || node(other).equals(node(group)))
                         .map(other -> new Held(claim, other)))
                 .findFirst();
+    }
+
+    private static Stream<Group> holders(State state, String claim) {
+        return Claims.isVolumeGroup(claim)
+                ? state.groups().withReservations().filter(other -> other.reservations().stream()
+                        .anyMatch(each -> Claims.volumesOverlap(each.claim(), claim)))
+                : state.groups().reserving(claim);
+    }
+
+    /// Groups on different nodes may use one unit name for different services. A disk is shared under any name.
+    public static boolean concerns(Group holder, String claim, Group claimant) {
+        return Claims.unit(claim).isEmpty() || node(holder).map(claimant.spec()::mayRunOn).orElse(true);
     }
 
     private static Optional<NodeName> node(Group group) {

@@ -3,6 +3,7 @@ package io.fci.network.members;
 import io.fci.config.MemberDirectory;
 import io.fci.config.MemberEntry;
 import io.fci.core.state.NodeName;
+import io.fci.network.members.OriginalCheck.Verdict;
 import io.fci.time.Clock;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Tells a member that has moved from a copy of its disk, which has the same keys: the original still holds its lease.
@@ -21,33 +23,39 @@ public final class DuplicateClaims {
 
     private final MemberDirectory directory;
     private final Predicate<NodeName> holdsLease;
+    private final BooleanSupplier canTell;
     private final Clock clock;
     private final Map<NodeName, Claim> claims = new TreeMap<>();
 
     private record Claim(InetAddress address, long firstNanos, long lastNanos) {}
 
-    /// @param holdsLease false if this node cannot tell
-    public DuplicateClaims(MemberDirectory directory, Predicate<NodeName> holdsLease, Clock clock) {
+    /// @param canTell whether `holdsLease` is current
+    public DuplicateClaims(MemberDirectory directory, Predicate<NodeName> holdsLease, BooleanSupplier canTell,
+            Clock clock) {
+        this.canTell = canTell;
         this.directory = directory;
         this.holdsLease = holdsLease;
         this.clock = clock;
     }
 
     /// Whether the member still runs at other addresses than those that a caller with its key reports.
-    synchronized boolean isDuplicate(NodeName name, List<InetAddress> addresses) {
+    synchronized Verdict judge(NodeName name, List<InetAddress> addresses) {
         var logged = directory.member(name).map(MemberEntry::addresses).orElse(List.of());
         if (!Collections.disjoint(addresses, logged) || !Collections.disjoint(addresses, directory.addressesOf(name))) {
-            return false;
+            return Verdict.ACCEPTED;
+        }
+        if (!canTell.getAsBoolean()) {
+            return Verdict.NO_ANSWER;
         }
         if (!holdsLease.test(name)) {
             claims.remove(name);
-            return false;
+            return Verdict.ACCEPTED;
         }
         long now = clock.monotonicNanos();
         forgetBefore(now);
         claims.merge(name, new Claim(addresses.getFirst(), now, now),
                 (earlier, next) -> new Claim(next.address(), earlier.firstNanos(), now));
-        return true;
+        return Verdict.DUPLICATE;
     }
 
     private void forgetBefore(long now) {

@@ -29,6 +29,7 @@ final class MemberListPoller implements Runnable {
     private final PeerNetwork network;
     private final MemberDirectory directory;
     private final Supplier<Journal.Leadership> leadership;
+    private volatile boolean unverified;
     private boolean wasSilent;
     private int next;
 
@@ -48,6 +49,11 @@ final class MemberListPoller implements Runnable {
             askMembers();
         }
         wasSilent = silent;
+    }
+
+    /// While set, the members do not use this node's addresses.
+    void setUnverified(boolean unverified) {
+        this.unverified = unverified;
     }
 
     Verdict askMembers() {
@@ -73,7 +79,7 @@ final class MemberListPoller implements Runnable {
         var config = directory.config();
         var known = directory.current();
         var request = GetMembersRequest.newBuilder().setClusterId(config.peerId().toString())
-                .setNode(config.node().value())
+                .setNode(config.node().value()).setUnverified(unverified)
                 .setRevision(known.member(config.node()).isPresent() ? known.revision() : 0);
         if (config.managed()) {
             config.addresses().forEach(address -> request.addAddresses(address.getHostAddress()));
@@ -93,7 +99,9 @@ final class MemberListPoller implements Runnable {
             if (!response.getMembers().isEmpty()) {
                 MemberFile.parse(config.peerId(), response.getMembers()).ifPresent(directory::offer);
             }
-            return response.getDuplicate() ? Verdict.DUPLICATE : Verdict.ACCEPTED;
+            if (!response.getUndecided()) {
+                return response.getDuplicate() ? Verdict.DUPLICATE : Verdict.ACCEPTED;
+            }
         } catch (StatusRuntimeException e) {
             LOG.debug("A peer gave no member list: peer={} error={}", member, e.getMessage());
         } catch (IllegalArgumentException e) {

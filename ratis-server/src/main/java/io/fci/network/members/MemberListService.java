@@ -6,6 +6,7 @@ import io.fci.config.MemberFile;
 import io.fci.config.NodeFileAddress;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
+import io.fci.network.members.OriginalCheck.Verdict;
 import io.fci.proto.journal.MemberListProto.GetMembersRequest;
 import io.fci.proto.journal.MemberListProto.GetMembersResponse;
 import io.fci.proto.journal.MemberListServiceGrpc;
@@ -45,12 +46,12 @@ public final class MemberListService extends MemberListServiceGrpc.MemberListSer
         var known = directory.current();
         var entry = known.member(name).filter(member -> member.joined() <= request.getRevision());
         boolean member = entry.isPresent() && isCaller.test(name);
-        boolean duplicate = member && !addresses.isEmpty() && duplicates.isDuplicate(name, addresses);
-        if (member && !addresses.isEmpty() && !duplicate) {
+        var verdict = member && !addresses.isEmpty() ? duplicates.judge(name, addresses) : Verdict.NO_ANSWER;
+        if (member && !addresses.isEmpty() && verdict != Verdict.DUPLICATE && !request.getUnverified()) {
             directory.announce(name, addresses);
         }
         var response = GetMembersResponse.newBuilder().setRemoved(known.hasRemoved(name, request.getRevision()))
-                .setDuplicate(duplicate);
+                .setDuplicate(verdict == Verdict.DUPLICATE).setUndecided(verdict == Verdict.NO_ANSWER);
         if (known.revision() > request.getRevision()) {
             entry.ifPresent(listed -> response.setListedKey(listed.tlsKey()));
             if (member) {

@@ -32,6 +32,7 @@ public final class MemberTasks implements AutoCloseable {
             Supplier<Optional<String>> guardKey, Consumer<Throwable> fatal) {
         this.directory = network.directory();
         this.poller = new MemberListPoller(network, journal::leadership);
+        poller.setUnverified(true);
         this.file = new MemberFileKeeper(network.directory(), fatal);
         this.enrolment = new NodeEnrolment(nodeFile, network, journal, guardKey);
         this.fatal = fatal;
@@ -49,6 +50,7 @@ public final class MemberTasks implements AutoCloseable {
     public void awaitOriginal(Predicate<InetAddress> answersAsThisNode, Clock clock)
             throws IOException, InterruptedException {
         new OriginalCheck(directory, poller::askMembers, answersAsThisNode, clock).await();
+        poller.setUnverified(false);
     }
 
     /// The node has applied everything that was committed before its start.

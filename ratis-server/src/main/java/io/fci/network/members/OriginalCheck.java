@@ -51,16 +51,16 @@ final class OriginalCheck {
     void await() throws IOException, InterruptedException {
         var config = directory.config();
         var former = directory.member(config.node()).map(MemberEntry::addresses).orElse(config.addresses());
-        if (!config.managed() || !Collections.disjoint(former, config.addresses())) {
-            return;
+        boolean moved = config.managed() && Collections.disjoint(former, config.addresses());
+        if (moved) {
+            LOG.info("This node has new addresses; checking that no machine runs at its former ones: former={}",
+                    former.stream().map(InetAddress::getHostAddress).toList());
         }
-        LOG.info("This node has new addresses; checking that no machine runs at its former ones: former={}",
-                former.stream().map(InetAddress::getHostAddress).toList());
         long start = clock.monotonicNanos();
         long lastUnopposed = start;
         boolean reported = false;
-        while (true) {
-            var verdict = verdict(former);
+        while (moved || Files.exists(marker)) {
+            var verdict = moved ? verdict(former) : Verdict.NO_ANSWER;
             long now = clock.monotonicNanos();
             if (verdict != Verdict.DUPLICATE) {
                 lastUnopposed = now;
@@ -68,8 +68,8 @@ final class OriginalCheck {
                 DurableFiles.write(marker, new byte[0]);
             }
             if (Files.notExists(marker)) {
-                if (verdict == Verdict.ACCEPTED || (verdict == Verdict.NO_ANSWER
-                        && (directory.others().isEmpty() || now - start >= MAX_SILENCE.toNanos()))) {
+                if (verdict == Verdict.ACCEPTED
+                        || (verdict == Verdict.NO_ANSWER && now - start >= MAX_SILENCE.toNanos())) {
                     return;
                 }
             } else if (!reported) {

@@ -94,6 +94,7 @@ class MemberNetworkTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final Set<NodeName> leaseHolders = ConcurrentHashMap.newKeySet();
     private final ManualClock clock = new ManualClock();
+    private volatile boolean canTell = true;
     private int port;
     private int raftPort;
 
@@ -176,7 +177,7 @@ class MemberNetworkTest {
         directory.offer(known);
         var network = new PeerNetwork(directory, Credentials.read(config, directory, new SystemClock()));
         var journal = new FakeJournal(name);
-        var duplicates = new DuplicateClaims(directory, leaseHolders::contains, clock);
+        var duplicates = new DuplicateClaims(directory, leaseHolders::contains, () -> canTell, clock);
         var server = ApiServer.start(config, network, journal, AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE,
                 TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, ClusterProbe.NONE,
                 List.of(new MemberListService(directory, node -> Caller.current().isNode(node.value()),
@@ -366,6 +367,22 @@ class MemberNetworkTest {
         assertThat(n1.directory().addressesOf(N2)).containsExactly(InetAddress.ofLiteral(A2));
         clock.advance(60_000);
         assertThat(n1.duplicates().concerns()).as("once the copy is off").isEmpty();
+    }
+
+    @Test
+    void aMemberThatHasJustStartedNeitherAcceptsNorFollowsAnUnverifiedMachine() throws Exception {
+        var n1 = start(N1, first, both(), A1);
+        var copy = start(N2, second, both(), ELSEWHERE);
+        var poller = new MemberListPoller(copy.network(), copy.journal()::leadership);
+        poller.setUnverified(true);
+        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (poller.askMembers() != Verdict.ACCEPTED) {
+            assertThat(System.nanoTime() - deadline).as("the member answers in time").isNegative();
+        }
+        canTell = false;
+
+        assertThat(poller.askMembers()).isEqualTo(Verdict.NO_ANSWER);
+        assertThat(n1.directory().addressesOf(N2)).containsExactly(InetAddress.ofLiteral(A2));
     }
 
     @Test

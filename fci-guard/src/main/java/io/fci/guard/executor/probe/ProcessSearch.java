@@ -36,6 +36,9 @@ final class ProcessSearch {
     private static final Pattern IDLE = Pattern
             .compile("(?:[^\0]*/)?(?:sleep\0inf(?:inity)?|tail\0-f\0/dev/null)\0");
 
+    /// Marks the fingerprint of a program that overwrites its environment, as many do to make room for their title.
+    private static final String ANY_ENVIRONMENT = "\0any environment";
+
     private final Processes managed;
     private final Supplier<Set<Integer>> supervised;
     private Map<String, List<Integer>> byName = Map.of();
@@ -67,7 +70,7 @@ final class ProcessSearch {
         for (var fingerprint : fingerprints) {
             var name = CommandFingerprint.name(fingerprint);
             for (int pid : index().getOrDefault(name, List.of())) {
-                if (hasFingerprint(pid, name, fingerprint) && isSameContext(pid, program) && !isManaged(pid)) {
+                if (hasFingerprint(pid, name, fingerprint, program) && isSameNamespace(pid) && !isManaged(pid)) {
                     return Optional.of("runs " + name + " outside of the group, with the command line that "
                             + program.argv().getFirst() + " gives it (process " + pid + ")");
                 }
@@ -104,17 +107,27 @@ final class ProcessSearch {
         var directory = directory(pid);
         var initial = Path.of(program.directory().orElse("/"));
         boolean chosen = !directory.isEmpty() && !Files.isSameFile(PROC.resolve(pid + "/cwd"), initial);
-        return Optional.of(CommandFingerprint.of(name, commandLine, chosen ? directory : ""));
+        // Without an absolute path in the arguments, only the configured directory tells instances apart.
+        boolean relative = program.directory().isPresent() && !commandLine.contains("\0/");
+        return Optional.of(CommandFingerprint.of(name, commandLine,
+                (chosen || relative ? directory : "") + (hasEnvironment(pid, program) ? "" : ANY_ENVIRONMENT)));
     }
 
     private static Instant startTime(int pid) {
         return ProcessHandle.of(pid).flatMap(process -> process.info().startInstant()).orElse(Instant.MAX);
     }
 
-    private static boolean hasFingerprint(int pid, String name, String fingerprint) throws IOException {
+    private static boolean hasFingerprint(int pid, String name, String fingerprint, HandsRequest.Spawn program)
+            throws IOException {
         var commandLine = read(pid, "cmdline");
-        return fingerprint.equals(CommandFingerprint.of(name, commandLine, ""))
-                || fingerprint.equals(CommandFingerprint.of(name, commandLine, directory(pid)));
+        for (var directory : List.of("", directory(pid))) {
+            if (fingerprint.equals(CommandFingerprint.of(name, commandLine, directory + ANY_ENVIRONMENT))
+                    || (fingerprint.equals(CommandFingerprint.of(name, commandLine, directory))
+                            && hasEnvironment(pid, program))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Empty if the process has exited.
@@ -165,7 +178,7 @@ final class ProcessSearch {
         }
         var process = PROC.resolve(Integer.toString(pid));
         try {
-            return isSameContext(pid, program)
+            return isSameNamespace(pid) && hasEnvironment(pid, program)
                     && (actual.get(first).equals(wanted.getFirst()) || Files.isSameFile(
                             Path.of(command.getFirst()),
                             first == 0 ? process.resolve("exe") : process.resolve("cwd").resolve(actual.get(first))))
@@ -176,14 +189,17 @@ final class ProcessSearch {
         }
     }
 
-    private static boolean isSameContext(int pid, HandsRequest.Spawn program) throws IOException {
+    private static boolean hasEnvironment(int pid, HandsRequest.Spawn program) throws IOException {
         var environment = List.of(read(pid, "environ").split("\0"));
+        return program.env().entrySet().stream()
+                .allMatch(each -> environment.contains(bytes(each.getKey() + "=" + each.getValue())));
+    }
+
+    private static boolean isSameNamespace(int pid) throws IOException {
         var process = PROC.resolve(Integer.toString(pid));
         try {
             return Files.isSameFile(process.resolve("root"), Path.of("/"))
-                    && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"))
-                    && program.env().entrySet().stream()
-                            .allMatch(each -> environment.contains(bytes(each.getKey() + "=" + each.getValue())));
+                    && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"));
         } catch (NoSuchFileException exited) {
             return false;
         }

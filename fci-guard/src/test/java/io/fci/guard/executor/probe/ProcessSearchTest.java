@@ -113,6 +113,14 @@ class ProcessSearchTest {
     }
 
     @Test
+    void aProgramThatDropsItsEnvironmentIsStillFound() throws Exception {
+        var wrapper = program(List.of("/bin/sh", "-c", "cd $0 && PORT= exec ./serve-with-a-long-name $1",
+                directory.toString(), "orders"), "2", Optional.empty(), Optional.empty());
+
+        assertThat(search().find(wrapper, List.of(identify(wrapper).orElseThrow()))).isPresent();
+    }
+
+    @Test
     void aProgramWithItsConfiguredCommandLineHasNoFingerprint() throws Exception {
         assertThat(identify(program(List.of(script, "billing"), "1", Optional.empty(), Optional.empty()))).isEmpty();
     }

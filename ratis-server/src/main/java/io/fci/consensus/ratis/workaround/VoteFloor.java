@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis.workaround;
 
+import io.fci.consensus.ratis.support.RaftIds;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,6 +42,8 @@ final class VoteFloor {
 
     synchronized void peerReported(String peer, TermIndex lastEntry) {
         unreported.remove(peer);
+        // A node that has discarded its log knows only the names of the voters.
+        unreported.remove(RaftIds.nodeOf(peer).value());
         if (lastEntry.getTerm() > 0 && lastEntry.compareTo(best) > 0) {
             best = lastEntry;
         }
