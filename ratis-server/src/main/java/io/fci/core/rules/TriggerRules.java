@@ -9,13 +9,12 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// Refuses a process that starts a timer, path or socket unit with `systemctl`. The service that such a unit starts
 /// outlives the unit and the lease, so it would run on two nodes. A stored group keeps the ones that it has.
 final class TriggerRules {
-    private static final Set<String> START_VERBS = Set.of("start", "restart", "--now");
+    private static final List<String> START_VERBS = List.of("start", "restart", "--now");
     private static final int MAX_REFUSALS = 20;
     private static final int MAX_UNIT_LENGTH = 255;
 

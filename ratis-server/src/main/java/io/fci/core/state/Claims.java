@@ -1,7 +1,6 @@
 package io.fci.core.state;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -21,22 +20,6 @@ public final class Claims {
             this(prefix, List.of(parameters));
         }
     }
-
-    /// What each agent of [SharedStorage] acts on.
-    private static final Map<String, Subject> AGENTS = Map.ofEntries(
-            Map.entry("AoEtarget", new Subject(DISK, "device")),
-            Map.entry("EvmsSCC", new Subject(VOLUME_GROUP, "volgrpname")),
-            Map.entry("Filesystem", new Subject(DISK, "device")), Map.entry("ICP", new Subject(DISK, "device")),
-            Map.entry("LVM", new Subject(VOLUME_GROUP, "volgrpname")),
-            Map.entry("LVM-activate", new Subject(VOLUME_GROUP, "vgname", "lvname")),
-            Map.entry("ManageRAID", new Subject(ARRAY, "raidname")), Map.entry("Raid1", new Subject(ARRAY, "raiddev")),
-            Map.entry("ServeRAID", new Subject(ARRAY, "serveraid", "mergegroup")),
-            Map.entry("ZFS", new Subject("pool ", "pool")), Map.entry("crypt", new Subject(DISK, "encrypted_dev")),
-            Map.entry("iSCSILogicalUnit", new Subject(DISK, "path")), Map.entry("mdraid", new Subject(ARRAY, "md_dev")),
-            Map.entry("nvmet-namespace", new Subject(DISK, "backing_path")),
-            Map.entry("oraasm", new Subject("disk-group ", "diskgroup")),
-            Map.entry("rbd", new Subject("image ", "pool", "name")),
-            Map.entry("vdo-vol", new Subject("volume ", "volume")));
 
     private Claims() {}
 
@@ -60,10 +43,31 @@ public final class Claims {
     }
 
     private static Optional<String> storage(OcfAgent agent) {
-        var subject = AGENTS.get(agent.agent().substring(agent.agent().indexOf(':') + 1));
+        var subject = subject(agent.agent().substring(agent.agent().indexOf(':') + 1));
         var values = subject.parameters().stream().filter(agent.parameters()::containsKey).map(agent.parameters()::get)
                 .toList();
         return values.isEmpty() ? Optional.empty() : Optional.of(subject.prefix() + String.join("/", values));
+    }
+
+    /// What each agent of [SharedStorage] acts on.
+    private static Subject subject(String agent) {
+        return switch (agent) {
+            case "AoEtarget", "Filesystem", "ICP" -> new Subject(DISK, "device");
+            case "EvmsSCC", "LVM" -> new Subject(VOLUME_GROUP, "volgrpname");
+            case "LVM-activate" -> new Subject(VOLUME_GROUP, "vgname", "lvname");
+            case "ManageRAID" -> new Subject(ARRAY, "raidname");
+            case "Raid1" -> new Subject(ARRAY, "raiddev");
+            case "ServeRAID" -> new Subject(ARRAY, "serveraid", "mergegroup");
+            case "ZFS" -> new Subject("pool ", "pool");
+            case "crypt" -> new Subject(DISK, "encrypted_dev");
+            case "iSCSILogicalUnit" -> new Subject(DISK, "path");
+            case "mdraid" -> new Subject(ARRAY, "md_dev");
+            case "nvmet-namespace" -> new Subject(DISK, "backing_path");
+            case "oraasm" -> new Subject("disk-group ", "diskgroup");
+            case "rbd" -> new Subject("image ", "pool", "name");
+            case "vdo-vol" -> new Subject("volume ", "volume");
+            default -> new Subject("");
+        };
     }
 
     public static boolean isAddress(String claim) {

@@ -148,7 +148,7 @@ class GroupReaderTest {
                 new Row(mounted("/dev/x", "/srv", "-a"), r + ".file_system.type", "'-a'"),
                 new Row(with(b -> b.getFileSystemBuilder().setDevice("/dev/x").setDirectory("/srv").setType("ext4")
                         .setOptions("ro\n")), r + ".file_system.options", "control character"),
-                new Row(unit("nginx.socket"), r + ".systemd_unit.unit", "'nginx.socket'", "nginx.service"),
+                new Row(unit("nginx.target"), r + ".systemd_unit.unit", "'nginx.target'", "nginx.service"),
                 new Row(unit("-x.service"), r + ".systemd_unit.unit", "'-x.service'"),
                 new Row(unit("$(reboot).service"), r + ".systemd_unit.unit", "'$(reboot).service'"),
                 new Row(unit("a\n\u001B[31m.service"), r + ".systemd_unit.unit", "'a\uFFFD\uFFFD[31m.service'"),
