@@ -112,6 +112,12 @@ class FciTest {
     }
 
     @Test
+    void aFinalAnswerNeedsTheIdOfTheEarlierAttempt() {
+        assertThat(fci("move", "orders", "--final-answer")).isEqualTo(2);
+        assertThat(err.toString()).contains("--final-answer needs the --request-id");
+    }
+
+    @Test
     void aNodeIsShownWithWhatItsGuardCounts() {
         assertThat(fci("get", "node", "n1")).isZero();
         assertThat(out.toString()).contains("no lease acknowledgements from n3 (UDP port 7402)").contains(

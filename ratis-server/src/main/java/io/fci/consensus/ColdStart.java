@@ -4,7 +4,6 @@ import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
-import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Holds back a node's first lease while the cluster may have been recovered without it. A quorum of old nodes cannot tell
 /// that from its own data, and a member that does not answer may be the one that knows. Thread-safe.
@@ -22,7 +22,7 @@ public final class ColdStart {
 
     private final NodeName self;
     private final long eraRevision;
-    private final Clock clock;
+    private final LongSupplier monotonicNanos;
     private final Set<NodeName> answered = new HashSet<>();
     private OptionalLong waitingSince = OptionalLong.empty();
     private boolean over;
@@ -31,10 +31,10 @@ public final class ColdStart {
     public record Hold(Optional<String> warning) {}
 
     /// @param eraRevision of the last recovery, or 0
-    public ColdStart(NodeName self, long eraRevision, Clock clock) {
+    public ColdStart(NodeName self, long eraRevision, LongSupplier monotonicNanos) {
         this.self = self;
         this.eraRevision = eraRevision;
-        this.clock = clock;
+        this.monotonicNanos = monotonicNanos;
     }
 
     /// A member has shown that it belongs to no later era.
@@ -63,7 +63,7 @@ public final class ColdStart {
     /// @param guardUuid a guard that has had an incarnation is only returning from a partition
     /// @return empty if the node may ask for an incarnation
     public synchronized Optional<Hold> hold(State state, String guardUuid) {
-        long now = clock.monotonicNanos();
+        long now = monotonicNanos.getAsLong();
         var waited = Duration.ofNanos(now - waitingSince.orElse(now));
         var limit = Duration.ofMillis(state.settings().millis(ClusterSetting.COLD_START_WAIT));
         var silent = silent(state);
@@ -93,11 +93,8 @@ public final class ColdStart {
 
     /// Pauses between two rounds of questions to the members; briefly while a lease depends on their answers.
     public synchronized void awaitNextRound(Duration usual) throws InterruptedException {
-        long start = System.nanoTime();
-        for (long left = usual.toNanos(); left > 0;) {
-            TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, isWaiting() ? FAST_ROUNDS.toNanos() : left));
-            left = (isWaiting() ? FAST_ROUNDS : usual).toNanos() - (System.nanoTime() - start);
-        }
+        // A spurious wake-up only brings the round forward.
+        TimeUnit.NANOSECONDS.timedWait(this, (isWaiting() ? FAST_ROUNDS : usual).toNanos());
     }
 
     private boolean isWaiting() {

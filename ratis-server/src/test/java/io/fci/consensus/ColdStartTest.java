@@ -24,7 +24,7 @@ class ColdStartTest {
     private static final String NEW_GUARD = "new";
 
     private final ManualClock clock = new ManualClock();
-    private final ColdStart start = new ColdStart(A, 0, clock);
+    private final ColdStart start = new ColdStart(A, 0, clock::monotonicNanos);
     private final State state = cluster(Feature.NEWEST);
 
     private static State cluster(int level) {
@@ -77,7 +77,7 @@ class ColdStartTest {
 
     @Test
     void aRecoveredNodeDoesNotWaitForTheMembersThatWereDeclaredOff() {
-        assertThat(new ColdStart(A, state.revision(), clock).hold(state, NEW_GUARD)).isEmpty();
+        assertThat(new ColdStart(A, state.revision(), clock::monotonicNanos).hold(state, NEW_GUARD)).isEmpty();
     }
 
     @Test

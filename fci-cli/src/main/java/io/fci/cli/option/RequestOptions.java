@@ -1,6 +1,7 @@
 package io.fci.cli.option;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -29,14 +30,17 @@ public final class RequestOptions {
 
     /// The request ID for which the command asks for a final answer.
     static Optional<String> finalAnswerFor(CommandSpec command) {
-        var option = command.findOption(FINAL_ANSWER);
-        if (option == null || !Boolean.TRUE.equals(option.getValue())) {
-            return Optional.empty();
-        }
-        String id = command.findOption("--request-id").getValue();
-        if (id.isEmpty()) {
+        var options = in(command).filter(each -> each.finalAnswer).findFirst();
+        if (options.filter(each -> each.requestId.isEmpty()).isPresent()) {
             throw new IllegalArgumentException(FINAL_ANSWER + " needs the --request-id of the earlier attempt");
         }
-        return Optional.of(id);
+        return options.map(RequestOptions::requestId);
+    }
+
+    /// Mixins may be nested.
+    private static Stream<RequestOptions> in(CommandSpec spec) {
+        return spec.userObject() instanceof RequestOptions options
+                ? Stream.of(options)
+                : spec.mixins().values().stream().flatMap(RequestOptions::in);
     }
 }

@@ -42,7 +42,7 @@ final class JournalEra {
         this.applier = context.applier();
         this.clock = context.clock();
         this.role = role;
-        this.coldStart = new ColdStart(config.node(), ClusterEra.revisionOf(config.era()), clock);
+        this.coldStart = new ColdStart(config.node(), ClusterEra.revisionOf(config.era()), clock::monotonicNanos);
         this.watch = new EraWatch(members, Credentials.forPeers(context.network().credentials()), this::isInContact,
                 coldStart, context.fatal(), threads);
         this.createdNanos = clock.monotonicNanos();
