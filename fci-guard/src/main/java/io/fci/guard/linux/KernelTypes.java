@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 
 /// Looks up functions and structures in the kernel's BTF, whose format `Documentation/bpf/btf.rst` describes.
-final class KernelTypes implements AutoCloseable {
+final class KernelTypes {
     private static final short MAGIC = (short) 0xEB9F;
     private static final long MAX_BYTES = 64 << 20;
     private static final int STRUCT = 4;
@@ -19,25 +19,22 @@ final class KernelTypes implements AutoCloseable {
     /// Of a type and of a member alike: a name and two more words.
     private static final int ENTRY_BYTES = 12;
 
-    private final Arena arena;
     private final MemorySegment types;
     private final MemorySegment strings;
 
     private record Type(int id, long offset) {}
 
-    private KernelTypes(Arena arena, MemorySegment file) throws IOException {
+    private KernelTypes(MemorySegment file) throws IOException {
         if (file.get(JAVA_SHORT_UNALIGNED, 0) != MAGIC) {
             throw new IOException("the kernel's BTF has an unknown format");
         }
         long header = word(file, 4);
-        this.arena = arena;
         this.types = file.asSlice(header + word(file, 8), word(file, 12));
         this.strings = file.asSlice(header + word(file, 16), word(file, 20));
     }
 
     /// Reads the file into native memory, because it would take a large part of the guard's heap.
-    static KernelTypes read(Path file) throws IOException {
-        var arena = Arena.ofConfined();
+    static KernelTypes read(Path file, Arena arena) throws IOException {
         try (var channel = FileChannel.open(file)) {
             var content = arena.allocate(Math.min(channel.size(), MAX_BYTES));
             var buffer = content.asByteBuffer();
@@ -46,9 +43,8 @@ final class KernelTypes implements AutoCloseable {
                     throw new IOException(file + " is truncated");
                 }
             }
-            return new KernelTypes(arena, content);
+            return new KernelTypes(content);
         } catch (IOException | IndexOutOfBoundsException e) {
-            arena.close();
             throw new IOException("cannot read the kernel's types: " + e, e);
         }
     }
@@ -103,10 +99,5 @@ final class KernelTypes implements AutoCloseable {
 
     private static int word(MemorySegment segment, long offset) {
         return segment.get(JAVA_INT_UNALIGNED, offset);
-    }
-
-    @Override
-    public void close() {
-        arena.close();
     }
 }

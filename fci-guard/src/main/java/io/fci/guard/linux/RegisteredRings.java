@@ -50,7 +50,8 @@ public final class RegisteredRings {
 
     /// Takes tens of milliseconds. Needs Linux 6.1 with BTF, `CAP_BPF` and `CAP_PERFMON`.
     public static RegisteredRings load(Path btf) throws IOException {
-        try (var types = KernelTypes.read(btf); var arena = Arena.ofConfined()) {
+        try (var arena = Arena.ofConfined()) {
+            var types = KernelTypes.read(btf, arena);
             var code = instructions(offset(types, "task_struct", "io_uring"),
                     offset(types, "io_uring_task", "registered_rings"));
             var attributes = arena.allocate(112, 8);

@@ -126,7 +126,7 @@ class ProcessSearchTest {
     }
 
     /// Runs the program as a resource for that moment.
-    private Optional<String> identify(HandsRequest.Spawn program) throws Exception {
+    private Optional<String> identify(HandsRequest.Spawn program) throws IOException, InterruptedException {
         var processes = LoopbackMachine.in(directory).processes();
         var epoch = new GroupEpoch("orders", 1);
         processes.open(epoch);
