@@ -100,7 +100,7 @@ class ProcessSearchTest {
     }
 
     @Test
-    void aProgramThatAWrapperExecutesIsFoundByTheFingerprintOfTheOwnCopy() throws Exception {
+    void aProgramThatAWrapperExecutesIsFoundByTheFingerprintOfTheOwnCopy() throws IOException, InterruptedException {
         var wrapper = program(List.of("/bin/sh", "-c", "cd $0 && exec ./serve-with-a-long-name $1",
                 directory.toString(), "orders"), "1", Optional.empty(), Optional.empty());
         var fingerprint = identify(wrapper).orElseThrow();
@@ -113,7 +113,7 @@ class ProcessSearchTest {
     }
 
     @Test
-    void aProgramThatDropsItsEnvironmentIsStillFound() throws Exception {
+    void aProgramThatDropsItsEnvironmentIsStillFound() throws IOException, InterruptedException {
         var wrapper = program(List.of("/bin/sh", "-c", "cd $0 && PORT= exec ./serve-with-a-long-name $1",
                 directory.toString(), "orders"), "2", Optional.empty(), Optional.empty());
 
@@ -121,7 +121,7 @@ class ProcessSearchTest {
     }
 
     @Test
-    void aProgramWithItsConfiguredCommandLineHasNoFingerprint() throws Exception {
+    void aProgramWithItsConfiguredCommandLineHasNoFingerprint() throws IOException, InterruptedException {
         assertThat(identify(program(List.of(script, "billing"), "1", Optional.empty(), Optional.empty()))).isEmpty();
     }
 
