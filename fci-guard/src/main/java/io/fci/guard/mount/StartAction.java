@@ -58,7 +58,12 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
     private void checkAndMount(MountSource source, Optional<Path> file, Optional<Disk> disk, String directory)
             throws IOException {
         if (disk.isPresent()) {
-            dropCache(disk.get());
+            dropCache(disk.get().path());
+        }
+        if (file.isPresent() && !spec.options().readOnly()) {
+            for (var journal : ExternalJournal.devices(file.get())) {
+                dropCache(journal);
+            }
         }
         if (file.isPresent() && repair && !spec.options().readOnly()) {
             try (var _ = new ProgressReporter(backingDevice(source))) {
@@ -72,10 +77,10 @@ record StartAction(MountSpec spec, RecordStore store, boolean repair, boolean sh
 
     /// While any program has the device open, the kernel keeps the blocks that this node read as a standby. fsck would
     /// replay the journal from those outdated blocks, and lose what the previous owner has written since.
-    private void dropCache(Disk disk) throws IOException {
-        var result = Tool.run("blockdev", List.of("--flushbufs", disk.path().toString()));
+    private void dropCache(Path device) throws IOException {
+        var result = Tool.run("blockdev", List.of("--flushbufs", device.toString()));
         if (result.status() != 0) {
-            throw new IOException("cannot drop the cached blocks of " + spec.device() + ": " + result.output());
+            throw new IOException("cannot drop the cached blocks of " + device + ": " + result.output());
         }
     }
 
