@@ -34,12 +34,13 @@ public final class MountProbe {
             throws IOException {
         try {
             var spec = new MountSpec(device, directory, type, new MountOptions(options));
-            var source = MountSource.of(spec);
+            var share = type.equals("auto") ? NetworkShare.parse(device) : Optional.<NetworkShare>empty();
+            var source = share.isPresent() ? new MountSource.Network(share.get()) : MountSource.of(spec);
             var name = switch (source) {
                 // Hard links and bind mounts give one inode several real paths.
                 case MountSource.Image image -> Stream.of(image.path(), Files.getAttribute(image.path(), "fileKey"))
                         .map(file -> file + "@" + ImageOffset.of(spec.options()));
-                case MountSource.Network network -> Stream.of(network.share().toString());
+                case MountSource.Network network -> network.share().identities().stream();
                 case MountSource.Named _ when type.equals("zfs") -> Stream.of(device);
                 case MountSource.Missing _ -> Stream.of(device);
                 case MountSource.Block _,MountSource.Bind _,MountSource.Named _ -> Stream.<String>empty();

@@ -2,6 +2,7 @@ package io.fci.guard.mount;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,6 +29,27 @@ record NetworkShare(String host, String path) {
                 ? Optional.of(new NetworkShare(source.substring(0, colon).toLowerCase(Locale.ROOT),
                         normalize(source.substring(colon + 1))))
                 : Optional.empty();
+    }
+
+    /// For a source whose type is not known, such as a reserved one.
+    static Optional<NetworkShare> parse(String source) {
+        boolean smb = source.replace('\\', '/').startsWith("//");
+        return smb || (source.contains(":/") && !source.startsWith("/"))
+                ? parse(source, smb ? "cifs" : "nfs")
+                : Optional.empty();
+    }
+
+    /// The share as written, and at each address of its server. Queries DNS.
+    List<String> identities() {
+        var identities = new ArrayList<>(List.of(toString()));
+        try {
+            for (var address : InetAddress.getAllByName(host.substring(host.indexOf('@') + 1))) {
+                identities.add(new NetworkShare(address.getHostAddress(), path).toString());
+            }
+        } catch (UnknownHostException _) {
+            // Not every type names a host there, and an outage of DNS must not block the groups of other servers.
+        }
+        return identities;
     }
 
     private static String normalize(String path) {
