@@ -25,6 +25,14 @@ disk() { # TYPE: a device that is named by a link
   ln -s "$loop" link
 }
 
+share() { # The directory "export" stands for the server. As with NFS, a forced unmount aborts the users' requests.
+  mkdir export
+  device=nas:/orders type=fuse.sshfs
+  substitute mount "case \$* in *nas:/orders*)
+    exec bindfs -o fsname=$device,subtype=sshfs $PWD/export $directory ;; esac
+    exec /bin/mount \"\$@\""
+}
+
 fs() { # ACTION
   # A check right after the mount would do no I/O.
   [ "$1" != monitor ] || touch --no-create --date=-1minute /run/fci-file-system/*@*

@@ -173,6 +173,27 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void aUserOfAShareFinishesItsWritesBeforeTheForcedUnmount() {
+        verify("""
+                share; fs start
+                resident 'exec 3> srv/file; trap "echo saved >&3; exit" TERM; echo > ready
+                  while :; do sleep 0.1 3>&- & wait; done'
+                fs stop; not mounted srv; grep saved export/file
+                """);
+    }
+
+    @Test
+    void aLazilyDetachedBindOfAShareIsNotAStop() {
+        verify("""
+                share; fs start; mkdir copy; mount --bind srv copy
+                resident 'exec 3> copy/file; trap "" TERM'; user=$!
+                resident 'exec 3> export/other'; stranger=$!
+                umount --lazy copy
+                fs stop; not alive $user; alive $stranger
+                """);
+    }
+
+    @Test
     void anImageThatWasLazilyUnmountedByHandIsNeitherCheckedNorStopped() {
         verify("""
                 image ext4; device=$PWD/image options=loop; mkdir srv; mount -o loop image srv

@@ -22,8 +22,13 @@ record MountUsers(Set<Integer> targets, Set<Integer> attached, MountRecord recor
     /// @param handle obtained before the inspection, so that a signal cannot hit a later process with the same pid
     record User(ProcessHandle handle, String description) {}
 
+    /// Looks up no path on the mounts, so a dead server cannot block it.
+    List<User> withOpenFiles() throws IOException {
+        return find(process -> references(process).stream().anyMatch(this::holds));
+    }
+
     List<User> find() throws IOException {
-        var users = find(process -> references(process).stream().anyMatch(this::holds));
+        var users = withOpenFiles();
         if (!users.isEmpty() || targets.isEmpty()) {
             return users;
         }

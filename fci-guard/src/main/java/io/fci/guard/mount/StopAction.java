@@ -3,6 +3,7 @@ package io.fci.guard.mount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,8 @@ import java.util.stream.Collectors;
 /// @param patience how long to retry; shorter than the stop timeout, so that the reason reaches the operator
 record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration patience) {
     private static final Duration POLL = Duration.ofMillis(100);
+    /// Longer than the grace before SIGKILL.
+    private static final Duration MAX_SHARE_EVICTION = Duration.ofSeconds(3);
     private static final int MAX_NAMED_USERS = 3;
 
     void run() throws IOException {
@@ -104,6 +107,9 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
         var eviction = new MountEviction();
         var lastUsers = List.<MountUsers.User>of();
         long deadline = System.nanoTime() + patience.toNanos();
+        // While a user is left, no other file system can get the share's device number.
+        boolean shareInUse = network && original.isPresent() && new ShareUsers(record, original.get(), ownership, whole)
+                .evict(eviction, Collections.min(List.of(MAX_SHARE_EVICTION, patience.dividedBy(2))));
         while (true) {
             boolean lastAttempt = System.nanoTime() - deadline > 0;
             var pass = new UnmountPass(ownership, otherGroups, whole);
@@ -119,9 +125,9 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
             }
             // Without a device, the evidence is a pass that finds no mount, and no user of a lazily detached one.
             boolean gone = unmounted && disk.isEmpty() && !pass.progressed();
-            var users = gone && original.isPresent()
+            var users = gone && original.isPresent() && !shareInUse
                     ? List.<MountUsers.User>of()
-                    : pass.users(record, disk.isPresent() && !disk.get().replaced()).find();
+                    : pass.users(record, shareInUse || (disk.isPresent() && !disk.get().replaced())).find();
             if (gone && users.isEmpty()) {
                 return;
             }
