@@ -91,9 +91,7 @@ public final class StopSteps {
             if (!isGone(open, resource)) {
                 return PROCESSES_LEFT;
             }
-            synchronized (addresses) {
-                removeAddresses(open, resource);
-            }
+            removeAddresses(open, resource);
             return StopResult.stopped();
         } catch (IOException e) {
             return StopResult.unknown(e);
@@ -104,8 +102,9 @@ public final class StopSteps {
 
     /// By resource, because a new daemon may not know which address an earlier definition had.
     public void removeAddresses(OpenEpoch open, String resource) throws IOException, RefusedException {
-        for (var address : List.copyOf(open.addresses().keySet())) {
-            if (open.hasAddress(resource, address)) {
+        // An address that is just being added is listed once its thread has left the monitor.
+        synchronized (addresses) {
+            for (var address : List.copyOf(open.addresses().keySet())) {
                 removeAddress(open, resource, address);
             }
         }
