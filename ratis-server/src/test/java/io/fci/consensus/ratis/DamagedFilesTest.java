@@ -97,6 +97,23 @@ class DamagedFilesTest {
     }
 
     @Test
+    void aVoterWithOnlyASnapshotCatchesUpBeforeItVotes() throws Exception {
+        lab.kill(N2);
+        try (var files = Files.newDirectoryStream(log(N2).resolve("current"), "{log_*,raft-meta}")) {
+            for (var file : files) {
+                Files.delete(file);
+            }
+        }
+
+        lab.start(N2);
+
+        assertThat(lab.node(N2).catchesUp()).isTrue();
+        assertThat(lab.node(N2).catchUp()).isTrue();
+        lab.restart(N2);
+        lab.verify();
+    }
+
+    @Test
     void aVoterWithADamagedOrMissingVoteFileCatchesUpBeforeItVotes() throws Exception {
         var file = log(N2).resolve("current/raft-meta");
         for (boolean missing : List.of(false, true)) {

@@ -29,10 +29,11 @@ public final class TermAndVote {
         return Files.exists(file);
     }
 
-    /// Whether the file is empty or damaged, or missing beside a log.
+    /// Whether the file is empty or damaged, or missing beside a log or a snapshot.
     public boolean isForgotten() throws IOException {
         if (!exists()) {
-            return Files.isDirectory(current) && SegmentFile.firstIndex(current).isPresent();
+            return Files.isDirectory(current) && (SegmentFile.firstIndex(current).isPresent()
+                    || SnapshotDirectory.latestFile(current.getParent()).isPresent());
         }
         var text = Files.readString(file, StandardCharsets.ISO_8859_1);
         return !TERM.matcher(text).find() || !VOTE.matcher(text).find();
