@@ -215,10 +215,18 @@ class ContainmentIT {
     }
 
     @Test
-    void aRequestToAUserManagerDegradesTheCluster() {
+    void aRequestToAUserManagerBlocksTheFailoverEvenAfterARestartOfTheResource() {
         create(PROCESS, "systemctl --user start other; exec sleep infinity");
         eventually("the status names it", LIMIT, () -> machines.on("n1", "fci status").out(),
                 status -> status.contains("DEGRADED") && status.contains("systemd --user"));
+        await("the log knows of the work", "fci status g | grep 'only fencing or an operator allows a failover'");
+        run("printf '#!/bin/sh\\nexec sleep infinity' > /srv/start; fci resource restart g/start");
+        var guard = run("cat /run/fci/guard.pid").strip();
+        run("kill -KILL " + guard);
+        await("there is a new guard", "grep -vx " + guard + " /run/fci/guard.pid");
+        await("the group is blocked", "fci explain g | grep 'is blocked.*may still run on n1'");
+        machines.awaitNodes();
+        run("fci online g");
     }
 
     private void fails(String options, String script, String reason) {

@@ -41,7 +41,8 @@ record PlausibleSuspensions(Random random, State state) {
         var reason = pick(List.of(StopReason.values()));
         return switch (random.nextInt(4)) {
             case 0 -> new Command.ReportSuspensionObstacle(owner.node(), owner.incarnation(), group.name(),
-                    owner.epoch(), Optional.of(random.nextBoolean() ? StopReason.OUTSIDE_SERVICE : reason));
+                    owner.epoch(), Optional.of(pick(List.of(StopReason.OUTSIDE_SERVICE, StopReason.UNTRACKED_WORK,
+                            reason))));
             case 1 -> new Command.UpdateGroup(group.name(),
                     group.spec().withSuspendLimit(
                             random.nextBoolean() ? OptionalLong.of(limit()) : OptionalLong.empty()),

@@ -119,6 +119,17 @@ class SuspensionPropertyTest {
         }
     }
 
+    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+    void anOrderlyStopStartsNoSuccessorBesideUntrackedWork(@ForAll("histories") History history) {
+        for (var moment : history.moments()) {
+            if (moment.command() instanceof Command.Released released
+                    && moment.before().group(released.group()).filter(Group::hasUntrackedWork).isPresent()
+                    && moment.after().revision() > moment.before().revision()) {
+                assertThat(moment.after().group(released.group()).flatMap(Group::owner)).as(moment::toString).isEmpty();
+            }
+        }
+    }
+
     private static State apply(State state, Command command) {
         return Cluster.rehearse(state, Proposal.of(command), 0).state();
     }

@@ -37,6 +37,7 @@ public final class Containment implements AutoCloseable {
     private final CgroupWatch watch;
     private final ProcessRecapture recapture;
     private final DelegatedUnits delegations;
+    private final UntrackedWork untracked;
     private final Optional<GroupSlices> slices;
     private final Optional<SliceCleaner> cleaner;
     /// The cgroups of groups with a unit that systemd could thaw.
@@ -63,6 +64,7 @@ public final class Containment implements AutoCloseable {
         var managers = new ServiceManagers(run);
         this.delegations = new DelegatedUnits(managers, new UnrecordedServices(run, managers, worker, log), mount,
                 units, worker, log);
+        this.untracked = new UntrackedWork(root);
         this.slices = units.map(GroupSlices::new);
         this.cleaner = slices.map(it -> new SliceCleaner(root, it, managers, log));
         adopted.all().forEach(inherited -> changed.add(inherited.cgroup()));
@@ -79,7 +81,7 @@ public final class Containment implements AutoCloseable {
         var trees = new ArrayList<>(List.of(root, stopCommands));
         units.ifPresent(trees::add);
         try {
-            new RequestWatch(containment.markers, containment.delegations, trees, log).start();
+            new RequestWatch(containment.markers, containment.delegations, containment.untracked, trees, log).start();
         } catch (IOException e) {
             containment.concerns.add("services that resources start through systemd or Docker are not detected: "
                     + e.getMessage() + "; raise the fs.inotify limits and restart the node");
@@ -195,12 +197,17 @@ public final class Containment implements AutoCloseable {
                 return true;
             }
         }
-        return thawable.contains(place) || delegations.anyOf(place).isPresent();
+        return thawable.contains(place) || untracked.includes(place) || delegations.anyOf(place).isPresent();
     }
 
     /// Whether the place has requested a service that neither a kill nor a stop action ends. Takes no lock.
     public boolean hasOutsideService(Path place) {
         return delegations.anyUncoveredOf(place);
+    }
+
+    /// See [UntrackedWork].
+    public boolean hasUntrackedWork(Path group) {
+        return untracked.includes(group);
     }
 
     /// Why a killed resource does not count as stopped, with the remedy, if the reason is a service or container.

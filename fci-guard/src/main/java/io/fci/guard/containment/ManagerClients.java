@@ -21,6 +21,7 @@ final class ManagerClients {
     private static final int MAX_SEEN = 256;
 
     private final ProcessMarkers markers;
+    private final UntrackedWork untracked;
     private final List<Path> trees;
     private final Log log;
     private final LinkedHashMap<Integer, Client> remembered = new LinkedHashMap<>();
@@ -30,8 +31,9 @@ final class ManagerClients {
     record Client(int pid, OriginCgroup origin, ManagerRequest request, long seenNanos) {}
 
     /// @param trees the cgroups that hold the processes of resources
-    ManagerClients(ProcessMarkers markers, List<Path> trees, Log log) {
+    ManagerClients(ProcessMarkers markers, UntrackedWork untracked, List<Path> trees, Log log) {
         this.markers = markers;
+        this.untracked = untracked;
         this.trees = trees;
         this.log = log;
     }
@@ -107,6 +109,7 @@ final class ManagerClients {
                 : origin.is(EscapePolicy.Kind.WITH_STOP_ACTION);
         if (origin.policy.isPresent() && !covered
                 && origin.addProblem(client.request().client().name(), problem)) {
+            untracked.add(origin);
             log.warn("Resource escaped containment", "cgroup", origin.cgroup, "problem", problem);
         }
     }

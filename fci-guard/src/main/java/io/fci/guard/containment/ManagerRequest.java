@@ -75,7 +75,8 @@ record ManagerRequest(Client client, List<String> words, String directory) {
                     : "systemd --user";
         };
         return Optional.of("has started work through " + manager + ", outside the lease, and FCI cannot stop it;"
-                + " run the program directly or as a systemd_unit, then restart the resource");
+                + " run the program directly or as a systemd_unit. To move the group, take it offline and stop that"
+                + " work");
     }
 
     /// Whether it names a unit whose jobs go on after the unit has stopped, so that a stop action does not end them.

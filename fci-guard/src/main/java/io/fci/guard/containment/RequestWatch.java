@@ -36,10 +36,11 @@ final class RequestWatch {
     private long searchUntil;
 
     /// @param trees the cgroups that hold the processes of resources
-    RequestWatch(ProcessMarkers markers, DelegatedUnits delegations, List<Path> trees, Log log) {
+    RequestWatch(ProcessMarkers markers, DelegatedUnits delegations, UntrackedWork untracked, List<Path> trees,
+            Log log) {
         this.markers = markers;
         this.delegations = delegations;
-        this.clients = new ManagerClients(markers, trees, log);
+        this.clients = new ManagerClients(markers, untracked, trees, log);
         this.log = log;
     }
 

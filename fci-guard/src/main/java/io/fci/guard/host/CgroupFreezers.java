@@ -179,6 +179,11 @@ final class CgroupFreezers implements Freezers {
     }
 
     @Override
+    public boolean hasUntrackedWork(GroupEpoch of) {
+        return containment.hasUntrackedWork(cgroup(of));
+    }
+
+    @Override
     public void setServiceRecorded(GroupEpoch of, boolean recorded) {
         containment.setServiceRecorded(cgroup(of), recorded);
     }

@@ -39,7 +39,12 @@ public interface Freezers {
     /// Whether the group has requested a service that neither a kill nor a stop action ends. Does not block.
     boolean hasOutsideService(GroupEpoch of);
 
-    /// Whether the Raft log knows of such a service, and so blocks the failover. Otherwise [#kill] stops the service.
+    /// Whether the group has, in this epoch, started work that cannot be found or stopped. Does not block.
+    default boolean hasUntrackedWork(GroupEpoch of) {
+        return false;
+    }
+
+    /// Whether the Raft log knows of an outside service, and so blocks the failover. Otherwise [#kill] stops it.
     default void setServiceRecorded(GroupEpoch of, boolean recorded) {}
 
     /// The listener is called when [#hasForeignCgroup] or [#hasOutsideService] may have changed for a group.

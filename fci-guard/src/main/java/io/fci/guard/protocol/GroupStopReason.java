@@ -15,6 +15,8 @@ public enum GroupStopReason {
     FOREIGN_CGROUP,
     /// A service that it requested from systemd or Docker is active, and would outlive the lease. Only an obstacle.
     OUTSIDE_SERVICE,
+    /// It has started work that the guard can neither find nor stop, such as a job of `at`. Only an obstacle.
+    UNTRACKED_WORK,
     /// The node has a watchdog, which resets the machine without a lease.
     WATCHDOG,
     /// The node runs without cgroups, or without a launcher.

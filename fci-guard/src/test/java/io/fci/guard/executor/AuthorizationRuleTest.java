@@ -31,7 +31,8 @@ class AuthorizationRuleTest {
             "lackedMemory", "uncontained", "awaitedService", "followsSessions", "whenExamined", "requireLimit",
             "requireUnits", "requireInterface", "requirePort", "has", "marked", "target", "cutOff", "probe", "look",
             "awaitNews", "onRouteChange", "rest", "descriptors", "isFrozen", "isEmpty", "isNodeFrozen", "usesIoUring",
-            "hasForeignCgroup", "hasOutsideService", "onForeignCgroup", "awaitApplied", "pid", "ended", "collect",
+            "hasForeignCgroup", "hasOutsideService", "hasUntrackedWork",
+            "onForeignCgroup", "awaitApplied", "pid", "ended", "collect",
             "strange", "equals",
             "listen", "extensionMillis", "clock", "warmUp");
     private static final Set<String> STOPS = Set.of("kill", "killAll", "interrupt", "endExamination", "remove",

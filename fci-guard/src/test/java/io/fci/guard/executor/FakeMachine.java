@@ -40,6 +40,7 @@ final class FakeMachine implements Machine {
     final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
     final Set<GroupEpoch> foreign = ConcurrentHashMap.newKeySet();
     final Set<GroupEpoch> withOutsideService = ConcurrentHashMap.newKeySet();
+    final Set<GroupEpoch> withUntrackedWork = ConcurrentHashMap.newKeySet();
     /// The calls that throw an IOException.
     final Set<String> failing = ConcurrentHashMap.newKeySet();
     final BlockingQueue<Addresses.News> news = new LinkedBlockingQueue<>();
@@ -145,6 +146,7 @@ final class FakeMachine implements Machine {
             case "usesIoUring" -> withIoUring.contains(args[0]);
             case "hasForeignCgroup" -> foreign.contains(args[0]);
             case "hasOutsideService" -> withOutsideService.contains(args[0]);
+            case "hasUntrackedWork" -> withUntrackedWork.contains(args[0]);
             case "isNodeFrozen" -> nodeFrozen;
             case "onForeignCgroup" -> {
                 foreignListener = (Consumer<GroupEpoch>) args[0];
@@ -158,7 +160,8 @@ final class FakeMachine implements Machine {
     void reset() {
         afterCall = _ -> {};
         nodeFrozen = false;
-        List.of(calls, frozen, hung, withIoUring, foreign, withOutsideService, failing).forEach(Collection::clear);
+        List.of(calls, frozen, hung, withIoUring, foreign, withOutsideService, withUntrackedWork, failing)
+                .forEach(Collection::clear);
     }
 
     long count(String call) {

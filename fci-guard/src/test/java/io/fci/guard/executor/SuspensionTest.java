@@ -322,6 +322,48 @@ class SuspensionTest {
     }
 
     @Test
+    void untrackedWorkIsReportedForTheRestOfTheEpoch() throws Exception {
+        machine.withUntrackedWork.add(ordersId);
+        machine.withOutsideService.add(ordersId);
+        machine.foreignListener.accept(ordersId);
+        var active = new ToDaemon.SuspensionObstacle(orders, Optional.of(GroupStopReason.UNTRACKED_WORK));
+        until("the work is reported", () -> guard.toDaemon.contains(active));
+        machine.withUntrackedWork.clear();
+        machine.withOutsideService.clear();
+        guard.succeed(new HandsRequest.Open(orders, LEASE));
+        guard.toDaemon.clear();
+        guard.send(new HandsRequest.TakeOver(incarnation, 0)).join();
+        until("a new daemon learns of it", () -> guard.toDaemon.contains(active));
+    }
+
+    @Test
+    void aKillRemovesAnAddressThatIsJustBeingAdded() throws Exception {
+        var added = InetAddress.ofLiteral("192.0.2.52");
+        guard.succeed(new HandsRequest.Kill(orders, "ip"));
+        var adding = new CompletableFuture<Void>();
+        var proceed = new CompletableFuture<Void>();
+        var killer = new CompletableFuture<Thread>();
+        machine.afterCall = call -> {
+            if (call.equals("addresses.add")) {
+                adding.complete(null);
+                proceed.join();
+            } else if (call.equals("processes.kill")) {
+                killer.complete(Thread.currentThread());
+            }
+        };
+        var start = guard.send(address(orders, added));
+        adding.join();
+        var kill = guard.send(new HandsRequest.Kill(orders, "ip"));
+        until("the kill has finished or waits for the address",
+                () -> kill.isDone() || (killer.isDone() && killer.join().getState() == Thread.State.BLOCKED));
+        proceed.complete(null);
+
+        start.join();
+        assertThat(kill.join()).isEqualTo(DONE);
+        assertThat(machine.present).containsExactly(OTHER_VIP);
+    }
+
+    @Test
     void timeLimitsDoNotCountAnExpiryThatTheLeaseThreadHasNotNoticed() throws Exception {
         guard.succeed(program(orders, "web", new HandsRequest.Notified(0), "/bin/sleep", "1000"));
         var readings = new AtomicInteger();

@@ -54,6 +54,8 @@ final class SuspensionWriter {
             case OUTSIDE_SERVICE -> killed(Obstacle.OBSTACLE_FOREIGN_CGROUP, "a service that it requested from systemd"
                     + " or Docker runs on " + owner
                     + " outside the lease, so only fencing or an operator allows a failover");
+            case UNTRACKED_WORK -> killed(Obstacle.OBSTACLE_FOREIGN_CGROUP, "work that it handed to systemd or atd may"
+                    + " run on " + owner + " outside the lease, so only fencing or an operator allows a failover");
             case WATCHDOG -> killed(Obstacle.OBSTACLE_WATCHDOG, owner + " has a watchdog");
             case NO_FREEZER -> killed(Obstacle.OBSTACLE_NO_FREEZER, owner + " cannot freeze cgroups");
             case NOT_SUSPENDABLE, LIMIT_EXCEEDED, FREEZE_FAILED, KILLED_BY_LAUNCHER, HANDED_OVER, UNKNOWN ->

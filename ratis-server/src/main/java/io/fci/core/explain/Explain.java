@@ -222,7 +222,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         } else if (owned.intent() instanceof Intent.Run && !group.holds().locked().isEmpty()) {
             unless = "it is unlocked";
         } else if (owned.intent() instanceof Intent.Run && group.hasOutsideService()) {
-            unless = "an operator stops it: a service that it requested runs outside the lease";
+            unless = "an operator stops it: work that it started runs outside the lease";
         } else {
             unless = "another node can take it";
         }
@@ -322,8 +322,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     private static String takenOver(Group group, NodeName owner, List<NodeName> order) {
         if (group.hasOutsideService() && group.takeover() == Takeover.LEASE) {
-            return "it waits for an operator, because a service that it requested from systemd or Docker would keep"
-                    + " running";
+            return "it waits for an operator, because work that it handed to systemd, Docker or atd would go on";
         }
         if (!group.spec().startsByItself()) {
             return "it waits until an operator brings it online: its priority is 0";

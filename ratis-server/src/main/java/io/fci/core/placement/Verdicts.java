@@ -13,6 +13,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.Need;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,6 +53,10 @@ public final class Verdicts {
         stored.flatMap(its -> ProbeResults.obstacle(state, its))
                 .ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
                         MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));
+        stored.filter(Group::hasUntrackedWork).flatMap(Group::owner).map(Owned::node)
+                .filter(owner -> !owner.equals(node.name()) && state.node(owner).filter(Node::isUp).isPresent())
+                .ifPresent(owner -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
+                        MessageCode.ACTIVE_ELSEWHERE.of(MessageCode.UNTRACKED_WORK_ON.of(owner)), "")));
         lacks(stored, node, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
         findings.addAll(RequirementResults.findings(state, node, group, spec));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(

@@ -79,7 +79,7 @@ final class GuardNotices {
     }
 
     boolean hasOutsideService(EpochKey key) {
-        return Optional.of(StopReason.OUTSIDE_SERVICE).equals(obstacles.get(key));
+        return obstacles.getOrDefault(key, Optional.empty()).filter(StopReason::outlivesLease).isPresent();
     }
 
     /// Empty if the log agrees with the guard.

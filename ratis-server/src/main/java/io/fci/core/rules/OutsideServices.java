@@ -9,7 +9,7 @@ import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.StopReason;
 import java.util.Optional;
 
-/// A service that a resource requested from systemd or Docker outlives the lease and the guard's kill. Its group is
+/// Work that a resource handed to systemd, Docker or atd outlives the lease and the guard's kill. Its group is
 /// therefore blocked when it loses its owner, unless that machine is known to be down.
 final class OutsideServices {
     private OutsideServices() {}

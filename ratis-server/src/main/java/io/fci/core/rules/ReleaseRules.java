@@ -46,7 +46,9 @@ public final class ReleaseRules {
             stoppedByGuard(turn, stopped, owned, c.byGuard().get());
             return;
         }
-        var free = stopped.withOwnership(new Unowned(Optional.empty()));
+        var free = stopped.hasUntrackedWork()
+                ? OutsideServices.free(stopped)
+                : stopped.withOwnership(new Unowned(Optional.empty()));
         turn.event(Severity.INFO, "GROUP_RELEASED", free, Optional.of(c.node()),
                 MessageCode.GROUP_RELEASED.of(c.group(), c.node(), c.epoch()), "epoch",
                 Long.toString(c.epoch()));

@@ -230,7 +230,12 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
 
     /// Whether its owner, or the lost owner that it waits for, has reported a service that outlives the lease.
     public boolean hasOutsideService() {
-        return epochState().obstacle().equals(Optional.of(StopReason.OUTSIDE_SERVICE));
+        return epochState().obstacle().filter(StopReason::outlivesLease).isPresent();
+    }
+
+    /// Whether such a service also outlives an orderly stop, because the owner cannot wait for its end.
+    public boolean hasUntrackedWork() {
+        return epochState().obstacle().equals(Optional.of(StopReason.UNTRACKED_WORK));
     }
 
     /// Present if such a service may still run on its lost owner, so that only an operator may start the group.

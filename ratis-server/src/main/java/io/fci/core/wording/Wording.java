@@ -109,8 +109,10 @@ public final class Wording {
             case IS_PREFERRED -> "is number {0} of the preferred nodes";
             case NOT_JOINED -> "has not joined yet";
             case IS_DOWN -> "is down ({0})";
-            case OUTSIDE_SERVICE_MAY_RUN -> "a service that it requested from systemd or Docker may still run on {0};"
+            case OUTSIDE_SERVICE_MAY_RUN -> "work that it handed to systemd, Docker or atd may still run on {0};"
                     + " stop it before you bring the group online";
+            case UNTRACKED_WORK_ON -> "FCI cannot stop work that the group handed to systemd or atd on {0};"
+                    + " take the group offline and stop that work first";
             case MANUAL_START_ONLY -> "its priority is 0, so only an operator can start it";
             case NO_ELIGIBLE_NODE -> "no node may run it: {0}";
             case IS_ELIGIBLE -> "may run it";

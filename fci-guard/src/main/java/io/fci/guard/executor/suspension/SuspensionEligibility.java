@@ -107,10 +107,11 @@ final class SuspensionEligibility implements OpenGroups {
 
     private void report(OpenEpoch open, OpenGroup group) {
         var of = open.id();
-        var obstacle = freezers.isPresent() && freezers.get().hasOutsideService(of)
-                ? Optional.of(GroupStopReason.OUTSIDE_SERVICE)
-                : group.obstacle().filter(_ -> group.terms().suspendLimitMillis() > 0);
+        var obstacle = outsideWork(of).or(() -> group.obstacle().filter(_ -> group.terms().suspendLimitMillis() > 0));
         var before = reported.getOrDefault(of, Optional.empty());
+        if (before.equals(Optional.of(GroupStopReason.UNTRACKED_WORK))) {
+            return;
+        }
         // A kill forgets the service without stopping it. It does so after the mark or the withdrawal, hence this order.
         boolean forgotten = before.equals(Optional.of(GroupStopReason.OUTSIDE_SERVICE))
                 && (open.killed().isPresent() || lease.state().incarnation() != open.incarnation());
@@ -118,6 +119,11 @@ final class SuspensionEligibility implements OpenGroups {
             reported.put(of, obstacle);
             daemon.accept(new ToDaemon.SuspensionObstacle(group.claim(), obstacle));
         }
+    }
+
+    private Optional<GroupStopReason> outsideWork(GroupEpoch of) {
+        return freezers.filter(it -> it.hasUntrackedWork(of)).map(_ -> GroupStopReason.UNTRACKED_WORK)
+                .or(() -> freezers.filter(it -> it.hasOutsideService(of)).map(_ -> GroupStopReason.OUTSIDE_SERVICE));
     }
 
     /// For a daemon that has just taken over.
