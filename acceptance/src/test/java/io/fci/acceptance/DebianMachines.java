@@ -172,6 +172,11 @@ public final class DebianMachines implements AutoCloseable {
         lab(LIMIT, "power-on", node).orFail();
     }
 
+    /// Freezes all its processes until [#powerOff]. Its disks stay mounted.
+    public void hang(String node) {
+        lab(LIMIT, "hang", node).orFail();
+    }
+
     /// The switch drops all packets from and to the machine, whose link stays up.
     public void partition(String node) {
         lab(LIMIT, "partition", node).orFail();

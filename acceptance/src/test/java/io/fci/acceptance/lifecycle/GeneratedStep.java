@@ -10,7 +10,9 @@ import net.jqwik.api.Tuple;
 /// An operator's command, a fault or a repair for [GeneratedOperationsIT].
 record GeneratedStep(Kind kind, String node) {
     enum Kind {
-        MOVE, OFFLINE_AND_ONLINE, DRAIN_AND_RESUME, PROMOTE, DEMOTE, POWER_OFF, PARTITION, KILL_DAEMON, KILL_SERVICE, REPAIR
+        MOVE, OFFLINE_AND_ONLINE, DRAIN_AND_RESUME, PROMOTE, DEMOTE, POWER_OFF, PARTITION, KILL_DAEMON, KILL_SERVICE,
+        /// The machine that has the disk mounted, or else the step's node.
+        HANG_DISK_OWNER, GIVE_DISK_TO_OTHER_GROUP, REPAIR
     }
 
     /// Short sequences. Repairs are frequent, so that the cluster has a quorum most of the time.
@@ -19,7 +21,13 @@ record GeneratedStep(Kind kind, String node) {
         var any = Combinators.combine(Arbitraries.of(Kind.class), node).as(GeneratedStep::new).list().ofMinSize(1)
                 .ofMaxSize(4);
         return Arbitraries.frequencyOf(Tuple.of(6, any), Tuple.of(2, Arbitraries.just(repairs(nodes))),
-                Tuple.of(1, Arbitraries.shuffle(nodes).map(GeneratedStep::missedVoterChange)));
+                Tuple.of(1, Arbitraries.shuffle(nodes).map(GeneratedStep::missedVoterChange)),
+                Tuple.of(1, Arbitraries.shuffle(nodes).map(GeneratedStep::diskOfHangingOwner)));
+    }
+
+    private static List<GeneratedStep> diskOfHangingOwner(List<String> nodes) {
+        return Stream.concat(repairs(nodes).stream(), Stream.of(Kind.HANG_DISK_OWNER, Kind.GIVE_DISK_TO_OTHER_GROUP)
+                .map(kind -> new GeneratedStep(kind, nodes.getFirst()))).toList();
     }
 
     private static List<GeneratedStep> repairs(List<String> nodes) {

@@ -37,6 +37,7 @@ final class ServingCluster implements BeforeAllCallback, AfterEachCallback, Afte
     /// The machines on which an operator would run `fci`.
     private final SortedSet<String> members = new TreeSet<>();
     private final Set<String> partitioned = new HashSet<>();
+    private final Set<String> hanging = new HashSet<>();
     private final List<String> commands = new ArrayList<>();
     private Optional<Parts> parts = Optional.empty();
 
@@ -181,7 +182,21 @@ final class ServingCluster implements BeforeAllCallback, AfterEachCallback, Afte
     // ---- faults
 
     boolean isReachable(String machine) {
-        return machines().root(machine).isPresent() && !partitioned.contains(machine);
+        return isRunning(machine) && !partitioned.contains(machine);
+    }
+
+    boolean isRunning(String machine) {
+        return machines().root(machine).isPresent() && !hanging.contains(machine);
+    }
+
+    void hang(String machine) {
+        machines().hang(machine);
+        hanging.add(machine);
+    }
+
+    void powerOff(String machine) {
+        machines().powerOff(machine);
+        hanging.remove(machine);
     }
 
     void partition(String machine) {
@@ -200,7 +215,7 @@ final class ServingCluster implements BeforeAllCallback, AfterEachCallback, Afte
 
     private void printDiagnostics() {
         for (var machine : machines().nodes()) {
-            if (machines().root(machine).isPresent()) {
+            if (isRunning(machine)) {
                 var shown = machines().on(machine, "fci status; fci history | tail -n 60;"
                         + " journalctl -u fci -o short-precise -n 600");
                 System.out.println("==== " + machine + "\n" + shown.err() + shown.out());

@@ -8,7 +8,7 @@ public record Footprint(String name, Predicate<KernelView> isPresent) {
         return new Footprint("process '" + words + "'", kernel -> kernel.runs(words));
     }
 
-    static Footprint mount(String disk) {
+    public static Footprint mount(String disk) {
         return new Footprint("mount of disk " + disk, kernel -> kernel.mounts(disk));
     }
 

@@ -60,10 +60,13 @@ public final class KernelView {
                 .anyMatch(directory -> Files.exists(directory.resolve(device)));
     }
 
-    /// Whether the IPv4 address is the destination of a route. Each local address has such a route.
+    /// Whether the IPv4 address is the destination of a route. Each local address has such a route. A machine that
+    /// hangs as a whole keeps its addresses behind the closed gate, and counts like a frozen process.
     boolean routes(String address) {
-        return machines.root(node).filter(root -> read(root.resolve("proc/1/net/fib_trie"))
-                .contains("-- " + address + "\n")).isPresent();
+        return machines.root(node)
+                .filter(root -> read(root.resolve("proc/1/net/fib_trie")).contains("-- " + address + "\n"))
+                .filter(root -> withFrozen || !read(root.resolve("sys/fs/cgroup/cgroup.freeze")).startsWith("1"))
+                .isPresent();
     }
 
     private static Stream<Path> entries(Path directory) {
