@@ -4,19 +4,32 @@
 # Every later version must stay compatible with these commits.
 releases=(6eb0f17 18084d3 8e47cbb4)
 
-# The short form lists what it omits, so that a new class runs in CI by default. Each suite keeps at least one
-# class, and the whole CI run must stay within 45 minutes.
-short_omits=(AddressesIT BadProgramsIT CleanupIT ClientNetworkIT ContainmentIT DaemonRestartIT DependencyMatrixIT
-  ExamplesIT FileSystemCommandIT ForetoldIT FullOutageIT JoinIT KernelsIT ManyAddressesIT NameServerIT NodeAddressesIT
-  NotificationsIT OpenTransactionIT OrdersExampleIT OrdersIT OrdinaryNetworksIT OtherNamesIT OutsideProgramsIT PostgresIT
-  ProcessesIT PrometheusIT QueriesPerSecondIT RedisIT RestartsIT RetriedRequestIT SafetyIT UserInputIT WitnessIT)
-short_options=("-Dit.test=*IT$(printf ',!%s' "${short_omits[@]}")")
+# Sets short_options, which make the class Rotation choose the end-to-end classes. Its clock starts at FCI_CI_START.
+plan_rotation() {
+  local base
+  base=$(change_base) || return
+  rm -rf target/rotation && mkdir -p target/rotation || return
+  git diff --name-only --no-renames "$base" > target/rotation/changed || return
+  echo "always running the end-to-end classes for the changes since ${base:0:8}, and others while there is time"
+  short_options=("-Drotation.start=${FCI_CI_START:-$(date +%s)}" "-Drotation.commit=$(git rev-parse HEAD)"
+    -Drotation -Dsafety.sample=4 -Dlifecycle.members=7 -Dgenerated.minutes=3)
+}
+
+# FCI_CI_BASE, or where this branch left origin/main. On main itself, the last four hours are one change.
+change_base() {
+  local base
+  [ -z "${FCI_CI_BASE:-}" ] || { git rev-parse --verify "$FCI_CI_BASE^{commit}"; return; }
+  base=$(git merge-base HEAD origin/main 2> /dev/null)
+  [ -n "$base" ] && [ "$base" != "$(git rev-parse HEAD)" ] \
+    || base=$(git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 4 * 3600))" HEAD)
+  echo "${base:-HEAD}"
+}
 
 need_suites() {
   need ip:iproute2 nft:nftables jq:jq dig:bind9-dnsutils curl:curl socat:socat ping:iputils-ping named:bind9 \
     nginx:nginx-light redis-server:redis-server keepalived:keepalived ocf-tester:resource-agents psql:postgresql-client \
     mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
-    mmdebstrap:mmdebstrap strace:strace chromium:chromium chromedriver:chromium-driver || return
+    mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver || return
   need_prometheus || return
   # The server's programs are not on the path.
   ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Adds up the test reports of all modules. Usage: totals.py MAVEN-STATUS REQUIRE-ALL (1: a skipped test is a failure)"""
 import glob
+import os
 import sys
 import xml.etree.ElementTree as xml
 
@@ -19,11 +20,28 @@ def report_failure(case: xml.Element) -> bool:
     return bool(problems)
 
 
+def report_left_out() -> set[str]:
+    """The end-to-end classes for which the rotation had no time."""
+    path = "target/rotation/left-out"
+    if not os.path.exists(path):
+        return set()
+    with open(path) as file:
+        kinds = {name: kind for name, kind in (line.split() for line in file)}
+    for wanted, title in (("optional", "left out"), ("required", "LEFT OUT although their code has changed")):
+        names = sorted(name.split(".")[-1] for name, kind in kinds.items() if kind == wanted)
+        if names:
+            print(f"{title}: {' '.join(names)}")
+    return set(kinds)
+
+
 def main(maven_status, require_all):
     run = failed = skipped = 0
+    left_out = report_left_out()
     for kind in ("surefire", "failsafe"):
         for report in sorted(glob.glob(f"*/target/{kind}-reports/TEST-*.xml")):
             for case in xml.parse(report).getroot().iter("testcase"):
+                if case.get("classname") in left_out:
+                    continue
                 run += 1
                 failed += report_failure(case)
                 skip = case.find("skipped")

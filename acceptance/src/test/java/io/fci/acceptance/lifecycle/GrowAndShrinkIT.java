@@ -6,12 +6,10 @@ import io.fci.acceptance.DebianMachines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @LifecycleScenario
-@Tag("full")
 class GrowAndShrinkIT {
     @RegisterExtension
     static final ServingCluster CLUSTER = new ServingCluster(() -> DebianMachines.up(5));

@@ -8,13 +8,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A cluster of the last release, set up by hand as its manual says, is upgraded, migrated and grown.
 @LifecycleScenario
-@Tag("full")
 class MigrationIT {
     private static final String RELEASE = "18084d3";
     private static final List<String> OLD = DebianMachines.NODES;

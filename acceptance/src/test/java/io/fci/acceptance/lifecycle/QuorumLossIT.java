@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.acceptance.DebianMachines;
 import java.util.List;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @LifecycleScenario
-@Tag("full")
 class QuorumLossIT {
     @RegisterExtension
     static final ServingCluster CLUSTER = new ServingCluster(() -> DebianMachines.up(4));

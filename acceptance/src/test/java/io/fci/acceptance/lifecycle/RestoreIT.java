@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.DebianMachines;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The cluster of the machines n1 and n2 is restored onto n3, n4 and n5.
 @LifecycleScenario
-@Tag("full")
 class RestoreIT {
     private static final String RESTORE = "fci recover --name n1 --profile " + ServingCluster.PROFILE
             + " --others-are-off n1,n2 --from /packages/";

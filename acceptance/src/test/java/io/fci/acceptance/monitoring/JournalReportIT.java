@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /// `fci report` where the log is in the journal, which the daemon's user cannot read.
 @Tag("packages")
-@Tag("full")
 class JournalReportIT {
     @Test
     void theReportHasTheJournalFromBeforeARestart() throws IOException {
