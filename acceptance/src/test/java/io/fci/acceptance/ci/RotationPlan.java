@@ -15,6 +15,8 @@ final class RotationPlan {
     /// A class that no change requires starts only if it should end by then.
     static final Duration TARGET = Duration.ofMinutes(65);
     static final Duration LAST_START = Duration.ofMinutes(75);
+    /// CI ends a run after 90 minutes.
+    static final Duration LAST_END = Duration.ofMinutes(80);
 
     private static final String TABLE = "/end-to-end-classes.txt";
 
@@ -56,9 +58,8 @@ final class RotationPlan {
     }
 
     boolean mayStart(String name, Duration elapsed) {
-        return isRequired(name)
-                ? elapsed.compareTo(LAST_START) <= 0
-                : elapsed.plus(entry(name).duration()).compareTo(TARGET) <= 0;
+        return elapsed.compareTo(LAST_START) <= 0
+                && elapsed.plus(entry(name).duration()).compareTo(isRequired(name) ? LAST_END : TARGET) <= 0;
     }
 
     private boolean isRequired(Entry entry) {

@@ -22,8 +22,10 @@ class RotationPlanTest {
     void aChangeRequiresTheClassesOfItsPackageAndAChangedClassItself() {
         var plan = new RotationPlan(ENTRIES, List.of("io/fci/guard/mount/Disk.java", "acceptance/DIT.java"), "c0ffee");
         assertThat(List.of(plan.position("BIT"), plan.position("DIT"))).containsExactlyInAnyOrder(0, 1);
-        assertThat(plan.mayStart("BIT", ofMinutes(75))).isTrue();
-        assertThat(plan.mayStart("BIT", ofMinutes(76))).isFalse();
+        assertThat(plan.mayStart("DIT", ofMinutes(75))).isTrue();
+        assertThat(plan.mayStart("DIT", ofMinutes(76))).isFalse();
+        assertThat(plan.mayStart("BIT", ofMinutes(70))).isTrue();
+        assertThat(plan.mayStart("BIT", ofMinutes(71))).isFalse();
     }
 
     @Test
