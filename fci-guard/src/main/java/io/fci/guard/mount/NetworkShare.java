@@ -1,5 +1,6 @@
 package io.fci.guard.mount;
 
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -7,6 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /// A directory on a file server, normalized: the kernel does not keep the spelling that `mount` was given.
@@ -14,6 +19,7 @@ record NetworkShare(String host, String path) {
     private static final Set<String> SMB = Set.of("cifs", "smb3", "smbfs");
     private static final Set<String> HOST_AND_PATH = Set.of("nfs", "nfs4", "ceph", "lustre", "glusterfs",
             "fuse.glusterfs", "sshfs", "fuse.sshfs");
+    private static final long LOOKUP_MILLIS = 1_000;
 
     static boolean isNetwork(String type) {
         return SMB.contains(type) || HOST_AND_PATH.contains(type);
@@ -40,13 +46,18 @@ record NetworkShare(String host, String path) {
     }
 
     /// The share as written, and at each address of its server. Queries DNS.
-    List<String> identities() {
+    List<String> identities() throws InterruptedIOException {
         var identities = new ArrayList<>(List.of(toString()));
+        var lookup = new FutureTask<>(() -> InetAddress.getAllByName(host.substring(host.indexOf('@') + 1)));
+        Thread.ofPlatform().daemon().name("share-lookup").start(lookup);
         try {
-            for (var address : InetAddress.getAllByName(host.substring(host.indexOf('@') + 1))) {
+            for (var address : lookup.get(LOOKUP_MILLIS, TimeUnit.MILLISECONDS)) {
                 identities.add(new NetworkShare(address.getHostAddress(), path).toString());
             }
-        } catch (UnknownHostException _) {
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the lookup of " + host + " was interrupted");
+        } catch (ExecutionException | TimeoutException _) {
             // Not every type names a host there, and an outage of DNS must not block the groups of other servers.
         }
         return identities;

@@ -41,13 +41,24 @@ final class ShareUsers {
     /// @return whether any user is left, and every mount of the device is the resource's
     boolean evict(MountEviction eviction, Duration limit) throws IOException {
         long deadline = System.nanoTime() + limit.toNanos();
-        for (var found = users.withOpenFiles(); !found.isEmpty(); found = users.withOpenFiles()) {
-            if (System.nanoTime() - deadline > 0) {
-                return users.wholeDisk();
+        // A descriptor vanishes from /proc before its close has flushed the file, so only the exit proves that.
+        var exiting = new HashSet<ProcessHandle>();
+        while (true) {
+            var found = users.withOpenFiles();
+            found.forEach(user -> exiting.add(user.handle()));
+            exiting.removeIf(ShareUsers::hasExited);
+            if ((found.isEmpty() && exiting.isEmpty()) || System.nanoTime() - deadline > 0) {
+                return !found.isEmpty() && users.wholeDisk();
             }
             eviction.signal(found, record.directory());
             LockSupport.parkNanos(POLL.toNanos());
         }
-        return false;
+    }
+
+    /// The last thread closes the files, and may outlive the first.
+    private static boolean hasExited(ProcessHandle handle) {
+        var process = new ProcessEntry((int) handle.pid());
+        return !handle.isAlive() || (process.field("status", "State").orElse("Z").startsWith("Z")
+                && process.field("status", "Threads").orElse("1").equals("1"));
     }
 }

@@ -32,13 +32,19 @@ final class DuplicateFinder {
     /// @return text that follows the node's name
     Optional<String> find(Competitor own, List<Competitor> competitors) throws HandsRefused {
         for (var other : competitors) {
-            boolean sameKind = Claims.unit(own.claim()).isPresent() == Claims.unit(other.claim()).isPresent();
+            boolean sameKind = Claims.unit(own.claim()).isPresent() == Claims.unit(other.claim()).isPresent()
+                    && isShare(own) == isShare(other);
             if (sameKind && !Collections.disjoint(identities(own), identities(other))) {
                 return Optional.of("finds that " + name(own) + " is also resource '" + other.resource()
                         + "' of group '" + other.group() + "' (correct one group, or take it offline)");
             }
         }
         return Optional.empty();
+    }
+
+    /// Resolving a share queries DNS, which must not delay a disk.
+    private static boolean isShare(Competitor user) {
+        return name(user).replace('\\', '/').matches("//(?!dev/).*|[^/=]*:.*");
     }
 
     /// Holds no lock while it waits for the guard, which merges concurrent requests for one name.
