@@ -30,11 +30,16 @@ record ManagerRequest(Client client, List<String> words, String directory) {
     /// @param composeFiles empty unless Compose has created it
     record Container(String id, String name, String image, String composeDirectory, List<String> composeFiles) {}
 
-    private static final Set<String> START_VERBS = Set.of("start", "restart", "reload-or-restart", "--now", "run",
-            "up");
+    private static final Set<String> START_VERBS = Set.of("start", "restart", "reload-or-restart", "run", "up");
+    private static final Set<String> ENABLE_VERBS = Set.of("enable", "reenable");
+    /// Options with which systemd-run creates a timer, path or socket unit.
+    private static final List<String> TRIGGER_OPTIONS = List.of("--on-", "--timer-property", "--path-property",
+            "--socket-property");
+    private static final List<String> TRIGGER_SUFFIXES = List.of(".timer", ".path", ".socket");
     /// Options of systemd-run whose value may be the next word.
     private static final Set<String> WITH_VALUE = Set.of("-u", "--unit", "-p", "--property", "-E", "--setenv", "-M",
-            "--machine", "--uid", "--gid", "--slice", "--description", "--working-directory", "--service-type");
+            "--machine", "--uid", "--gid", "--slice", "--description", "--working-directory", "--service-type",
+            "-H", "--host", "--nice");
     private static final Set<String> AT_QUERIES = Set.of("-l", "-c", "-d", "-r", "-V");
 
     /// Whether the request can start a unit of this kind at all.
@@ -71,7 +76,7 @@ record ManagerRequest(Client client, List<String> words, String directory) {
             case AT -> "at";
             case MACHINECTL -> "machinectl";
             case SYSTEMD_RUN, SYSTEMCTL, DOCKER, COMPOSE -> setsTimer() || startsJobs()
-                    ? "a systemd timer or path unit"
+                    ? "a systemd timer, path or socket unit"
                     : "systemd --user";
         };
         return Optional.of("has started work through " + manager + ", outside the lease, and FCI cannot stop it;"
@@ -81,32 +86,26 @@ record ManagerRequest(Client client, List<String> words, String directory) {
 
     /// Whether it names a unit whose jobs go on after the unit has stopped, so that a stop action does not end them.
     boolean startsJobs() {
-        return client == Client.SYSTEMCTL
-                && words.stream().anyMatch(word -> word.endsWith(".timer") || word.endsWith(".path"));
+        return client == Client.SYSTEMCTL && words.stream().anyMatch(word -> TRIGGER_SUFFIXES.stream()
+                .anyMatch(suffix -> word.endsWith(suffix) && !SharedServices.includesUnit(word.replace(suffix, ""))));
     }
 
     private boolean isForUserManager() {
-        if (client == Client.SYSTEMCTL) {
-            return words.contains("--user");
-        }
-        // The options of systemd-run end where the command begins.
+        return (client == Client.SYSTEMCTL ? words : leadingOptions()).contains("--user");
+    }
+
+    /// The options of systemd-run end where the command begins.
+    private List<String> leadingOptions() {
         int i = 0;
         while (i < words.size() && words.get(i).startsWith("-")) {
-            if (words.get(i).equals("--user")) {
-                return true;
-            }
             i += WITH_VALUE.contains(words.get(i)) ? 2 : 1;
         }
-        return false;
+        return words.subList(0, Math.min(i, words.size()));
     }
 
     private boolean hasStartVerb() {
-        for (var word : words) {
-            if (START_VERBS.contains(word)) {
-                return true;
-            }
-        }
-        return false;
+        return !Collections.disjoint(words, START_VERBS)
+                || (words.contains("--now") && !Collections.disjoint(words, ENABLE_VERBS));
     }
 
     /// Such a client stays in the foreground, and a second unit with the same command or image is not its own.
@@ -115,7 +114,16 @@ record ManagerRequest(Client client, List<String> words, String directory) {
     }
 
     private boolean setsTimer() {
-        return client == Client.SYSTEMD_RUN && words.stream().anyMatch(word -> word.startsWith("--on-"));
+        if (client == Client.SYSTEMD_RUN) {
+            for (var option : leadingOptions()) {
+                for (var prefix : TRIGGER_OPTIONS) {
+                    if (option.startsWith(prefix)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
     }
 
     /// @param command of a transient service, its words joined by spaces

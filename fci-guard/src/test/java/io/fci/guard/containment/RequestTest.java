@@ -51,7 +51,13 @@ class RequestTest {
     void startingATimerOrPathUnitIsReported() {
         assertThat(request("systemctl start nightly.timer").untracked()).isPresent();
         assertThat(request("systemctl enable --now inbox.path").untracked()).isPresent();
-        assertThat(request("systemctl stop nightly.timer").untracked()).isEmpty();
+        assertThat(List.of("systemctl start app.socket", "systemd-run --timer-property=OnCalendar=daily /srv/job",
+                "systemd-run -u job --path-property PathExists=/srv/in /srv/job"))
+                .allMatch(line -> request(line).untracked().isPresent());
+        assertThat(List.of("systemctl stop nightly.timer", "systemctl disable --now apt-daily.timer",
+                "systemctl mask --now inbox.path", "systemctl start docker.socket",
+                "systemd-run --scope /srv/db --on-error=exit"))
+                .noneMatch(line -> request(line).untracked().isPresent());
     }
 
     @Test

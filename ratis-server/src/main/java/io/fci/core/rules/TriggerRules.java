@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Refuses a process that starts a timer, path or socket unit with `systemctl`. The service that such a unit starts
 /// outlives the unit and the lease, so it would run on two nodes. A stored group keeps the ones that it has.
 final class TriggerRules {
-    private static final List<String> START_VERBS = List.of("start", "restart", "--now");
+    private static final List<String> START_VERBS = List.of("start", "restart");
     private static final int MAX_REFUSALS = 20;
     private static final int MAX_UNIT_LENGTH = 255;
 
@@ -40,7 +40,8 @@ final class TriggerRules {
 
     private static Stream<String> triggers(List<String> command) {
         boolean starts = !command.isEmpty() && ("/" + command.getFirst()).endsWith("/systemctl")
-                && !Collections.disjoint(command, START_VERBS) && !command.contains("--user");
+                && (!Collections.disjoint(command, START_VERBS) || command.containsAll(List.of("enable", "--now")))
+                && !command.contains("--user");
         return command.stream().filter(
                 word -> starts && word.length() <= MAX_UNIT_LENGTH && new ResourceKind.SystemdUnit(word).isTrigger());
     }
