@@ -57,7 +57,8 @@ class PlacementPropertyTest {
                 || spec.resource(new ResourceName("two")).isPresent();
         boolean tunnels = node.tunnels() || spec.resources().stream()
                 .noneMatch(r -> r.kind() instanceof ResourceKind.Ipv6Tunnel);
-        return possible && tunnels && node.life() instanceof Life.Up && node.quiet().isEmpty()
+        boolean pinnedElsewhere = group.hasUntrackedWork() && !runsOn(group, name);
+        return possible && tunnels && !pinnedElsewhere && node.life() instanceof Life.Up && node.quiet().isEmpty()
                 && node.unattended().isEmpty()
                 && node.pauseState() instanceof PauseState.Open && inNetwork && group.lacksOf(name).isEmpty()
                 && (spec.apart().soft() || alone(state, group, name));

@@ -120,12 +120,14 @@ class SuspensionPropertyTest {
     }
 
     @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-    void anOrderlyStopStartsNoSuccessorBesideUntrackedWork(@ForAll("histories") History history) {
+    void anOrderlyStopKeepsAGroupWithUntrackedWorkFromOtherNodes(@ForAll("histories") History history) {
         for (var moment : history.moments()) {
             if (moment.command() instanceof Command.Released released
                     && moment.before().group(released.group()).filter(Group::hasUntrackedWork).isPresent()
                     && moment.after().revision() > moment.before().revision()) {
-                assertThat(moment.after().group(released.group()).flatMap(Group::owner)).as(moment::toString).isEmpty();
+                assertThat(moment.after().group(released.group()).stream()).as(moment::toString)
+                        .allMatch(group -> group.owner().map(owner -> owner.node().equals(released.node())
+                                && group.hasUntrackedWork()).orElse(group.deferredStart().isEmpty()));
             }
         }
     }

@@ -199,6 +199,17 @@ class UpkeepSuspensionTest {
     }
 
     @Test
+    void untrackedWorkIsReportedDuringAStopAlthoughTheLogKnowsOfAService() {
+        online("app");
+        perform("obstacle sql outside_service");
+        perform("move sql b");
+        settle(Deed.Stop.class::isInstance);
+        upkeep.suspensionObstacle(key(), Optional.of(StopReason.UNTRACKED_WORK));
+        assertThat(told(settle())).contains(new Command.ReportSuspensionObstacle(A, INCARNATION, key().group(),
+                key().epoch(), Optional.of(StopReason.UNTRACKED_WORK)));
+    }
+
+    @Test
     void aServiceOutsideTheLeaseIsReportedDuringAHandover() {
         online("app");
         upkeep.stoppingByGuard(key(), StopReason.HANDED_OVER, Optional.empty(), now);

@@ -324,6 +324,10 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         if (group.hasOutsideService() && group.takeover() == Takeover.LEASE) {
             return "it waits for an operator, because work that it handed to systemd, Docker or atd would go on";
         }
+        if (group.hasUntrackedWork()) {
+            return "it waits until that machine is known to be down, because work that it handed to systemd or atd"
+                    + " would go on";
+        }
         if (!group.spec().startsByItself()) {
             return "it waits until an operator brings it online: its priority is 0";
         }

@@ -102,17 +102,8 @@ public final class Placement {
     /// Where it would go now, best first: of a group with an owner, if that node were lost; of another, if it started.
     public static List<NodeName> next(State state, Group group) {
         return group.owner()
-                .map(owner -> successors(withoutUntrackedWork(state, group), group.name(), group.spec(), owner.node(),
-                        true))
+                .map(owner -> successors(state, group.name(), group.spec(), owner.node(), true))
                 .orElseGet(() -> homeFirst(state, group));
-    }
-
-    /// Untracked work bars the other nodes only while the owner is up.
-    private static State withoutUntrackedWork(State state, Group group) {
-        return group.hasUntrackedWork()
-                ? state.withGroups(
-                        state.groups().with(group.withEpochState(group.epochState().withObstacle(Optional.empty()))))
-                : state;
     }
 
     /// Like [#next], but a group that waits to fail over gets the order that applies when its wait ends.

@@ -78,14 +78,16 @@ final class GuardNotices {
         obstacles.put(key, obstacle);
     }
 
-    boolean hasOutsideService(EpochKey key) {
-        return obstacles.getOrDefault(key, Optional.empty()).filter(StopReason::outlivesLease).isPresent();
+    /// Whether the guard and the log disagree about work that outlives the lease.
+    boolean outsideWorkDiffers(EpochKey key, Group group) {
+        return !obstacles.getOrDefault(key, Optional.empty()).filter(StopReason::outlivesLease)
+                .equals(group.epochState().obstacle().filter(StopReason::outlivesLease));
     }
 
     /// Empty if the log agrees with the guard.
     Optional<Command> obstacleReport(NodeName self, GroupOrder order, Group group) {
         return Optional.ofNullable(obstacles.get(order.key()))
-                .filter(obstacle -> !obstacle.equals(group.epochState().obstacle()))
+                .filter(obstacle -> !group.hasUntrackedWork() && !obstacle.equals(group.epochState().obstacle()))
                 .map(obstacle -> new Command.ReportSuspensionObstacle(self, order.incarnation(), order.group(),
                         order.epoch(), obstacle));
     }

@@ -370,8 +370,7 @@ public final class Upkeep {
     private void reportObstacle(Orders.GroupOrder order, State state, Group group, long now) {
         var subject = Subject.whole(order.key());
         // A service outside the lease decides what follows a loss, so the log must hear of it even during a stop.
-        boolean due = (order.run() && underWay.free(subject, now))
-                || notices.hasOutsideService(order.key()) != group.hasOutsideService();
+        boolean due = (order.run() && underWay.free(subject, now)) || notices.outsideWorkDiffers(order.key(), group);
         if (due && Feature.SUSPENSION.isIn(state) && !reports.telling(subject)) {
             notices.obstacleReport(self, order, group).ifPresent(report -> reports.tell(subject, report, now));
         }

@@ -42,7 +42,10 @@ public final class InterruptionRules {
                     c.node(), LossReason.LOG_DISK_STALLED, c.millis(), 0, bounded(c.detail()), turn.now()));
             case Command.ReportSuspensionObstacle c -> {
                 var group = owned(turn, c.node(), c.incarnation(), c.group(), c.epoch());
-                store(turn, group, group.epochState().withObstacle(c.obstacle()));
+                // The guard does not know of untracked work from an earlier epoch on its node.
+                if (!group.hasUntrackedWork()) {
+                    store(turn, group, group.epochState().withObstacle(c.obstacle()));
+                }
             }
             case Command.ReportWatchdogUnits c -> {
                 var group = owned(turn, c.node(), c.incarnation(), c.group(), c.epoch());

@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import io.fci.core.command.Command;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
+import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Group;
 import io.fci.core.state.LossReason;
@@ -15,6 +16,7 @@ import io.fci.core.state.Operation.Action;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.State;
@@ -46,13 +48,27 @@ public final class ReleaseRules {
             stoppedByGuard(turn, stopped, owned, c.byGuard().get());
             return;
         }
-        var free = stopped.hasUntrackedWork()
+        var next = ((Intent.Stop) owned.intent()).next();
+        boolean untracked = stopped.hasUntrackedWork();
+        var free = untracked && !mayRestartInPlace(turn.state(), stopped, owned.node(), next)
                 ? OutsideServices.free(stopped)
                 : stopped.withOwnership(new Unowned(Optional.empty()));
         turn.event(Severity.INFO, "GROUP_RELEASED", free, Optional.of(c.node()),
                 MessageCode.GROUP_RELEASED.of(c.group(), c.node(), c.epoch()), "epoch",
                 Long.toString(c.epoch()));
-        TakeoverRules.settle(turn, stopped, free, ((Intent.Stop) owned.intent()).next(), Assignment::handOver);
+        TakeoverRules.settle(turn, stopped, free, next, Assignment::handOver);
+        if (untracked) {
+            turn.state().group(c.group()).filter(again -> again.owner().isPresent()).ifPresent(again -> turn.put(
+                    again.withEpochState(again.epochState().withObstacle(Optional.of(StopReason.UNTRACKED_WORK)))));
+        }
+    }
+
+    /// Whether a group with untracked work gets its next epoch on the same node at once; no other node is eligible. A
+    /// start that waits could go anywhere later.
+    private static boolean mayRestartInPlace(State state, Group group, NodeName owner, Next next) {
+        return next instanceof Next.Assign && Placement.eligible(state, group.name(), group.spec(), owner)
+                && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
+                && !RequirementResults.awaitsOperator(state, group);
     }
 
     /// No resource has failed, so no budget is charged. The incarnation goes on, but the epoch is closed for good.

@@ -6,7 +6,7 @@ public enum StopReason {
     NOT_SUSPENDABLE, LIMIT_EXCEEDED, FREEZE_FAILED, IO_URING, FOREIGN_CGROUP, WATCHDOG, NO_FREEZER, KILLED_BY_LAUNCHER,
     /// A service that a resource requested from systemd or Docker is active, and the guard does not stop it.
     OUTSIDE_SERVICE,
-    /// A resource has started work that the guard can neither find nor stop. Lasts until the end of the epoch.
+    /// A resource has started work that the guard can neither find nor stop. Lasts while the group stays on its node.
     UNTRACKED_WORK,
     /// The node has no working daemon, and the leader asked for the group.
     HANDED_OVER,
