@@ -220,7 +220,7 @@ class ContainmentIT {
         eventually("the status names it", LIMIT, () -> machines.on("n1", "fci status").out(),
                 status -> status.contains("DEGRADED") && status.contains("systemd --user"));
         await("the log knows of the work", "fci status g | grep 'only fencing or an operator allows a failover'");
-        run("printf '#!/bin/sh\\nexec sleep infinity' > /srv/start; fci resource restart g/start");
+        run("printf '#!/bin/sh\\nexec sleep infinity' > /srv/start; fci resource restart g/process");
         var guard = run("cat /run/fci/guard.pid").strip();
         run("kill -KILL " + guard);
         await("there is a new guard", "grep -vx " + guard + " /run/fci/guard.pid");
