@@ -70,6 +70,27 @@ class ForetoldIT {
         lab.await("sql is back", SOON, s -> s.group("sql").orElseThrow().owner().equals(foretold.get("sql")));
     }
 
+    @Test
+    void aCommandReportsNoMoveOfAGroupThatDidNotStart() {
+        var node = lab.plan.nodes().getLast();
+        lab.fci("create", "pinned", "--process", "/bin/sleep 7001", "--possible", node).orFail();
+        lab.fci("create", "free", "--process", "/bin/sleep 7002", "--preferred", node).orFail();
+        assertThat(lab.fci("drain", node, "--force").orFail().out())
+                .contains("free", " moved away; pinned stopped without a new owner");
+        lab.fci("resume", node).orFail();
+        List.of("pinned", "free").forEach(group -> lab.fci("delete", group, "--force").orFail());
+
+        lab.fci("create", "unwanted", "--process", "/bin/sleep 7003", "--preferred", node, "--takeover", "manual")
+                .orFail();
+        lab.kill(node);
+        lab.await("the node is down", WHOLE, seen -> !seen.nodes().stream().allMatch(Seen.Node::up));
+        lab.fci("delete", "unwanted", "--force", "--no-wait").orFail();
+        assertThat(lab.fci("node", "confirm-down", node, "--confirm", node).orFail().out())
+                .contains("unwanted stopped waiting but did not start").doesNotContain("failed over");
+        lab.start(node);
+        lab.await("all nodes up", WHOLE, seen -> seen.nodes().stream().allMatch(Seen.Node::up));
+    }
+
     private static TreeMap<String, String> moves(String json) {
         var plan = JsonParser.parseString(json).getAsJsonObject().getAsJsonObject("plan");
         var moves = new TreeMap<String, String>();

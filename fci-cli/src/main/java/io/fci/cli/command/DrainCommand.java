@@ -7,6 +7,9 @@ import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
 import io.fci.v1.DrainStatus;
+import io.fci.v1.ReadOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,8 +79,26 @@ public final class DrainCommand implements Callable<Integer> {
         var moved = status.getDrain().getMovedGroupsList().stream().map(ShortNames::of).toList();
         return ShortNames.of(node) + (groups.isEmpty()
                 ? status.getDrain().getState() == DrainStatus.State.STATE_DONE && !moved.isEmpty()
-                        ? " is drained: " + String.join(", ", moved) + " moved away."
+                        ? " is drained: " + whereabouts(client, moved) + "."
                         : " takes no groups, and owns none."
                 : " takes no new groups; it keeps " + String.join(", ", groups) + ".");
+    }
+
+    /// The node's list also has the groups that a forced drain has only stopped.
+    private String whereabouts(FciClient client, List<String> left) {
+        var unowned = force
+                ? client.groups().summaries(ReadOptions.getDefaultInstance()).getGroupsList().stream()
+                        .filter(group -> group.getStatus().getOwner().isEmpty())
+                        .map(group -> ShortNames.of(group.getName())).filter(left::contains).toList()
+                : List.<String>of();
+        var moved = left.stream().filter(group -> !unowned.contains(group)).toList();
+        var clauses = new ArrayList<String>();
+        if (!moved.isEmpty()) {
+            clauses.add(String.join(", ", moved) + " moved away");
+        }
+        if (!unowned.isEmpty()) {
+            clauses.add(String.join(", ", unowned) + " stopped without a new owner; see fci explain GROUP");
+        }
+        return String.join("; ", clauses);
     }
 }

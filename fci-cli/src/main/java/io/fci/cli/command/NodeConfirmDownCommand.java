@@ -8,6 +8,7 @@ import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
 import io.fci.client.FciClient;
 import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
 import io.fci.v1.ReadOptions;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -58,7 +59,7 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
                         ? stillWaiting.isEmpty()
                                 ? "No group waits for it."
                                 : "These wait for it and for other nodes: " + String.join(", ", stillWaiting) + "."
-                        : "As soon as it is confirmed, these start on other nodes: " + String.join(", ", waits)
+                        : "As soon as it is confirmed, these may start on other nodes: " + String.join(", ", waits)
                                 + ". If " + name + " still runs them, their data can be destroyed.");
                 TypedName.require(terminal, name, "If you have seen that it is off, type its name again: ",
                         "--confirm " + name);
@@ -75,12 +76,23 @@ final class NodeConfirmDownCommand implements Callable<Integer> {
                     ? name + " can be confirmed to be down. Nothing was changed."
                     : terminal.mark(true) + name + " is confirmed to be down"
                             + (waiting.isEmpty() ? "; nothing waited for it" : "")
-                            + (waits.isEmpty() ? "" : "; " + String.join(", ", waits) + " failed over")
+                            + (waits.isEmpty() ? "" : outcome(client, waits))
                             + (stillWaiting.isEmpty()
                                     ? "."
                                     : "; still waiting for other nodes: " + String.join(", ", stillWaiting) + "."));
         }
         return ExitCode.OK.number();
+    }
+
+    /// A group that was deleted or taken offline during its wait, or that is blocked, does not fail over.
+    private static String outcome(FciClient client, List<String> waited) {
+        var started = client.groups().summaries(ReadOptions.getDefaultInstance()).getGroupsList().stream()
+                .filter(group -> !group.getStatus().getOwner().isEmpty()
+                        || group.getStatus().getState() == GroupStatus.State.STATE_STARTING)
+                .map(group -> ShortNames.of(group.getName())).filter(waited::contains).toList();
+        var others = waited.stream().filter(group -> !started.contains(group)).toList();
+        return (started.isEmpty() ? "" : "; " + String.join(", ", started) + " failed over")
+                + (others.isEmpty() ? "" : "; " + String.join(", ", others) + " stopped waiting but did not start");
     }
 
     private static List<Group> waiting(FciClient client, String node) {

@@ -36,7 +36,8 @@ final class DuplicateFinder {
                     && isShare(own) == isShare(other);
             if (sameKind && !Collections.disjoint(identities(own), identities(other))) {
                 return Optional.of("finds that " + name(own) + " is also resource '" + other.resource()
-                        + "' of group '" + other.group() + "' (correct one group, or take it offline)");
+                        + "' of group '" + other.group() + "' (correct one group, or take it offline; if 'fci status "
+                        + other.group() + "' shows a wait, end that too)");
             }
         }
         return Optional.empty();
