@@ -15,8 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node from its package on the kernels of Debian's releases, each booted in an emulated machine.
+/// A node from its package on the kernels of Debian's releases, each booted in an emulated machine. FCI's time
+/// limits expire under emulation on a small host, so CI's rotation leaves this class out.
 @Tag("packages")
+@Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class KernelsIT {
     private static final Path ROOT = Path.of(System.getProperty("fci.root")).toAbsolutePath().normalize();
