@@ -140,12 +140,9 @@ class OrdinaryNetworksIT {
         var node = lab.online("typed").owner();
         lab.onNode(node, "ip", "addr", "add", address + "/24", "dev", "eth0").orFail();
         lab.fci("move", "typed", "--no-wait").orFail();
-        eventually("it says where and how to remove it", LIMIT, () -> history("typed"),
-                history -> history
-                        .contains("in use by " + node + " (hardware address " + lab.hardwareAddress(node) + ")")
-                        && history.contains("ip addr del " + address + "/24 dev eth0"));
-        eventually("it was given up", LIMIT, () -> history("typed"),
-                history -> history.contains("the address conflict would affect every node"));
+        eventually("the former owner's probe says where it is and how to remove it", LIMIT, () -> history("typed"),
+                history -> history.contains("is blocked: no node may run it: " + node + " has the address " + address
+                        + " outside of the group (ip address del " + address + "/24 dev eth0)"));
         assertThat(history("typed")).as("it does not go from node to node").doesNotContain("fails over");
         lab.onNode(node, "ip", "addr", "del", address + "/24", "dev", "eth0").orFail();
         lab.online("typed");
