@@ -12,7 +12,8 @@ plan_rotation() {
   git diff --name-only --no-renames "$base" > target/rotation/changed || return
   echo "always running the end-to-end classes for the changes since ${base:0:8}, and others while there is time"
   short_options=("-Drotation.start=${FCI_CI_START:-$(date +%s)}" "-Drotation.commit=$(git rev-parse HEAD)"
-    -Drotation -Dsafety.sample=4 -Dlifecycle.members=7 -Dgenerated.minutes=3 -Dagents.faults=4)
+    -Drotation "-Dsafety.case=owner-leads-crash,launcher-killed,owner-mute,owner-deaf"
+    -Dlifecycle.members=7 -Dgenerated.minutes=3 -Dagents.faults=4)
 }
 
 # FCI_CI_BASE, or where this branch left origin/main. On main itself, the last four hours are one change.
