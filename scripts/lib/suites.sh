@@ -13,7 +13,7 @@ plan_rotation() {
   echo "always running the end-to-end classes for the changes since ${base:0:8}, and others while there is time"
   short_options=("-Drotation.start=${FCI_CI_START:-$(date +%s)}" "-Drotation.commit=$(git rev-parse HEAD)"
     -Drotation "-Dsafety.case=owner-leads-crash,launcher-killed,owner-mute,owner-deaf"
-    -Dlifecycle.members=7 -Dgenerated.minutes=3 -Dagents.faults=4)
+    -Dgenerated.minutes=3 -Dagents.faults=4)
 }
 
 # FCI_CI_BASE, or where this branch left origin/main. On main itself, the last four hours are one change.

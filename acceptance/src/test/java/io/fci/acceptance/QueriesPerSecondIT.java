@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// How fast a node answers for its names, beside BIND 9 with the same names in another node's namespace. Both are asked by the
 /// same client in turn, so that a busy machine is busy for both.
 @Tag("long")
+@Tag("full")
 class QueriesPerSecondIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int ROUNDS = 3;

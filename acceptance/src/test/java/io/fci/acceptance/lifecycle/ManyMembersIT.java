@@ -9,12 +9,14 @@ import io.fci.acceptance.Seen;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// As many real members as this machine carries, in the lighter namespace lab. The system property `lifecycle.members`
 /// sets their number, from 7 to 64.
 @LifecycleScenario
+@Tag("full")
 class ManyMembersIT {
     /// An idle member can take an eighth of a slow CPU, and the commands need some too.
     private static final int MEMBERS = Integer.getInteger("lifecycle.members",
