@@ -6,11 +6,13 @@ import io.fci.acceptance.DebianMachines;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// From one voter to five and back. As soon as a step is accepted, the owner is partitioned and the leader loses power.
 @LifecycleScenario
+@Tag("full")
 class VoterChangeFaultsIT {
     @RegisterExtension
     static final ServingCluster CLUSTER = new ServingCluster(() -> DebianMachines.up(5));
