@@ -21,6 +21,7 @@ final class ClientProgram {
     private final CallLog log;
     private final List<Issued> issued;
     private int position;
+    private int deliveryPosition;
 
     /// @param issued shared by all clients, so a repeat may overlap the original call; only grows
     ClientProgram(RecordingClient client, List<Instruction> instructions, CallLog log, List<Issued> issued) {
@@ -31,6 +32,9 @@ final class ClientProgram {
     }
 
     void step() {
+        if (position == deliveryPosition) {
+            client.deliverDelayed();
+        }
         var instruction = instructions.get(position++ % instructions.size());
         var name = RunPlan.NAMES.get(instruction.name());
         var twin = RunPlan.NAMES.get(instruction.name() ^ 1);
@@ -67,7 +71,15 @@ final class ClientProgram {
         if (request instanceof Write write) {
             issued.add(new Issued(id, write));
         }
-        client.call(id, request);
+        if (request instanceof Write && instruction.delay() > 0) {
+            deliveryPosition = position + instruction.delay();
+            // The manual tells a caller to settle an unknown outcome in this way.
+            if (client.callDelayed(id, request) instanceof ApiReply.MaybeDone) {
+                client.call(id, request);
+            }
+        } else {
+            client.call(id, request);
+        }
     }
 
     /// Half of the time a fresh etag. Otherwise an older one, often of a group that had this name before.

@@ -2,6 +2,7 @@ package io.fci.consistency;
 
 import io.fci.core.state.NodeName;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,15 +13,21 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The network between one client and one node: a TCP relay on loopback that can fail, stall or lose responses.
+/// The network between one client and one node: a TCP relay on loopback that can fail, stall, delay or lose responses.
 final class ClientRelay implements AutoCloseable {
     private static final int FRAME_HEADER_BYTES = 9;
+    private static final int PREFACE_BYTES = 24;
+    private static final int TYPE = 3;
+    private static final int FLAGS = 4;
     private static final int DATA_FRAME = 0;
+    private static final int HEADERS_FRAME = 1;
+    private static final int END_STREAM = 1;
 
     /// Decides which responses one client loses, over all of its relays.
     static final class ResponseLoss {
@@ -54,12 +61,14 @@ final class ClientRelay implements AutoCloseable {
     private final NodeName node;
     private final InetSocketAddress target;
     private final ResponseLoss loss;
+    private final RequestDelay delay;
     private final ServerSocket listener;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile CountDownLatch release = new CountDownLatch(0);
     private volatile boolean down;
 
-    ClientRelay(NodeName node, InetSocketAddress target, ResponseLoss loss) {
+    ClientRelay(NodeName node, InetSocketAddress target, ResponseLoss loss, RequestDelay delay) {
+        this.delay = delay;
         this.node = node;
         this.target = target;
         this.loss = loss;
@@ -117,26 +126,56 @@ final class ClientRelay implements AutoCloseable {
     }
 
     private void requests(Socket client, Socket server) throws IOException, InterruptedException {
-        try (client; server) {
-            var bytes = new byte[8 << 10];
-            for (int length; (length = client.getInputStream().read(bytes)) >= 0;) {
+        try (client) {
+            var in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
+            server.getOutputStream().write(in.readNBytes(PREFACE_BYTES));
+            while (true) {
+                var frame = readFrame(in);
+                var held = frame[TYPE] == HEADERS_FRAME ? delay.take() : Optional.<CountDownLatch>empty();
+                if (held.isPresent()) {
+                    var attempt = readAttempt(frame, in);
+                    client.close();
+                    held.get().await();
+                    // The server's side stays open until the response, because closing it would cancel the call.
+                    server.getOutputStream().write(attempt);
+                    delay.recordDelivery();
+                    return;
+                }
                 release.await();
-                server.getOutputStream().write(bytes, 0, length);
+                server.getOutputStream().write(frame);
             }
+        } catch (IOException e) {
+            server.close();
+            throw e;
         }
+    }
+
+    private static byte[] readAttempt(byte[] headers, DataInputStream in) throws IOException {
+        var attempt = new ByteArrayOutputStream();
+        attempt.write(headers);
+        for (var frame = headers; frame[TYPE] != DATA_FRAME || (frame[FLAGS] & END_STREAM) == 0;) {
+            frame = readFrame(in);
+            attempt.write(frame);
+        }
+        return attempt.toByteArray();
+    }
+
+    private static byte[] readFrame(DataInputStream in) throws IOException {
+        var header = new byte[FRAME_HEADER_BYTES];
+        in.readFully(header);
+        int length = ByteBuffer.wrap(header).getInt() >>> 8;
+        var frame = Arrays.copyOf(header, FRAME_HEADER_BYTES + length);
+        in.readFully(frame, FRAME_HEADER_BYTES, length);
+        return frame;
     }
 
     /// Only a successful call has an HTTP/2 DATA frame, so a write whose response is lost here was applied.
     private void responses(Socket server, Socket client) throws IOException, InterruptedException {
         var in = new DataInputStream(new BufferedInputStream(server.getInputStream()));
-        var header = new byte[FRAME_HEADER_BYTES];
         while (true) {
-            in.readFully(header);
-            int length = ByteBuffer.wrap(header).getInt() >>> 8;
-            var frame = Arrays.copyOf(header, FRAME_HEADER_BYTES + length);
-            in.readFully(frame, FRAME_HEADER_BYTES, length);
+            var frame = readFrame(in);
             release.await();
-            if (header[3] == DATA_FRAME && loss.losesNext()) {
+            if (frame[TYPE] == DATA_FRAME && loss.losesNext()) {
                 return;
             }
             client.getOutputStream().write(frame);

@@ -35,7 +35,7 @@ final class ConsistencyRun {
     }
 
     record Recording(List<RecordedCall> calls, List<WatchLog> watches, WatchLog cache, List<InjectedFault> faults,
-            int lostResponses) {
+            int lostResponses, int delayedAttempts) {
         List<String> problems() {
             return HistoryChecker.problems(calls, Stream.concat(watches.stream(), Stream.of(cache)).toList());
         }
@@ -75,7 +75,7 @@ final class ConsistencyRun {
         }
         finish(new RecordingClient("final", cluster.client(Lab.NAMES, BUDGET.dividedBy(2), BUDGET, 1), log));
         return new Recording(log.calls(), watches.stream().map(WatchRecorder::log).toList(), cache.log(), faults,
-                cluster.lostResponses());
+                cluster.lostResponses(), cluster.delayedAttempts());
     }
 
     /// A pinned watch has to resume on its node after each fault there, and needs a new snapshot when the node got one.

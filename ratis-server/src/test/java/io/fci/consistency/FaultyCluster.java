@@ -66,9 +66,10 @@ final class FaultyCluster implements AutoCloseable {
     private final List<CountDownLatch> gates = new ArrayList<>();
     private final List<ClientRelay> relays = new ArrayList<>();
     private final List<ResponseLoss> losses = new ArrayList<>();
+    private final List<RequestDelay> delays = new ArrayList<>();
     private final List<FciClient> clients = new ArrayList<>();
 
-    record Connection(FciClient fci, ResponseRevisions revisions) {}
+    record Connection(FciClient fci, ResponseRevisions revisions, RequestDelay delay) {}
 
     FaultyCluster(Path data) {
         TRANSPORT_LOG.setLevel(Level.SEVERE);
@@ -120,13 +121,18 @@ final class FaultyCluster implements AutoCloseable {
     Connection client(List<NodeName> nodes, Duration attempt, Duration budget, int loseEvery) {
         var loss = new ResponseLoss(loseEvery);
         losses.add(loss);
-        var own = nodes.stream().map(node -> new ClientRelay(node,
-                new InetSocketAddress(lab.config(node).address(), lab.config(node).ports().api()), loss)).toList();
+        var delay = new RequestDelay();
+        delays.add(delay);
+        var own = nodes.stream().map(node -> new ClientRelay(node, api(node), loss, delay)).toList();
         relays.addAll(own);
         var revisions = new ResponseRevisions();
         clients.add(FciClient.builder().endpoints(own.stream().map(ClientRelay::endpoint).toArray(String[]::new))
                 .plaintext().attempt(attempt).budget(budget).intercept(revisions).build());
-        return new Connection(clients.getLast(), revisions);
+        return new Connection(clients.getLast(), revisions, delay);
+    }
+
+    InetSocketAddress api(NodeName node) {
+        return new InetSocketAddress(lab.config(node).address(), lab.config(node).ports().api());
     }
 
     /// The leader of the newest term.
@@ -219,6 +225,10 @@ final class FaultyCluster implements AutoCloseable {
         return () -> losses.forEach(loss -> loss.setActive(false));
     }
 
+    int delayedAttempts() {
+        return delays.stream().mapToInt(RequestDelay::delivered).sum();
+    }
+
     int lostResponses() {
         return losses.stream().mapToInt(ResponseLoss::lost).sum();
     }
@@ -278,6 +288,7 @@ final class FaultyCluster implements AutoCloseable {
     @Override
     public void close() {
         gates.forEach(CountDownLatch::countDown);
+        delays.forEach(RequestDelay::deliver);
         clients.forEach(FciClient::close);
         relays.forEach(ClientRelay::close);
         kill(List.copyOf(journals.keySet()));

@@ -30,6 +30,7 @@ final class RecordingClient {
     private final String name;
     private final Groups groups;
     private final ResponseRevisions revisions;
+    private final RequestDelay delay;
     private final ReadOptions read;
     private final CallLog log;
     private final Map<String, List<Etag>> etags = new HashMap<>();
@@ -38,6 +39,7 @@ final class RecordingClient {
         this.name = name;
         this.groups = client.fci().groups();
         this.revisions = client.revisions();
+        this.delay = client.delay();
         this.read = read;
         this.log = log;
     }
@@ -56,6 +58,15 @@ final class RecordingClient {
         }
         log.add(new RecordedCall(name, id, request, reply, start, log.now()));
         return reply;
+    }
+
+    /// The first attempt reaches its node only at [#deliverDelayed].
+    ApiReply callDelayed(String id, ApiRequest request) {
+        return delay.during(() -> call(id, request));
+    }
+
+    void deliverDelayed() {
+        delay.deliver();
     }
 
     /// The distinct etags that this client has read under the name, the newest first.

@@ -18,13 +18,14 @@ final class RunCounts {
             "Label Written", "Rename Written", "Delete Written", "Get Found", "ListAll Found", "GROUP_EXISTS",
             "GROUP_NOT_FOUND", "ETAG_MISMATCH", "write MaybeDone", "write NotDone", "repeat of an acknowledged write",
             "success after MaybeDone", "lost response", "cache state", "watch change",
-            "watch snapshot after the first");
+            "watch snapshot after the first", "delayed attempt");
 
     private final Map<String, Long> counts = new TreeMap<>();
 
     void add(Recording recording) {
         recording.faults().forEach(fault -> count(fault.kind().name(), 1));
         count("lost response", recording.lostResponses());
+        count("delayed attempt", recording.delayedAttempts());
         count("cache state", recording.cache().deliveries().stream().filter(WatchLog.Synced.class::isInstance).count());
         var earlier = new HashMap<String, ApiReply>();
         for (var call : recording.calls()) {

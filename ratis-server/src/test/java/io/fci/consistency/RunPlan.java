@@ -32,7 +32,8 @@ record RunPlan(List<List<Instruction>> programs, List<PlannedFault> faults) {
 
     /// @param name an index into [#NAMES]
     /// @param choice selects labels, the age of an etag, or the request to repeat
-    record Instruction(Verb verb, int name, int choice) {}
+    /// @param delay if positive, the first attempt of a write arrives this many steps later
+    record Instruction(Verb verb, int name, int choice, int delay) {}
 
     enum FaultKind {
         KILL_FOLLOWER, KILL_LEADER, KILL_ALL, PARTITION_FOLLOWER, PARTITION_LEADER, PAUSE_FOLLOWER, PAUSE_LEADER, STALL_APPLYING, LOSE_RESPONSES, INSTALL_SNAPSHOT
@@ -52,7 +53,9 @@ record RunPlan(List<List<Instruction>> programs, List<PlannedFault> faults) {
 
     private static Arbitrary<RunPlan> plans() {
         var verbs = Arbitraries.frequency(Arrays.stream(Verb.values()).map(v -> Tuple.of(v.weight, v)).toList());
-        var programs = Combinators.combine(verbs, between(0, NAMES.size() - 1), between(0, 23)).as(Instruction::new)
+        var delays = between(-60, 5).map(steps -> Math.max(0, steps));
+        var programs = Combinators.combine(verbs, between(0, NAMES.size() - 1), between(0, 23), delays)
+                .as(Instruction::new)
                 .list().ofSize(PROGRAM_LENGTH).list().ofSize(CLIENTS);
         var faults = Combinators.combine(Arrays.stream(FaultKind.values()).map(RunPlan::faults).toList())
                 .as(ArrayList::new).flatMap(Arbitraries::shuffle);
