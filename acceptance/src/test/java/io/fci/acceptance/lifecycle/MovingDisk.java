@@ -40,7 +40,8 @@ final class MovingDisk implements AutoCloseable {
             Files.writeString(DebianMachines.PACKAGES.resolve(group + "-without.yaml"),
                     GROUP_FILE.formatted(group, "OFFLINE", seconds));
             Files.writeString(DebianMachines.PACKAGES.resolve(group + "-with.yaml"),
-                    GROUP_FILE.formatted(group, "ONLINE", seconds) + DISK_RESOURCE);
+                    // An update is refused if it names another desired state than the stored one.
+                    GROUP_FILE.formatted(group, "UNSPECIFIED", seconds) + DISK_RESOURCE);
         }
         cluster.fci("create -f /packages/left-with.yaml").orFail();
         cluster.fci("create -f /packages/right-without.yaml").orFail();
