@@ -17,6 +17,7 @@ import io.fci.core.state.Drain;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.Event;
 import io.fci.core.state.Failback;
+import io.fci.core.state.FailbackExclusions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.FileSystem;
@@ -409,7 +410,8 @@ public final class CoreRandom {
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
                 new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural(),
-                        some(() -> new Reservation(resourceName(), text(), natural())), epochState()),
+                        some(() -> new Reservation(resourceName(), text(), natural())), epochState(),
+                        new FailbackExclusions(maybe(this::nodeName), new TreeSet<>(some(this::nodeName)))),
                 probes(), requirementState());
     }
 

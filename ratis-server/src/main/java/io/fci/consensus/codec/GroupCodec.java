@@ -3,6 +3,7 @@ package io.fci.consensus.codec;
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
 import io.fci.core.state.EpochState;
+import io.fci.core.state.FailbackExclusions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Holds;
@@ -43,6 +44,8 @@ final class GroupCodec {
         group.kept().forEach(name -> out.addKept(name.value()));
         group.operation().ifPresent(out::setOperation);
         group.history().settled().ifPresent(out::setSettled);
+        group.history().exclusions().chosen().map(NodeName::value).ifPresent(out::setChosenNode);
+        group.history().exclusions().failedOn().forEach(node -> out.addFailedOn(node.value()));
         group.reservations().forEach(each -> out.addReservations(StateProto.AddressReservation.newBuilder()
                 .setResource(each.resource().value()).setIp(each.claim()).setRevision(each.revision())));
         group.former().values().forEach(resource -> out.addFormer(SpecCodec.encode(resource)));
@@ -85,7 +88,9 @@ final class GroupCodec {
                 at.natural("settled", in.hasSettled(), in.getSettled()),
                 at.list("reservations", in.getReservationsList(), GroupCodec::reservation),
                 at.optional("epoch_state", in.hasEpochState(), in.getEpochState(), SuspensionCodec::decode)
-                        .orElse(EpochState.NONE));
+                        .orElse(EpochState.NONE),
+                new FailbackExclusions(at.optional("chosen_node", in.hasChosenNode(), in.getChosenNode(), NODE),
+                        new TreeSet<>(at.list("failed_on", in.getFailedOnList(), NODE))));
         return new Group(meta, specified,
                 at.required("ownership", in.hasOwnership(), in.getOwnership(), GroupCodec::decode),
                 at.map("resources", in.getResourcesList(), GroupCodec::resource, GroupCodec::decode), administration,

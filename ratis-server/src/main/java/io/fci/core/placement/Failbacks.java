@@ -37,6 +37,7 @@ public final class Failbacks {
         int present = preferred.indexOf(owned.node());
         return preferred.stream()
                 .limit(present < 0 ? preferred.size() : present)
+                .filter(node -> !group.history().exclusions().excludes(group.spec(), node))
                 .map(node -> Verdicts.of(state, state.nodes().get(node), group.name(), group.spec()))
                 .filter(verdict -> verdict.eligible() && !verdict.lastResort())
                 .map(Verdict::node)

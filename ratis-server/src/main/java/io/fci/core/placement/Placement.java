@@ -68,9 +68,8 @@ public final class Placement {
         return order;
     }
 
-    /// After a failure: with preferred nodes, the next one after the present owner in (preferred nodes, then the rest by
-    /// name), around the end; without, after a lost node the one with the fewest groups, and after a failed resource the
-    /// next by name (the rules of Microsoft KB 299631 with the later, deterministic choice for lost nodes).
+    /// After a failed resource: the next node in rotation, so that every node gets its turn. After a lost node: the
+    /// next preferred node or, if the group prefers none, the node with the fewest groups.
     public static Optional<NodeName> afterFailure(State state, GroupName group, GroupSpec spec, NodeName owner,
             boolean nodeLost) {
         return successors(state, group, spec, owner, nodeLost).stream().findFirst();
@@ -78,9 +77,26 @@ public final class Placement {
 
     private static List<NodeName> successors(State state, GroupName group, GroupSpec spec, NodeName owner,
             boolean nodeLost) {
-        return lastResortsLast(state, group, spec, spec.preferredNodes().isEmpty() && nodeLost
+        if (!nodeLost) {
+            return lastResortsLast(state, group, spec, inRotation(state, group, spec, owner));
+        }
+        return lastResortsLast(state, group, spec, spec.preferredNodes().isEmpty()
                 ? fewestGroupsFirst(state, group, candidates(state, group, spec, List.of(owner)))
-                : inRotation(state, group, spec, owner));
+                : preferredFirst(state, group, spec, owner));
+    }
+
+    /// After the owner has lost the network of the group's clients.
+    public static Optional<NodeName> afterIsolation(State state, GroupName group, GroupSpec spec, NodeName owner) {
+        return lastResortsLast(state, group, spec, preferredFirst(state, group, spec, owner)).stream().findFirst();
+    }
+
+    private static List<NodeName> preferredFirst(State state, GroupName group, GroupSpec spec, NodeName owner) {
+        var order = new ArrayList<>(inRotation(state, group, spec, owner));
+        if (Feature.PREFERRED_NODES_FIRST.isIn(state)) {
+            // The sort is stable, so both parts stay in rotation.
+            order.sort(Comparator.comparing(node -> !spec.preferredNodes().contains(node)));
+        }
+        return order;
     }
 
     /// The eligible nodes that follow the owner in a fixed cycle: preferred nodes, then the others by name.

@@ -44,7 +44,7 @@ final class Assignment {
         }
         long epoch = turn.revision();
         var next = fresh.withFormer(Sorted.empty()).withOwnership(new Owned(node, incarnation, epoch, new Intent.Run()))
-                .withLastOwner(node);
+                .withLastOwner(node).withExclusions(FailbackRules.assigned(turn, group, node));
         if (Feature.FAILBACK_LASTS.isIn(turn.state())) {
             next = next.withSettled(settled(turn, group, node));
         }

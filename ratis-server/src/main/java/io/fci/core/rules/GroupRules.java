@@ -202,7 +202,8 @@ public final class GroupRules {
         HoldRules.requireUnlocked(group);
         c.node().ifPresent(node -> requireEligible(turn, group, node));
         requireSomethingToRun(c.group(), group.spec());
-        var wanted = ResourceRules.all(group, Desired.ONLINE);
+        var wanted = ResourceRules.all(c.node().map(node -> FailbackRules.requested(turn, group, node)).orElse(group),
+                Desired.ONLINE);
         switch (group.ownership()) {
             case Unowned(var reason) -> {
                 var begun = Operations.begin(turn, wanted, Kind.ONLINE, Cause.REQUESTED,
@@ -328,17 +329,18 @@ public final class GroupRules {
                     Verdicts.obstacles(turn.state(), group.name(), group.spec(), here)), "group", c.group().value());
         }
         var message = MessageCode.MOVE.of(c.group(), target.get());
+        var sent = FailbackRules.requested(turn, group, target.get());
         switch (group.ownership()) {
             case Waiting waiting -> {
-                var begun = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty());
+                var begun = Operations.begin(turn, sent, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty());
                 Operations.to(turn, begun, target.get());
                 stop(turn, begun, new Next.Assign(target, Optional.empty()),
                         MessageCode.THEN_STARTS_ON.of(target.get()));
             }
             case Unowned(var reason) when reason.isPresent() -> Assignment.placeOnRequest(turn,
-                    Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty()), target);
+                    Operations.begin(turn, sent, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty()), target);
             case Unowned(var reason) -> {
-                var moved = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty())
+                var moved = Operations.begin(turn, sent, Kind.MOVE, Cause.REQUESTED, message, OptionalLong.empty())
                         .withLastOwner(target.get());
                 turn.put(moved);
                 Operations.to(turn, moved, target.get());
@@ -347,7 +349,7 @@ public final class GroupRules {
                         MessageCode.OFFLINE_GROUP_MOVED.of(c.group(), target.get()));
             }
             case Owned owned -> {
-                var begun = Operations.begin(turn, group, Kind.MOVE, Cause.REQUESTED, message,
+                var begun = Operations.begin(turn, sent, Kind.MOVE, Cause.REQUESTED, message,
                         OptionalLong.of(turn.now()));
                 Operations.to(turn, begun, target.get());
                 turn.put(redirect(begun, new Next.Assign(target, Optional.empty())));

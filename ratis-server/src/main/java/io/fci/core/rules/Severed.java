@@ -60,7 +60,7 @@ final class Severed {
     /// Empty: it need not go, may not, or nobody else has the network.
     private static Optional<WayOut> wayOut(Turn turn, Group group, Node from) {
         return Foreign.cause(turn.state(), from, group.inEffect()).filter(_ -> mayGo(group, from))
-                .flatMap(why -> Placement.afterFailure(turn.state(), group.name(), group.spec(), from.name(), false)
+                .flatMap(why -> Placement.afterIsolation(turn.state(), group.name(), group.spec(), from.name())
                         .map(to -> new WayOut(to, MessageCode.NODE_IS.of(from.name(), why))));
     }
 

@@ -116,7 +116,11 @@ public enum Feature {
     /// The setting for the wait at a cold start.
     COLD_START_WAIT(4),
     /// A timer, path or socket unit is a resource, and a process that starts one with `systemctl` is refused.
-    TRIGGER_UNITS(4);
+    TRIGGER_UNITS(4),
+    /// After a node failure, every eligible preferred node comes before the other nodes.
+    PREFERRED_NODES_FIRST(4),
+    /// A group does not fail back to a node that an operator moved it from, or on which it failed.
+    FAILBACK_EXCLUSIONS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

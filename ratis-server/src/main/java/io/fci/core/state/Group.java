@@ -108,9 +108,9 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     /// @param settled revision since which it is where it is, and was not sent there by somebody or by its own failure: it goes back
     ///        to nodes that came back after that. Empty: since its epoch
     public record History(Optional<NodeName> lastOwner, List<Long> failovers, OptionalLong operation,
-            OptionalLong settled, List<Reservation> reservations, EpochState epoch) {
+            OptionalLong settled, List<Reservation> reservations, EpochState epoch, FailbackExclusions exclusions) {
         public static final History NONE = new History(Optional.empty(), List.of(), OptionalLong.empty(),
-                OptionalLong.empty(), List.of(), EpochState.NONE);
+                OptionalLong.empty(), List.of(), EpochState.NONE, FailbackExclusions.NONE);
 
         public History {
             failovers = List.copyOf(failovers);
@@ -257,7 +257,8 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     public Group withEpochState(EpochState next) {
         return next.equals(epochState())
                 ? this
-                : with(new History(lastOwner(), failovers(), operation(), history.settled(), reservations(), next));
+                : with(new History(lastOwner(), failovers(), operation(), history.settled(), reservations(), next,
+                        history.exclusions()));
     }
 
     public Group withProbes(ProbeState next) {
@@ -278,7 +279,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
 
     public Group withLastOwner(Optional<NodeName> node) {
         return with(new History(node, failovers(), operation(), history.settled(), reservations(),
-                epochState()));
+                epochState(), history.exclusions()));
     }
 
     public Group named(GroupName next, Versions nextVersions) {
@@ -312,12 +313,12 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
 
     public Group withFailovers(List<Long> next) {
         return with(new History(lastOwner(), next, operation(), history.settled(), reservations(),
-                epochState()));
+                epochState(), history.exclusions()));
     }
 
     public Group withOperation(long id) {
         return with(new History(lastOwner(), failovers(), OptionalLong.of(id), history.settled(), reservations(),
-                epochState()));
+                epochState(), history.exclusions()));
     }
 
     public List<Reservation> reservations() {
@@ -327,12 +328,18 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     public Group withReservations(List<Reservation> next) {
         return next.equals(reservations())
                 ? this
-                : with(new History(lastOwner(), failovers(), operation(), history.settled(), next, epochState()));
+                : with(new History(lastOwner(), failovers(), operation(), history.settled(), next, epochState(),
+                        history.exclusions()));
     }
 
     public Group withSettled(long revision) {
         return with(new History(lastOwner(), failovers(), operation(), OptionalLong.of(revision), reservations(),
-                epochState()));
+                epochState(), history.exclusions()));
+    }
+
+    public Group withExclusions(FailbackExclusions next) {
+        return with(new History(lastOwner(), failovers(), operation(), history.settled(), reservations(),
+                epochState(), next));
     }
 
     public Group withSpec(GroupSpec nextSpec, SortedMap<String, String> nextLabels, Versions nextVersions) {
