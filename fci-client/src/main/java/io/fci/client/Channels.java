@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -21,17 +22,22 @@ final class Channels implements AutoCloseable {
     private final List<Endpoint> configured;
     private final TransportSettings transport;
     private final List<Connection> connections = new ArrayList<>();
+    private final List<ResolvedName> names;
+    private List<Endpoint> discovered = List.of();
     private volatile List<Endpoint> endpoints;
+    private boolean used;
     private boolean closed;
 
     enum Lane {
         CALLS, STREAMS
     }
 
-    Channels(List<Endpoint> configured, TransportSettings transport) {
+    Channels(List<Endpoint> configured, TransportSettings transport, ResolvedName.Lookup lookup) {
         this.configured = configured.stream().distinct().toList();
         this.endpoints = this.configured;
         this.transport = transport;
+        this.names = this.configured.stream().filter(endpoint -> !endpoint.isLiteral())
+                .map(name -> new ResolvedName(name, lookup, this::relist)).toList();
         // Reports a missing transport, unsupported credentials or a malformed host now, not during a failover.
         try {
             for (var endpoint : endpoints) {
@@ -47,15 +53,37 @@ final class Channels implements AutoCloseable {
         return configured;
     }
 
-    /// The configured endpoints, then the discovered ones. Never empty.
+    /// The configured endpoints, the addresses of their host names, then the discovered endpoints. Never empty.
     List<Endpoint> endpoints() {
         return endpoints;
     }
 
     /// The configured endpoints always stay: they may be host names or proxies, which the cluster does not know.
-    void setDiscovered(List<Endpoint> discovered) {
-        endpoints = Stream.concat(configured.stream(), discovered.stream()).distinct().toList();
+    void setDiscovered(List<Endpoint> members) {
+        synchronized (this) {
+            discovered = members;
+        }
+        relist();
+    }
+
+    private void relist() {
+        synchronized (this) {
+            var addresses = names.stream().flatMap(name -> name.endpoints().stream()).toList();
+            endpoints = Stream.of(configured, addresses, discovered).flatMap(List::stream).distinct().toList();
+        }
         closeUnlisted();
+    }
+
+    /// Looks the host names up again, in the background.
+    void resolveNames() {
+        names.forEach(ResolvedName::refresh);
+    }
+
+    /// Whether no endpoint is left that could give a better answer. An address of a host name need not work at all,
+    /// like an IPv6 address without a route, so one failure is enough there.
+    boolean isExhausted(Set<Endpoint> answered, Set<Endpoint> failed) {
+        return names.stream().noneMatch(ResolvedName::isPending) && endpoints.stream().allMatch(
+                each -> answered.contains(each) || (each.address().isPresent() && failed.contains(each)));
     }
 
     TransportSettings transport() {
@@ -66,6 +94,10 @@ final class Channels implements AutoCloseable {
     synchronized Connection acquire(Endpoint endpoint, Lane lane) {
         if (closed) {
             throw new ClientClosedException();
+        }
+        if (!used) {
+            used = true;
+            resolveNames();
         }
         for (var connection : connections) {
             if (connection.endpoint.equals(endpoint) && connection.lane == lane
@@ -119,7 +151,10 @@ final class Channels implements AutoCloseable {
         private Connection(Endpoint endpoint, Lane lane) {
             this.endpoint = endpoint;
             this.lane = lane;
-            this.grpc = transport.open(endpoint);
+            // A node must prove the name, or the one that the application has set in its place, at every address.
+            this.grpc = transport.open(endpoint, endpoint.address().flatMap(address -> connections.stream()
+                    .filter(each -> each.endpoint.equals(endpoint.withoutAddress())).findFirst())
+                    .map(named -> named.grpc.authority()));
         }
 
         ManagedChannel grpc() {

@@ -1,12 +1,19 @@
 package io.fci.client;
 
+import java.util.Optional;
+
 /// Where a node's API is reached.
 ///
 /// @param host name or address; an IPv6 address without brackets
-record Endpoint(String host, int port) {
-    /// Takes "host:port", "[v6]:port", and a host alone with the default port.
+/// @param address one of the name's addresses; empty: the transport picks one
+record Endpoint(String host, int port, Optional<String> address) {
     static final int DEFAULT_PORT = 7400;
 
+    Endpoint(String host, int port) {
+        this(host, port, Optional.empty());
+    }
+
+    /// Takes "host:port", "[v6]:port", and a host alone with the default port.
     static Endpoint parse(String text) {
         var trimmed = text.strip();
         if (trimmed.contains("://")) {
@@ -38,6 +45,10 @@ record Endpoint(String host, int port) {
         return new Endpoint(host, rest.isEmpty() ? DEFAULT_PORT : port(rest.substring(1), text));
     }
 
+    Endpoint withoutAddress() {
+        return new Endpoint(host, port);
+    }
+
     /// Whether the host needs no lookup.
     boolean isLiteral() {
         return host.indexOf(':') >= 0 || host.matches("\\d{1,3}(\\.\\d{1,3}){3}");
@@ -45,7 +56,8 @@ record Endpoint(String host, int port) {
 
     @Override
     public String toString() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port
+                + address.map(ip -> " (" + ip + ")").orElse("");
     }
 
     private static int port(String digits, String text) {

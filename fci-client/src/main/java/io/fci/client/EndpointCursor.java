@@ -19,6 +19,7 @@ final class EndpointCursor {
 
     /// Does nothing if another call has already left the failed endpoint.
     void advanceFrom(Endpoint failed) {
+        channels.resolveNames();
         var endpoints = channels.endpoints();
         var next = endpoints.get((endpoints.indexOf(failed) + 1) % endpoints.size());
         current.updateAndGet(endpoint -> endpoint.equals(failed) ? next : endpoint);

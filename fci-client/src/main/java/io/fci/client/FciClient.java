@@ -17,6 +17,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class FciClient implements AutoCloseable {
     private final Instances instances;
 
     private FciClient(Builder settings, TransportSettings transport) {
-        var channels = new Channels(settings.endpoints, transport);
+        var channels = new Channels(settings.endpoints, transport, settings.lookup);
         session = new Session(new ActionRunner(), channels, new Cluster(settings.clusterId),
                 new EndpointCursor(channels, settings.endpoints.get(0)), settings.budget, settings.perAttempt,
                 new UnansweredRequests());
@@ -210,7 +211,8 @@ public final class FciClient implements AutoCloseable {
 
     /// {@return the `host:port` of each node that this client may contact: the configured ones, then the discovered ones}
     public List<String> endpoints() {
-        return session.channels().endpoints().stream().map(Endpoint::toString).toList();
+        return session.channels().endpoints().stream().filter(endpoint -> endpoint.address().isEmpty())
+                .map(Endpoint::toString).toList();
     }
 
     /// {@return whether [#close] was called}
@@ -245,8 +247,15 @@ public final class FciClient implements AutoCloseable {
         private Duration perAttempt = Duration.ofSeconds(2);
         private Duration connectTimeout = Duration.ofSeconds(1);
         private Optional<String> clusterId = Optional.empty();
+        private ResolvedName.Lookup lookup = InetAddress::getAllByName;
 
         private Builder() {}
+
+        /// Replaces the JVM's resolver, whose answers a test cannot change.
+        Builder lookup(ResolvedName.Lookup resolver) {
+            lookup = resolver;
+            return this;
+        }
 
         /// Applies the environment of this process. See [#fromEnvironment(Map)].
         ///

@@ -37,6 +37,7 @@ final class RetryingCall<Q extends Message, A extends Message> {
     private final Backoff backoff = new Backoff();
     private final Map<Endpoint, Failure> failures = new LinkedHashMap<>();
     private final Set<Endpoint> unsuitable = new HashSet<>();
+    private A lastUnsuitable;
     private boolean maybeDone;
     private int attempts;
 
@@ -99,13 +100,12 @@ final class RetryingCall<Q extends Message, A extends Message> {
             return;
         }
         var objection = plan.objection().apply(response);
-        if (objection.isPresent()) {
-            unsuitable.add(endpoint);
-        }
-        if (objection.isEmpty() || unsuitable.containsAll(session.channels().endpoints())) {
+        if (objection.isEmpty()) {
             settle();
             result.complete(response);
         } else {
+            unsuitable.add(endpoint);
+            lastUnsuitable = response;
             retry(endpoint, Failure.unavailable(objection.get()));
         }
     }
@@ -124,11 +124,17 @@ final class RetryingCall<Q extends Message, A extends Message> {
             throw finalError(failure);
         }
         failures.put(endpoint, failure.saying(endpoint + ": " + failure.message()));
+        if (lastUnsuitable != null && session.channels().isExhausted(unsuitable, failures.keySet())) {
+            result.complete(lastUnsuitable);
+            return;
+        }
+        var foreign = failures.keySet().stream()
+                .filter(each -> failures.get(each).reason() == ErrorReason.ERROR_REASON_WRONG_CLUSTER)
+                .collect(Collectors.toSet());
+        boolean allForeign = session.channels().isExhausted(foreign, failures.keySet());
         plan.cursor().advanceFrom(endpoint);
         // The other endpoints are tried at once: one node's failure says nothing about them.
         var pause = attempts % count == 0 ? backoff.next() : Duration.ZERO;
-        boolean allForeign = failures.keySet().containsAll(endpoints)
-                && failures.values().stream().allMatch(f -> f.reason() == ErrorReason.ERROR_REASON_WRONG_CLUSTER);
         if (allForeign || end - System.nanoTime() - pause.toNanos() < MIN_ATTEMPT_NANOS) {
             throw budgetExhausted();
         }

@@ -19,9 +19,10 @@ record TransportSettings(ChannelFactory factory, ChannelCredentials credentials,
     /// A node of an earlier release does not limit the bytes of a page.
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
-    ManagedChannel open(Endpoint endpoint) {
+    /// @param authority the name to verify in the node's certificate, if it is not the one that is dialled
+    ManagedChannel open(Endpoint endpoint, Optional<String> authority) {
         try {
-            return build(endpoint);
+            return build(endpoint, authority);
         } catch (LinkageError | ServiceConfigurationError e) {
             throw unusable(e);
         } catch (RuntimeException e) {
@@ -36,12 +37,13 @@ record TransportSettings(ChannelFactory factory, ChannelCredentials credentials,
                 + " present (" + cause + ")", cause);
     }
 
-    private ManagedChannel build(Endpoint endpoint) {
-        var builder = factory.newBuilder(endpoint.host(), endpoint.port(), credentials);
+    private ManagedChannel build(Endpoint endpoint, Optional<String> authority) {
+        var builder = factory.newBuilder(endpoint.address().orElse(endpoint.host()), endpoint.port(), credentials);
+        authority.ifPresent(builder::overrideAuthority);
         builder.maxInboundMessageSize(MAX_RESPONSE_BYTES);
         // Detects a dead node while a long poll or a watch waits for it.
         builder.keepAliveTime(10, TimeUnit.SECONDS).keepAliveTimeout(2, TimeUnit.SECONDS);
-        if (endpoint.isLiteral()) {
+        if (endpoint.isLiteral() || endpoint.address().isPresent()) {
             // The JVM's https.proxyHost is meant for the internet, not for an address of the cluster.
             builder.proxyDetector(address -> null);
         }

@@ -31,10 +31,12 @@ import io.fci.v1.UpdateGroupResponse;
 import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
 import io.fci.v1.WatchServiceGrpc;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -76,7 +78,11 @@ final class ScriptedNode implements AutoCloseable {
     private final Server server;
 
     ScriptedNode() throws IOException {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), InsecureServerCredentials.create());
+    }
+
+    ScriptedNode(InetSocketAddress address, ServerCredentials credentials) throws IOException {
+        server = NettyServerBuilder.forAddress(address, credentials)
                 .maxConcurrentCallsPerConnection(100)
                 .addService(new GroupServiceGrpc.GroupServiceImplBase() {
                     @Override
