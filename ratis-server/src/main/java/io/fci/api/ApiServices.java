@@ -7,6 +7,7 @@ import io.fci.api.call.CallStatistics;
 import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.FinalAnswers;
+import io.fci.api.call.Freshness;
 import io.fci.api.call.Mutations;
 import io.fci.api.call.RequestSize;
 import io.fci.api.call.SameCluster;
@@ -83,6 +84,7 @@ public final class ApiServices implements AutoCloseable {
     private final SessionStore sessions = new SessionStore(new SystemClock());
     private final CallStatistics statistics = new CallStatistics();
     private final DashboardCalls dashboard;
+    private final Freshness freshness;
     private final Feed feed;
     private final Health health;
     private final OutputCalls output;
@@ -119,6 +121,8 @@ public final class ApiServices implements AutoCloseable {
         // They run in reverse order. A caller that means another cluster is not one of our users.
         interceptors = List.of(new FinalAnswers(), new RedactedInput(), new RequestSize(), access,
                 new SameCluster(clusterId), statistics);
+        freshness = consensus.freshness();
+        freshness.refresh();
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
         versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.channels(),
@@ -141,7 +145,7 @@ public final class ApiServices implements AutoCloseable {
                 new NotificationCalls(answers, consensus, mutations,
                         new Notification.Origin(clusterId, config.clusterName(), config.node())),
                 new ReportFileCalls(answers, consensus, config, peers.directory(), peers.channels()),
-                new WatchCalls(feed), output, new BackupCalls(consensus, config, version))
+                new WatchCalls(consensus, feed), output, new BackupCalls(consensus, config, version))
                 .forEach(service -> services.add(withRoles(service.bindService())));
         health = new Health(consensus,
                 services.stream().map(service -> service.getServiceDescriptor().getName()).toList());
@@ -190,9 +194,14 @@ public final class ApiServices implements AutoCloseable {
         return health.isServing();
     }
 
+    public Freshness freshness() {
+        return freshness;
+    }
+
     /// See [AccessControl#caughtUp].
     public void caughtUp() {
         access.caughtUp();
+        freshness.refresh();
     }
 
     /// Finishes the streaming calls, which would otherwise keep a graceful shutdown of the server waiting.

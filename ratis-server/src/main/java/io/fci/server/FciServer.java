@@ -165,12 +165,15 @@ public final class FciServer implements AutoCloseable {
                             Thread::startVirtualThread));
             var duplicates = new DuplicateClaims(shared.network().directory(),
                     node -> shared.journal().state().node(node).filter(Node::isUp).isPresent(),
-                    () -> shared.journal().state().node(config.node()).isPresent() && holdsLease(news), clock);
+                    // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
+                    () -> shared.journal().state().node(config.node()).isPresent() && news.holdsLease(), clock);
             var api = serveApi(shared, news, neighbours, duplicates);
             var metrics = exportMetrics(shared, news, api);
             var http = serveHttp(shared, news, api, metrics);
             var dns = answerNames(shared);
-            dns.ifPresent(server -> server.failWhile(shared.journal()::isStalledAlone));
+            // The lease expires before this node's groups fail over, but not during an election.
+            dns.ifPresent(server -> server.currentWhile(() -> api.services().freshness().isCurrent()
+                    && news.holdsLease() && !shared.journal().isStalledAlone()));
             var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
                     shared.printed(), timers, ending::because));
             SuspensionWiring.connect(news, monitor,
@@ -231,12 +234,6 @@ public final class FciServer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new CannotServe(new CannotStart("this node was stopped during startup", e));
         }
-    }
-
-    /// While this node holds a lease, a quorum works and soon declares a member lost that holds none.
-    private static boolean holdsLease(GuardNews news) {
-        return news.health().filter(health -> health.incarnation() != 0).isPresent()
-                && news.statistics().suspensions().current().isEmpty();
     }
 
     /// The log, which is not opened yet, and the guard, which is not called yet.
@@ -326,8 +323,8 @@ public final class FciServer implements AutoCloseable {
     private Optional<Publishing> publishNames(Shared shared) throws IOException {
         return config.witness() || config.dns().update().isEmpty()
                 ? Optional.empty()
-                : Optional.of(keep(new Publishing(config.node(), config.dns().update().get(), shared.journal(), clock,
-                        ending::because)));
+                : Optional.of(keep(new Publishing(config.node(), config.dns().update().get(), config.data(),
+                        shared.journal(), clock, ending::because)));
     }
 
     private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns,

@@ -53,6 +53,7 @@ final class GuardNews implements GuardEvents {
     private volatile @Nullable Concerned concerned;
     private volatile Consumer<NodeName> overdueListener = _ -> {};
     private volatile Optional<LeaseHealth> health = Optional.empty();
+    private volatile boolean leased;
     /// Belongs to the thread that tells how long the guard is quiet.
     private long peersSeenNanos;
 
@@ -116,6 +117,7 @@ final class GuardNews implements GuardEvents {
 
     @Override
     public void leaseHeld(long incarnation, Duration unattended) {
+        leased = true;
         concerned().monitor().leaseHeld(incarnation, unattended);
         concerned().departure().back();
     }
@@ -123,6 +125,7 @@ final class GuardNews implements GuardEvents {
     @Override
     public void leaseLost(long incarnation, String why) {
         LOG.warn("Lease lost: incarnation={} reason={}", incarnation, why);
+        leased = false;
         concerned().monitor().leaseLost();
         concerned().life().leaseLost(incarnation);
         statistics.leaseLost();
@@ -216,6 +219,7 @@ final class GuardNews implements GuardEvents {
     @Override
     public void health(LeaseHealth newer) {
         health = Optional.of(newer);
+        leased = newer.incarnation() != 0;
         statistics.health(newer);
         concerned().life().health(newer);
     }
@@ -228,6 +232,11 @@ final class GuardNews implements GuardEvents {
     @Override
     public void plane(LeasePlaneStatus status) {
         concerned().life().plane(status);
+    }
+
+    /// Whether the guard last reported a lease that is neither lost nor suspended.
+    boolean holdsLease() {
+        return leased && statistics.suspensions().current().isEmpty();
     }
 
     GuardStatistics statistics() {
@@ -243,6 +252,7 @@ final class GuardNews implements GuardEvents {
     public void disconnected(String why) {
         LOG.warn("Connection to the guard closed: reason={}", why);
         health = Optional.empty();
+        leased = false;
         statistics.disconnected();
         concerned().monitor().leaseLost();
         concerned().life().disconnected();

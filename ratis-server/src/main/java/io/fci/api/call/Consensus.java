@@ -30,11 +30,14 @@ import java.util.function.Supplier;
 public final class Consensus {
     /// A caller without a deadline of its own is not waited for longer.
     private static final Duration LONGEST = Duration.ofSeconds(30);
+    /// After this, a caller is better served by another node.
+    private static final Duration MAX_CATCH_UP = Duration.ofSeconds(1);
 
     private final Journal journal;
     private final String clusterId;
     private final String node;
     private final Duration lease;
+    private final Freshness freshness;
 
     /// @param lease how long a node may have heard nothing before it counts as cut off
     public Consensus(Journal journal, String clusterId, String node, Duration lease) {
@@ -42,6 +45,11 @@ public final class Consensus {
         this.clusterId = clusterId;
         this.node = node;
         this.lease = lease;
+        this.freshness = new Freshness(journal, this::cutOff);
+    }
+
+    public Freshness freshness() {
+        return freshness;
     }
 
     public Journal journal() {
@@ -79,7 +87,8 @@ public final class Consensus {
                 .setEndpointsDigest(MembershipWriter.endpointsDigest(journal.state()))
                 .setFeatureLevel(journal.state().featureLevel());
         leadership.leader().ifPresent(leader -> header.setLeader("nodes/" + leader));
-        if (leadership.heardMillisAgo() >= 0) {
+        // A node that is catching up hears its leader, but its state can be of any age.
+        if (leadership.heardMillisAgo() >= 0 && freshness.hasCaughtUp()) {
             header.setStaleness(Durations.fromMillis(leadership.heardMillisAgo()));
         }
         return header;
@@ -106,7 +115,33 @@ public final class Consensus {
     }
 
     public State barrier() {
-        return await(journal.barrier(), () -> noMajority("no quorum confirmed the read in time"));
+        return barrier(LONGEST, () -> noMajority("no quorum confirmed the read in time"));
+    }
+
+    private State barrier(Duration atMost, Supplier<StatusRuntimeException> late) {
+        long asked = System.nanoTime();
+        var state = await(journal.barrier(), atMost, late);
+        freshness.barrierPassed(asked);
+        return state;
+    }
+
+    /// Returns if the local state may be served as current. Needs no log entry on a node that is up to date.
+    public void requireCurrent() {
+        var progress = journal.progress();
+        boolean current = freshness.refresh();
+        if (!current && cutOff() && freshness.hasCaughtUp()) {
+            throw notCurrent();
+        }
+        if (!current || progress.applied() < progress.committed()) {
+            barrier(MAX_CATCH_UP, this::notCurrent);
+        }
+    }
+
+    public StatusRuntimeException notCurrent() {
+        return cutOff()
+                ? noMajority("its state may lack changes that other nodes have committed")
+                : Statuses.of(ErrorReason.ERROR_REASON_NODE_BEHIND,
+                        "node " + node + " is catching up with the cluster; retry later or on another node");
     }
 
     /// Waits for a state like this; empty when the time is over. Followed and not polled, so it costs nothing while nothing
@@ -143,8 +178,12 @@ public final class Consensus {
 
     /// @param late what to answer when the journal has not answered by the caller's deadline
     <T> T await(CompletableFuture<T> future, Supplier<StatusRuntimeException> late) {
+        return await(future, LONGEST, late);
+    }
+
+    private <T> T await(CompletableFuture<T> future, Duration atMost, Supplier<StatusRuntimeException> late) {
         try {
-            return future.get(remaining(LONGEST).toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(remaining(atMost).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw late.get();
         } catch (InterruptedException e) {

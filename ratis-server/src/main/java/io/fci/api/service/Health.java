@@ -1,7 +1,6 @@
 package io.fci.api.service;
 
 import io.fci.api.call.Consensus;
-import io.fci.api.call.InTouch;
 import io.fci.api.call.UnaryCalls;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -12,7 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// What load balancers and probes are told by gRPC's own health service: whether this node can answer for the cluster. It serves when
-/// there is a cluster and this node is in touch with a majority of it; an open port alone means nothing.
+/// there is a cluster and this node has caught up with a quorum; an open port alone means nothing.
 public final class Health implements AutoCloseable {
     private static final int EVERY_MILLIS = 250;
 
@@ -21,14 +20,12 @@ public final class Health implements AutoCloseable {
     private final List<String> services;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("fci-health").daemon().factory());
-    private final InTouch inTouch;
     private volatile boolean served;
 
     /// @param services the full names that a check may ask for
     public Health(Consensus consensus, List<String> services) {
         this.services = List.copyOf(services);
         this.consensus = consensus;
-        this.inTouch = new InTouch(consensus, System.nanoTime());
         tell(ServingStatus.NOT_SERVING);
         thread.scheduleWithFixedDelay(this::look, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -56,10 +53,8 @@ public final class Health implements AutoCloseable {
         }
     }
 
-    /// An election does not end what was served, and does not begin it either.
     private boolean serves() {
-        return inTouch.look(System.nanoTime()) && (served || !consensus.cutOff())
-                && consensus.journal().state().clusterId().isPresent();
+        return consensus.freshness().refresh() && consensus.journal().state().clusterId().isPresent();
     }
 
     private void tell(ServingStatus status) {

@@ -85,7 +85,11 @@ public final class OperationCalls extends OperationServiceGrpc.OperationServiceI
             find(state, id);
             var ended = consensus.until(s -> s.operation(id).map(o -> !o.isRunning()).orElse(true),
                     consensus.remaining(atMost));
-            var last = ended.orElseGet(consensus.journal()::state);
+            var last = ended.orElseGet(() -> {
+                // "Still running" is true only on a node that would have seen the end.
+                consensus.requireCurrent();
+                return consensus.journal().state();
+            });
             return WaitOperationResponse.newBuilder()
                     .setHeader(consensus.header(last.revision()))
                     .setOperation(OperationWriter.write(find(last, id)))

@@ -88,7 +88,7 @@ public final class ValidationCalls extends ValidationServiceGrpc.ValidationServi
 
     private boolean awaitQuorum() throws InterruptedException {
         for (var waited = Duration.ZERO; waited.compareTo(ELECTION) < 0; waited = waited.plus(POLL)) {
-            if (consensus.leader().isPresent() && !consensus.cutOff()) {
+            if (consensus.leader().isPresent() && !consensus.cutOff() && consensus.freshness().refresh()) {
                 return true;
             }
             Thread.sleep(POLL);

@@ -1,7 +1,6 @@
 package io.fci.api.watch;
 
 import io.fci.api.call.Consensus;
-import io.fci.api.call.InTouch;
 import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.watch.RecentRevisions.Revision;
@@ -42,7 +41,6 @@ public final class Feed implements AutoCloseable {
     private final Journal.Subscription subscription;
     private volatile boolean closed;
     private State state = State.EMPTY;
-    private final InTouch inTouch;
 
     private sealed interface Input {}
 
@@ -54,7 +52,6 @@ public final class Feed implements AutoCloseable {
 
     public Feed(Consensus consensus) {
         this.consensus = consensus;
-        this.inTouch = new InTouch(consensus, System.nanoTime());
         this.subscription = consensus.journal().follow(this::changed);
         thread.start();
     }
@@ -186,12 +183,11 @@ public final class Feed implements AutoCloseable {
 
     private void tick(long nowNanos) {
         watchers.removeIf(Watcher::ended);
-        // An election must not cost everybody their watch.
-        boolean cutOff = !inTouch.look(nowNanos);
+        boolean current = consensus.freshness().refresh();
         var round = new WatchRound(consensus, history, watchers.size());
         for (var watcher : watchers) {
-            if (cutOff && !watcher.allowStale()) {
-                watcher.end(consensus.noMajority("the watch would miss changes committed by other nodes"));
+            if (!current && !watcher.allowStale()) {
+                watcher.end(consensus.notCurrent());
             } else if (watcher.position() < history.compacted()) {
                 watcher.end(Statuses.of(ErrorReason.ERROR_REASON_SLOW_CONSUMER,
                         "the watch fell behind this node's history; resume after the last revision that arrived",

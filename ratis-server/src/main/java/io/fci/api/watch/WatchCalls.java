@@ -2,6 +2,7 @@ package io.fci.api.watch;
 
 import com.google.protobuf.Duration;
 import io.fci.api.call.Caller;
+import io.fci.api.call.Consensus;
 import io.fci.api.call.Statuses;
 import io.fci.api.codec.Malformed;
 import io.fci.core.state.Access;
@@ -18,9 +19,11 @@ public final class WatchCalls extends WatchServiceGrpc.WatchServiceImplBase {
     private static final long USUAL_BOOKMARK_SECONDS = 10;
     private static final long MOST_BOOKMARK_SECONDS = 3_600;
 
+    private final Consensus consensus;
     private final Feed feed;
 
-    public WatchCalls(Feed feed) {
+    public WatchCalls(Consensus consensus, Feed feed) {
+        this.consensus = consensus;
         this.feed = feed;
     }
 
@@ -41,6 +44,9 @@ public final class WatchCalls extends WatchServiceGrpc.WatchServiceImplBase {
             }
             watcher = new Watcher(stream, filter, request.getStartRevision(), request.getAllowStale(),
                     bookmarks(request), System.nanoTime());
+            if (!request.getAllowStale()) {
+                consensus.requireCurrent();
+            }
         } catch (StatusRuntimeException e) {
             caller.onError(e);
             return;

@@ -8,6 +8,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,26 @@ public final class NameAddresses {
         return all.entrySet().stream()
                 .filter(each -> !foreign.contains(each.getKey()) || foreign.containsAll(all.keySet()))
                 .map(Map.Entry::getValue).distinct().toList();
+    }
+
+    /// Like [#told], but all addresses for a group that has no last owner.
+    public static List<String> toldOrAll(State state, Group group, ResourceSpec resource,
+            ResourceKind.NetworkName name) {
+        var told = told(state, group, resource, name);
+        return told.isEmpty() ? List.copyOf(all(group, resource).values()) : told;
+    }
+
+    /// Whether resolvers would be told the same after a failover to any of the group's possible owners.
+    public static boolean isSameOnEveryOwner(State state, Group group, ResourceSpec resource,
+            ResourceKind.NetworkName name) {
+        var all = all(group, resource);
+        if (!told(state, group, resource, name).containsAll(all.values())) {
+            return false;
+        }
+        var spec = group.inEffect();
+        return name.all() || resource.dependsOn().stream().allMatch(clause -> clause.members().size() == 1)
+                || state.nodes().values().stream().filter(node -> node.mayHost(spec))
+                        .allMatch(node -> Collections.disjoint(Foreign.on(node, spec), all.keySet()));
     }
 
     private static boolean isOnline(Group group, ResourceName resource) {

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
@@ -46,7 +47,7 @@ public final class DnsAnswers {
         UDP, TCP
     }
 
-    private record Names(State state, Zone zone, NameTable published, Given given) {}
+    private record Names(State state, boolean current, Zone zone, NameTable published, Given given) {}
 
     private final Supplier<Zone> zones;
     // Racing threads may both make it; either result is right.
@@ -66,24 +67,26 @@ public final class DnsAnswers {
     }
 
     /// @param state what the node has applied; empty: it may be arbitrarily old, so whoever asks shall ask another node
+    /// @param current false: the node may have missed failovers and new groups
     /// @param query not changed by anybody afterwards
     /// @return empty: the sender gets no answer (not a query)
-    public Optional<byte[]> answer(Optional<State> state, byte[] query, Transport transport) {
+    public Optional<byte[]> answer(Optional<State> state, boolean current, byte[] query, Transport transport) {
         if (query.length < Header.LENGTH) {
             return Optional.empty();
         }
-        if (state.isEmpty() || transport == Transport.TCP) {
-            return made(state, query, transport);
+        var names = state.map(known -> names(known, current));
+        if (names.isEmpty() || transport == Transport.TCP) {
+            return made(names, query, transport);
         }
-        var given = names(state.get()).given();
+        var given = names.get().given();
         return given.answer(query).or(() -> {
-            var answer = made(state, query, transport);
+            var answer = made(names, query, transport);
             answer.ifPresent(bytes -> given.remember(query, bytes));
             return answer;
         });
     }
 
-    private Optional<byte[]> made(Optional<State> state, byte[] query, Transport transport) {
+    private Optional<byte[]> made(Optional<Names> names, byte[] query, Transport transport) {
         var asked = header(query);
         if (asked.getFlag(Flags.QR)) {
             // Answering an answer would let two servers keep each other busy for ever.
@@ -96,7 +99,7 @@ public final class DnsAnswers {
         if (message.isEmpty() || !isWellFormed(message.get())) {
             return Optional.of(empty(asked, Rcode.FORMERR));
         }
-        return Optional.of(answer(state, message.get(), transport));
+        return Optional.of(answer(names, message.get(), transport));
     }
 
     /// Nothing but the word that there is more over TCP.
@@ -113,7 +116,7 @@ public final class DnsAnswers {
         });
     }
 
-    private byte[] answer(Optional<State> state, Message query, Transport transport) {
+    private byte[] answer(Optional<Names> names, Message query, Transport transport) {
         var question = query.getQuestion();
         var opt = Optional.ofNullable(query.getOPT());
         var reply = reply(query.getHeader());
@@ -130,14 +133,26 @@ public final class DnsAnswers {
         if (question.getDClass() != DClass.IN || !ours && !reverse
                 || isTransfer(question.getType())) {
             reply.getHeader().setRcode(Rcode.REFUSED);
-        } else if (state.isEmpty()) {
-            reply.getHeader().setRcode(Rcode.SERVFAIL);
+        } else if (names.isEmpty()
+                || !(names.get().current() || names.get().published().isStable(question.getName()))) {
+            refuseAsNotReady(reply);
         } else if (reverse) {
-            fillReverse(reply, question, names(state.get()).published());
+            fillReverse(reply, question, names.get().published());
         } else {
-            fill(reply, question, names(state.get()).published());
+            fill(reply, question, names.get().published());
         }
         return reply.toWire(limit);
+    }
+
+    /// Not SERVFAIL: when dnsmasq asks all its servers, it passes the first SERVFAIL on without waiting.
+    private static void refuseAsNotReady(Message reply) {
+        reply.getHeader().setRcode(Rcode.REFUSED);
+        var opt = reply.getOPT();
+        if (opt != null) {
+            reply.removeRecord(opt, Section.ADDITIONAL);
+            reply.addRecord(new OPTRecord(MAX_UDP_BYTES, 0, 0, opt.getFlags(),
+                    new ExtendedErrorCodeOption(ExtendedErrorCodeOption.NOT_READY)), Section.ADDITIONAL);
+        }
     }
 
     /// Of single addresses, for resolvers that were told to ask here: what else is in their networks somebody else knows. So the
@@ -222,11 +237,12 @@ public final class DnsAnswers {
         };
     }
 
-    private Names names(State state) {
+    private Names names(State state, boolean current) {
         var names = latest;
         var zone = zones.get();
-        if (names.isEmpty() || names.get().state() != state || names.get().zone() != zone) {
-            names = Optional.of(new Names(state, zone, NameTable.of(zone, state), new Given()));
+        if (names.isEmpty() || names.get().state() != state || names.get().zone() != zone
+                || names.get().current() != current) {
+            names = Optional.of(new Names(state, current, zone, NameTable.of(zone, state), new Given()));
             latest = names;
         }
         return names.orElseThrow();

@@ -26,8 +26,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// The DNS port of a node, UDP and TCP, on one thread. Says SERVFAIL until [#ready()], because before that the node may
-/// know less than it knew when it last ran, and a resolver then asks the next node.
+/// The DNS port of a node, UDP and TCP, on one thread. Refuses queries until [#ready()], because before that the node
+/// may know less than it knew when it last ran, and a resolver then asks the next node.
 ///
 /// Made by the node's wiring; `ready` and `close` may be called by any thread.
 public final class DnsServer implements AutoCloseable {
@@ -48,7 +48,7 @@ public final class DnsServer implements AutoCloseable {
     private final FurtherAddresses further;
     private final Supplier<State> state;
     private volatile boolean ready;
-    private volatile BooleanSupplier outdated = () -> false;
+    private volatile BooleanSupplier current = () -> true;
 
     /// Listens when it returns. Port 0: any free one.
     ///
@@ -99,9 +99,10 @@ public final class DnsServer implements AutoCloseable {
         ready = true;
     }
 
-    /// Says SERVFAIL again whenever this holds, so that resolvers ask a node that knows where the groups are.
-    public void failWhile(BooleanSupplier stateIsOutdated) {
-        outdated = stateIsOutdated;
+    /// While this is false, the server refuses the queries whose answer may have changed, so that resolvers ask another
+    /// node. Called for every query, so it must not block.
+    public void currentWhile(BooleanSupplier stateIsCurrent) {
+        current = stateIsCurrent;
     }
 
     @Override
@@ -110,8 +111,10 @@ public final class DnsServer implements AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    private Optional<State> known() {
-        return ready && !outdated.getAsBoolean() ? Optional.of(state.get()) : Optional.empty();
+    private Optional<byte[]> answer(DnsAnswers answers, byte[] query, Transport transport) {
+        // Read first: a node that has just caught up must not answer from its earlier state.
+        boolean isCurrent = current.getAsBoolean();
+        return answers.answer(ready ? Optional.of(state.get()) : Optional.empty(), isCurrent, query, transport);
     }
 
     private Bootstrap udp(DnsAnswers answers, Clock clock, RateLimit limit) {
@@ -119,7 +122,7 @@ public final class DnsServer implements AutoCloseable {
         return sockets.datagrams(MAX_QUERY_BYTES).group(loop)
                 // Two hundred queries at once overflow the kernel's default; it gives as much of this as it may.
                 .option(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES)
-                .handler(new DatagramQueries(query -> answers.answer(known(), query, Transport.UDP), answers::cut,
+                .handler(new DatagramQueries(query -> answer(answers, query, Transport.UDP), answers::cut,
                         sender -> limit.of(sender, clock.monotonicNanos() / 1_000_000)));
     }
 
@@ -134,7 +137,7 @@ public final class DnsServer implements AutoCloseable {
                         channel.pipeline().addLast(connections, new ReadTimeoutHandler(IDLE_SECONDS),
                                 new LengthFieldBasedFrameDecoder(MAX_QUERY_BYTES + 2, 0, 2, 0, 2),
                                 new LengthFieldPrepender(2),
-                                new StreamQueries(query -> answers.answer(known(), query, Transport.TCP)));
+                                new StreamQueries(query -> answer(answers, query, Transport.TCP)));
                     }
                 });
     }

@@ -66,6 +66,22 @@ final class NameTable {
                         .anyMatch(fqdn -> fqdn.endsWith("." + domain));
     }
 
+    /// Whether the answer stays true as long as nobody changes a definition. That a name does not exist never does.
+    boolean isStable(Name name) {
+        if (name.equals(zone.origin()) || zone.servers().containsKey(name)) {
+            return true;
+        }
+        var fqdn = pointer(name).map(Pointer::name).map(NameTable::folded).orElseGet(() -> folded(name));
+        var groups = state.groups().withNetworkName(fqdn).toList();
+        return groups.isEmpty() ? exists(name) : groups.stream().allMatch(this::hasFixedAddresses);
+    }
+
+    private boolean hasFixedAddresses(Group group) {
+        return group.inEffect().resources().stream()
+                .noneMatch(resource -> resource.kind() instanceof ResourceKind.NetworkName name
+                        && !NameAddresses.isSameOnEveryOwner(state, group, resource, name));
+    }
+
     long revision() {
         return state.revision();
     }

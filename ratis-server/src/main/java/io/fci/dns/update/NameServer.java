@@ -1,12 +1,12 @@
 package io.fci.dns.update;
 
 import io.fci.config.NodeConfig.DnsUpdate;
-import io.fci.dns.update.GivenUp.Former;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
@@ -104,31 +104,54 @@ final class NameServer {
     /// Whether that, and nothing else of its kind, stands at the name.
     boolean has(String name, WantedRecords wanted) throws NotPublished, InterruptedException {
         var place = PublishedName.of(name);
-        if (!marker(place).equals(Optional.of(wanted.marker()))) {
-            return false;
-        }
+        return marker(place).equals(Optional.of(wanted.marker()))
+                && records(place).equals(Set.copyOf(place.records(wanted)));
+    }
+
+    private boolean isCorrect(PublishedName place, WantedRecords wanted) throws NotPublished, InterruptedException {
+        var found = records(place);
+        // Record.equals ignores the TTL.
+        return found.equals(Set.copyOf(place.records(wanted)))
+                && found.stream().allMatch(record -> record.getTTL() == wanted.ttlSeconds());
+    }
+
+    private Set<Record> records(PublishedName place) throws NotPublished, InterruptedException {
         var found = new HashSet<Record>();
         for (int type : place.types()) {
             found.addAll(ask(place.name(), type));
         }
-        return found.equals(new HashSet<>(place.records(wanted)));
+        return found;
+    }
+
+    /// Replaces the records that the group published earlier, if they differ. Publishes no new name.
+    ///
+    /// @return whether it changed something
+    boolean correct(String name, WantedRecords wanted) throws NotPublished, InterruptedException {
+        return replace(PublishedName.of(name), wanted.marker(), Optional.of(wanted));
     }
 
     /// Takes away what this cluster put at the name for the group, if it still is there.
     ///
     /// @return whether there was something
-    boolean remove(Former name, String cluster) throws NotPublished, InterruptedException {
-        var place = PublishedName.of(name.name());
+    boolean remove(String name, OwnerMarker latest) throws NotPublished, InterruptedException {
+        return replace(PublishedName.of(name), latest, Optional.empty());
+    }
+
+    /// @param wanted empty: removes the records and their marker
+    private boolean replace(PublishedName place, OwnerMarker latest, Optional<WantedRecords> wanted)
+            throws NotPublished, InterruptedException {
         var responsible = zoneOf(place);
-        var found = responsible.isEmpty()
-                ? Optional.<OwnerMarker>empty()
-                : marker(place).filter(marker -> name.covers(marker, cluster));
-        if (found.isEmpty()) {
+        var found = responsible.isEmpty() ? Optional.<OwnerMarker>empty() : marker(place).filter(latest::supersedes);
+        if (found.isEmpty() || (wanted.isPresent() && isCorrect(place, wanted.get()))) {
             return false;
         }
         var update = new Update(responsible.get());
         update.present(place.condition(found.get()));
         clear(update, place);
+        wanted.ifPresent(records -> {
+            place.records(records).forEach(update::add);
+            update.add(place.record(latest));
+        });
         int rcode = server.send(update).getRcode();
         if (rcode == Rcode.NXRRSET && !marker(place).equals(found)) {
             // Another node was there in between.
@@ -179,6 +202,10 @@ final class NameServer {
         }
         var reply = reply(place.name(), Type.SOA);
         int rcode = reply.getRcode();
+        if (rcode == Rcode.SERVFAIL) {
+            // The zone may only be unloaded, so its records must not count as removed.
+            require(rcode);
+        }
         if (rcode == Rcode.REFUSED || rcode == Rcode.NOTAUTH || !reply.getHeader().getFlag(Flags.AA)) {
             return Optional.empty();
         }

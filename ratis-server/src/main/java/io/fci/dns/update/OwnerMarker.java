@@ -17,6 +17,11 @@ record OwnerMarker(String cluster, String group, long epoch) {
         return "fci cluster=" + cluster + " group=" + group + " epoch=" + epoch;
     }
 
+    /// Whether the same group published the other marker's records, at this epoch or before.
+    boolean supersedes(OwnerMarker other) {
+        return cluster.equals(other.cluster) && group.equals(other.group) && epoch >= other.epoch;
+    }
+
     static Optional<OwnerMarker> of(String text) {
         var found = TEXT.matcher(text);
         return found.matches()

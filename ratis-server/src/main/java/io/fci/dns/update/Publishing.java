@@ -4,9 +4,9 @@ import io.fci.config.NodeConfig.DnsUpdate;
 import io.fci.consensus.Journal;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
-import io.fci.dns.update.GivenUp.Former;
 import io.fci.time.Clock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Publishes the names that are online on this node, looks now and then whether they still are there, and takes away those that
-/// no group has any more. What fails is tried again, with pauses that grow; meanwhile [#concerns] says so. One thread of its own.
+/// no group has any more. Corrects the records of offline groups. What fails is tried again, with growing pauses;
+/// meanwhile [#concerns] says so. One thread of its own.
 public final class Publishing implements AutoCloseable {
     /// After this the server is asked whether a name still stands there: its zone may have been restored or edited.
     static final long AGAIN_MILLIS = 300_000;
@@ -32,6 +33,10 @@ public final class Publishing implements AutoCloseable {
     private static final int GROUPS_A_MILLI = 50;
     /// In one look, so that a thousand names are not looked at in one go and nothing new waits behind them.
     private static final int MOST_AGAIN = 10;
+    /// Removals and corrections in one pass, for the same reason.
+    private static final int MAX_UPKEEP = 10;
+    /// Of each kind. Warnings go into the log of the cluster.
+    private static final int MAX_WARNINGS = 10;
     /// A node that has heard nothing for so long may not know that a group is deleted, and would publish it again.
     private static final long CUT_OFF_MILLIS = 5_000;
 
@@ -44,24 +49,28 @@ public final class Publishing implements AutoCloseable {
     private final Journal.Subscription subscription;
     private final Thread loop;
     private final Map<String, Done> done = new HashMap<>();
-    private final GivenUp givenUp = new GivenUp();
+    private final Map<String, Done> corrected = new HashMap<>();
+    private final NameLedger ledger;
     private final Attempts attempts;
+    private int upkeepLeft;
     private long testedMillis = Long.MIN_VALUE / 2;
     private volatile List<String> concerns = List.of();
     private volatile boolean ready;
 
     private record Done(WantedRecords what, long seenMillis) {}
 
+    /// @param data the node's data directory
     /// @param fatal ends the process: no name would be published any more, and nobody would say so
     /// @throws IOException when the key cannot be read
-    public Publishing(NodeName self, DnsUpdate settings, Journal journal, Clock clock, Consumer<Throwable> fatal)
-            throws IOException {
+    public Publishing(NodeName self, DnsUpdate settings, Path data, Journal journal, Clock clock,
+            Consumer<Throwable> fatal) throws IOException {
         this.self = self;
         this.zone = settings.zone();
         this.server = NameServer.of(settings);
         this.journal = journal;
         this.clock = clock;
         this.attempts = new Attempts(clock);
+        this.ledger = new NameLedger(data);
         this.subscription = journal.follow(change -> changed.release());
         this.loop = Thread.ofPlatform().daemon().name("publish")
                 .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
@@ -99,7 +108,9 @@ public final class Publishing implements AutoCloseable {
     /// What is new comes first: clients wait for it.
     private void look(State state) throws InterruptedException {
         var wanted = WantedRecords.of(state, self, zone);
-        givenUp.look(state, WantedRecords.names(state, zone));
+        var former = ledger.update(WantedRecords.names(state, zone));
+        // Before the records exist, so that no crash leaves them unlisted.
+        var unsaved = ledger.save();
         done.keySet().retainAll(wanted.keySet());
         var unpublished = new TreeSet<String>();
         for (var each : wanted.entrySet()) {
@@ -108,22 +119,60 @@ public final class Publishing implements AutoCloseable {
                 unpublished.add(otherwise);
             }
         }
+        upkeepLeft = MAX_UPKEEP;
+        var unremoved = remove(state, former);
+        var uncorrected = correct(state);
+        var unseen = lookAgain();
+        var untested = test(state);
+        attempts.retain(Stream.of(unpublished, unremoved, uncorrected, unseen, untested).flatMap(Set::stream)
+                .collect(Collectors.toSet()));
+        // Every node reports its removals: the leader may have been down while the group existed.
+        concerns = Stream.concat(unsaved.stream(), Stream.of(untested, unpublished, unremoved, uncorrected)
+                .flatMap(kind -> kind.stream().flatMap(each -> attempts.complaint(each).stream()).limit(MAX_WARNINGS)))
+                .toList();
+        if (upkeepLeft == 0) {
+            changed.release();
+        }
+    }
+
+    /// @return whether the attempt was made and succeeded
+    private boolean upkeep(String otherwise, Attempts.Attempt attempt) throws InterruptedException {
+        return upkeepLeft > 0 && attempts.make(otherwise, () -> {
+            upkeepLeft--;
+            attempt.make();
+        });
+    }
+
+    /// @return the removals that are still due
+    private Set<String> remove(State state, List<NameLedger.Entry> former) throws InterruptedException {
         var unremoved = new TreeSet<String>();
-        for (var name : givenUp.names()) {
-            var otherwise = name.name() + " is not removed from the name server " + server.where();
-            if (!attempts.make(otherwise, () -> remove(name, state.clusterId().orElseThrow()))) {
+        for (var entry : former) {
+            var otherwise = entry.name() + " is not removed from the name server " + server.where();
+            if (!upkeep(otherwise, () -> remove(state, entry))) {
                 unremoved.add(otherwise);
             }
         }
-        var unseen = lookAgain();
-        var untested = test(state);
-        attempts.retain(Stream.of(unpublished, unremoved, unseen, untested).flatMap(Set::stream)
-                .collect(Collectors.toSet()));
-        // All nodes remove, and one complains.
-        var said = journal.leads()
-                ? Stream.of(untested, unpublished, unremoved)
-                : Stream.of(untested, unpublished);
-        concerns = said.flatMap(Set::stream).flatMap(otherwise -> attempts.complaint(otherwise).stream()).toList();
+        return unremoved;
+    }
+
+    /// @return the corrections that may still be due
+    private Set<String> correct(State state) throws InterruptedException {
+        var offline = WantedRecords.whileOffline(state, self, zone);
+        corrected.keySet().retainAll(offline.keySet());
+        var uncorrected = new TreeSet<String>();
+        for (var each : offline.entrySet()) {
+            var before = corrected.get(each.getKey());
+            boolean same = before != null && before.what().equals(each.getValue());
+            if (same && now() - before.seenMillis() < AGAIN_MILLIS) {
+                continue;
+            }
+            var otherwise = each.getKey() + (same ? " was not verified" : " may have outdated records")
+                    + " at the name server " + server.where();
+            if (isCutOff() || !upkeep(otherwise, () -> correct(each.getKey(), each.getValue()))) {
+                uncorrected.add(otherwise);
+            }
+        }
+        return uncorrected;
     }
 
     /// Before the first group comes here, and again now and then: a key that expired is to be found by day.
@@ -153,19 +202,30 @@ public final class Publishing implements AutoCloseable {
                 String.join(",", what.values()), server.where(), what.marker().text());
     }
 
-    private void remove(Former name, String cluster) throws NotPublished, InterruptedException {
-        if (server.remove(name, cluster)) {
-            LOG.info("Removed a DNS name: name={} server={}", name.name(), server.where());
+    private void remove(State state, NameLedger.Entry entry) throws NotPublished, InterruptedException {
+        var latest = new OwnerMarker(state.clusterId().orElseThrow(), entry.group(), state.revision());
+        if (!WantedRecords.isPublishable(zone, entry.name())) {
+            LOG.warn("A former DNS name is outside the zone that is configured now; remove it by hand: name={}",
+                    entry.name());
+        } else if (server.remove(entry.name(), latest)) {
+            LOG.info("Removed a DNS name: name={} server={}", entry.name(), server.where());
         }
-        givenUp.removed(name);
+        ledger.remove(entry);
+    }
+
+    private void correct(String name, WantedRecords what) throws NotPublished, InterruptedException {
+        if (server.correct(name, what)) {
+            LOG.info("Corrected a DNS name: name={} addresses={} server={}", name, String.join(",", what.values()),
+                    server.where());
+        }
+        corrected.put(name, new Done(what, now()));
     }
 
     /// What is gone there, or changed, is published again by the next look.
     ///
     /// @return what could not be looked at
     private Set<String> lookAgain() throws InterruptedException {
-        long heard = journal.leadership().heardMillisAgo();
-        if (heard < 0 || heard > CUT_OFF_MILLIS) {
+        if (isCutOff()) {
             return Set.of();
         }
         var due = done.entrySet().stream().filter(each -> now() - each.getValue().seenMillis() >= AGAIN_MILLIS)
@@ -189,6 +249,11 @@ public final class Publishing implements AutoCloseable {
             done.remove(name);
             changed.release();
         }
+    }
+
+    private boolean isCutOff() {
+        long heard = journal.leadership().heardMillisAgo();
+        return heard < 0 || heard > CUT_OFF_MILLIS;
     }
 
     private long now() {

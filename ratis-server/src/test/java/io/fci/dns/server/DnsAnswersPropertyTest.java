@@ -47,14 +47,14 @@ class DnsAnswersPropertyTest {
     @Property
     void everyGoodQueryGetsAnAnswerToItsQuestion(@ForAll("queries") byte[] query, @ForAll Transport transport)
             throws IOException {
-        var reply = new Message(answers.answer(Optional.of(state), query, transport).orElseThrow());
+        var reply = new Message(answers.answer(Optional.of(state), true, query, transport).orElseThrow());
 
         assertThat(reply.getQuestion()).isEqualTo(new Message(query).getQuestion());
     }
 
     private void check(byte[] bytes, Transport transport) throws IOException {
         for (var known : new Optional<?>[]{Optional.of(state), Optional.empty()}) {
-            var answer = answers.answer(known.map(State.class::cast), bytes, transport);
+            var answer = answers.answer(known.map(State.class::cast), true, bytes, transport);
             if (answer.isPresent()) {
                 assertThat(answer.get()).hasSizeBetween(12, DnsAnswers.MAX_TCP_BYTES);
                 if (transport == Transport.UDP) {

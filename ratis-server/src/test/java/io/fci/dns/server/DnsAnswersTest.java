@@ -39,7 +39,7 @@ class DnsAnswersTest {
     }
 
     private Message ask(Optional<State> state, Message query, Transport transport) throws IOException {
-        var reply = new Message(answers.answer(state, query.toWire(), transport).orElseThrow());
+        var reply = new Message(answers.answer(state, true, query.toWire(), transport).orElseThrow());
         assertThat(reply.getHeader().getID()).isEqualTo(query.getHeader().getID());
         assertThat(reply.getHeader().getFlag(Flags.QR)).isTrue();
         return reply;
@@ -86,7 +86,8 @@ class DnsAnswersTest {
         bytes[plain.length + 1] = 8;
         bytes[plain.length + 3] = 4;
         assertThatThrownBy(() -> new Message(bytes)).isInstanceOf(IOException.class);
-        var reply = new Message(answers.answer(Optional.of(orders().state()), bytes, Transport.UDP).orElseThrow());
+        var reply = new Message(
+                answers.answer(Optional.of(orders().state()), true, bytes, Transport.UDP).orElseThrow());
         assertThat(rdata(reply, Section.ANSWER)).containsExactly("10.77.0.50", "10.77.0.51");
         assertThat(reply.getOPT()).isNotNull();
     }
@@ -192,7 +193,7 @@ class DnsAnswersTest {
         addresses(lab);
         lab.move();
         var fresh = new DnsAnswers(Lab.ZONE)
-                .answer(Optional.of(lab.state()), query("orders.fci.test.", Type.A).toWire(),
+                .answer(Optional.of(lab.state()), true, query("orders.fci.test.", Type.A).toWire(),
                         Transport.UDP)
                 .orElseThrow();
         assertThat(rdata(new Message(fresh), Section.ANSWER)).isEqualTo(addresses(lab));
@@ -280,10 +281,45 @@ class DnsAnswersTest {
         assertThat(ask(lab, ".", Type.NS).getRcode()).isEqualTo(Rcode.REFUSED);
     }
 
+    private int rcodeWithoutQuorum(Lab lab, String name, int type) throws IOException {
+        // A remembered answer must not outlast the quorum.
+        ask(lab, name, type);
+        return new Message(answers.answer(Optional.of(lab.state()), false, query(name, type).toWire(), Transport.UDP)
+                .orElseThrow()).getRcode();
+    }
+
+    @Test
+    void fixedAddressesResolveWithoutAQuorum() throws IOException {
+        var dualStack = new Lab().create(new ResourceKind.NetworkName("orders.fci.test", 5), Desired.ONLINE, true,
+                "10.77.0.50", "fd77::50");
+        for (var lab : List.of(orders(), dualStack, inTwoSubnets(true))) {
+            for (int type : new int[]{Type.A, Type.AAAA, Type.MX}) {
+                assertThat(rcodeWithoutQuorum(lab, "orders.fci.test.", type)).isEqualTo(Rcode.NOERROR);
+            }
+        }
+        assertThat(rcodeWithoutQuorum(orders(), "n1.fci.test.", Type.A)).isEqualTo(Rcode.NOERROR);
+        assertThat(rcodeWithoutQuorum(orders(), "fci.test.", Type.NS)).isEqualTo(Rcode.NOERROR);
+    }
+
+    @Test
+    void answersThatMayHaveChangedAreRefusedWithoutAQuorum() throws IOException {
+        for (var name : List.of("orders.fci.test.", "alias.fci.test.", "50.0.77.10.in-addr.arpa.", "new.fci.test.")) {
+            assertThat(rcodeWithoutQuorum(inTwoSubnets(false), name, Type.ANY)).as(name).isEqualTo(Rcode.REFUSED);
+        }
+        var neverStarted = new Lab().create("orders.fci.test", 5, Desired.OFFLINE, "10.77.0.50");
+        assertThat(rcodeWithoutQuorum(neverStarted, "orders.fci.test.", Type.A)).isEqualTo(Rcode.REFUSED);
+    }
+
+    private static Lab inTwoSubnets(boolean registerAll) {
+        return new Lab(List.of("10.77.0.0/24"), List.of("10.78.0.0/24")).create(
+                new ResourceKind.NetworkName("orders.fci.test", 5, registerAll, List.of("alias.fci.test"), true),
+                Desired.ONLINE, true, "10.77.0.50", "10.78.0.50");
+    }
+
     @Test
     void nodeThatMayKnowTooLittleSaysSo() throws IOException {
         var reply = ask(Optional.empty(), query("orders.fci.test.", Type.A), Transport.UDP);
-        assertThat(reply.getRcode()).isEqualTo(Rcode.SERVFAIL);
+        assertThat(reply.getRcode()).isEqualTo(Rcode.REFUSED);
         assertThat(reply.getHeader().getFlag(Flags.AA)).isFalse();
 
         assertThat(ask(Optional.empty(), query("example.org.", Type.A), Transport.UDP).getRcode())
@@ -320,7 +356,7 @@ class DnsAnswersTest {
         var lab = Optional.of(new Lab().state());
         var good = query("orders.fci.test.", Type.A).toWire();
         var cut = Arrays.copyOf(good, good.length - 2);
-        assertThat(new Message(answers.answer(lab, cut, Transport.UDP).orElseThrow()).getRcode())
+        assertThat(new Message(answers.answer(lab, true, cut, Transport.UDP).orElseThrow()).getRcode())
                 .isEqualTo(Rcode.FORMERR);
 
         var two = query("orders.fci.test.", Type.A);
@@ -337,11 +373,11 @@ class DnsAnswersTest {
     @Test
     void fragmentsAndAnswersGetNoAnswer() throws IOException {
         var lab = Optional.of(new Lab().state());
-        assertThat(answers.answer(lab, new byte[11], Transport.UDP)).isEmpty();
+        assertThat(answers.answer(lab, true, new byte[11], Transport.UDP)).isEmpty();
 
         var answer = query("orders.fci.test.", Type.A);
         answer.getHeader().setFlag(Flags.QR);
-        assertThat(answers.answer(lab, answer.toWire(), Transport.UDP)).isEmpty();
+        assertThat(answers.answer(lab, true, answer.toWire(), Transport.UDP)).isEmpty();
     }
 
     @Test
@@ -371,9 +407,9 @@ class DnsAnswersTest {
         var greedy = query("orders.fci.test.", Type.AAAA);
         greedy.addRecord(new OPTRecord(65_535, 0, 0), Section.ADDITIONAL);
 
-        var small = answers.answer(state, plain.toWire(), Transport.UDP).orElseThrow();
-        var larger = answers.answer(state, greedy.toWire(), Transport.UDP).orElseThrow();
-        var whole = answers.answer(state, plain.toWire(), Transport.TCP).orElseThrow();
+        var small = answers.answer(state, true, plain.toWire(), Transport.UDP).orElseThrow();
+        var larger = answers.answer(state, true, greedy.toWire(), Transport.UDP).orElseThrow();
+        var whole = answers.answer(state, true, plain.toWire(), Transport.TCP).orElseThrow();
 
         assertThat(small).hasSizeLessThanOrEqualTo(512);
         assertThat(new Message(small).getHeader().getFlag(Flags.TC)).isTrue();

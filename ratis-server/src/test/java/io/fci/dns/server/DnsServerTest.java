@@ -122,10 +122,10 @@ class DnsServerTest {
     }
 
     @Test
-    void servesFailureUntilReadyAndThenTheState() throws IOException {
+    void refusesUntilReadyAndThenServesTheState() throws IOException {
         lab.create("orders.fci.test", 5, Desired.ONLINE, "10.77.0.50");
-        assertThat(overUdp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.SERVFAIL);
-        assertThat(overTcp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.SERVFAIL);
+        assertThat(overUdp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.REFUSED);
+        assertThat(overTcp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.REFUSED);
 
         server.ready();
 
@@ -136,14 +136,15 @@ class DnsServerTest {
     }
 
     @Test
-    void servesFailureWhileTheStateIsOutdated() throws IOException {
+    void deniesNoNameWhileTheStateIsOutdated() throws IOException {
         lab.create("orders.fci.test", 5, Desired.ONLINE, "10.77.0.50");
-        var outdated = new AtomicBoolean(true);
-        server.failWhile(outdated::get);
+        var current = new AtomicBoolean();
+        server.currentWhile(current::get);
         server.ready();
-        assertThat(overUdp(query("orders.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.SERVFAIL);
-        outdated.set(false);
         assertThat(overUdp(query("orders.fci.test.", Type.A)).getSection(Section.ANSWER)).hasSize(1);
+        assertThat(overUdp(query("new.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.REFUSED);
+        current.set(true);
+        assertThat(overUdp(query("new.fci.test.", Type.A)).getRcode()).isEqualTo(Rcode.NXDOMAIN);
     }
 
     @Test

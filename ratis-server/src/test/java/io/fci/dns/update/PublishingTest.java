@@ -20,6 +20,7 @@ import io.fci.server.Station;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -55,7 +56,7 @@ class PublishingTest {
 
     private void publish(String key) throws IOException {
         publishing = new Publishing(Station.N1, server.settings(Files.writeString(directory.resolve("key"), key)),
-                station.journal, station.clock, faults::add);
+                directory, station.journal, station.clock, faults::add);
         publishing.ready();
     }
 
@@ -68,14 +69,18 @@ class PublishingTest {
     }
 
     private void create(NetworkName name) {
+        station.decide(new Command.CreateGroup(ORDERS, spec(IP, name), Sorted.empty(), Desired.ONLINE));
+    }
+
+    private static GroupSpec spec(String address, NetworkName name) {
         var ip = new ResourceName("ip");
-        station.decide(new Command.CreateGroup(ORDERS, new GroupSpec(List.of(), List.of(Station.N1),
+        return new GroupSpec(List.of(), List.of(Station.N1),
                 FailoverPolicy.DEFAULT, List.of(
-                        new ResourceSpec(ip, List.of(), ResourcePolicy.DEFAULT, new IpAddress(IP, 24,
+                        new ResourceSpec(ip, List.of(), ResourcePolicy.DEFAULT, new IpAddress(address, 24,
                                 Optional.empty(), Announce.DEFAULT, true)),
                         new ResourceSpec(new ResourceName("name"), List.of(new AnyOf(List.of(ip))),
                                 ResourcePolicy.DEFAULT, name)),
-                ""), Sorted.empty(), Desired.ONLINE));
+                "");
     }
 
     private void delete() {
@@ -146,14 +151,48 @@ class PublishingTest {
         int asked = server.asked();
         delete();
         await("it is tried twice", () -> server.asked() > asked + 1);
-        // The check of the server at start-up may have failed too, and every node reports that.
-        assertThat(publishing.concerns()).as("only the leader reports the removal")
-                .noneMatch(concern -> concern.contains("is not removed"));
-        station.journal.lead(true);
         complains(NAME + " is not removed from the name server 127.0.0.1", "SERVFAIL");
         server.answer(OptionalInt.empty());
         awaitGone();
         await("nobody complains", () -> publishing.concerns().isEmpty());
+    }
+
+    @Test
+    void aRemovalOutlastsARebootAndADamagedLine() throws Exception {
+        station.create();
+        awaitPublished();
+        publishing.close();
+        server.answer(OptionalInt.of(Rcode.SERVFAIL));
+        delete();
+        Files.write(directory.resolve(NameLedger.FILE), new byte[]{0, -1, '.', '.', ' ', 'x', '\n'},
+                StandardOpenOption.APPEND);
+        publish(FakeNameServer.KEY);
+        complains(NAME + " is not removed");
+        server.answer(OptionalInt.empty());
+        awaitGone();
+        await("nobody complains", () -> publishing.concerns().isEmpty());
+    }
+
+    @Test
+    void theRecordsOfAnOfflineGroupFollowItsDefinition() throws Exception {
+        var name = new NetworkName(NAME, 5, false, List.of(), true);
+        create(name);
+        awaitPublished();
+        station.decide(new Command.TakeOffline(ORDERS, OptionalLong.empty()));
+        await("it is offline", () -> station.group().owner().isEmpty());
+        publishing.close();
+        server.answer(OptionalInt.of(Rcode.SERVFAIL));
+        station.decide(new Command.UpdateGroup(ORDERS, spec("10.77.0.51", name), Sorted.empty(), OptionalLong.empty(),
+                false, false));
+        publish(FakeNameServer.KEY);
+        complains(NAME + " may have outdated records");
+        server.answer(OptionalInt.empty());
+        await("it is corrected", () -> server.at(NAME, Type.A).equals(List.of("10.77.0.51"))
+                && server.at("50.0.77.10.in-addr.arpa", Type.PTR).isEmpty());
+        await("nobody complains", () -> publishing.concerns().isEmpty());
+        station.decide(new Command.BringOnline(ORDERS, Optional.empty(), OptionalLong.empty()));
+        station.awaitOnline();
+        await("the next owner publishes", () -> server.at(MARKER, Type.TXT).equals(List.of(marker())));
     }
 
     @Test
@@ -274,8 +313,8 @@ class PublishingTest {
         publishing.close();
         server.mayChange(NAME);
         station.create();
-        publishing = new Publishing(new NodeName("n2"), server.settings(directory.resolve("key")), station.journal,
-                station.clock, faults::add);
+        publishing = new Publishing(new NodeName("n2"), server.settings(directory.resolve("key")), directory,
+                station.journal, station.clock, faults::add);
         publishing.ready();
         complains("no name can be published", "the key may not change " + NAME + " and " + MARKER);
         server.mayChange(NAME, MARKER);
