@@ -25,6 +25,8 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><scope>provided</scope></dependency>
     <!-- Only FciExtension needs JUnit, and users bring their own release. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <!-- For the tests of "fci apply" against the real rules. In fci-cli they would make that module wait for the daemon's build. -->
     <dependency>
       <groupId>io.fci</groupId><artifactId>fci-cli</artifactId><scope>test</scope>

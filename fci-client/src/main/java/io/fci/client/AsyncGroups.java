@@ -5,6 +5,8 @@ import io.fci.v1.ClearGroupFailuresRequest;
 import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.Explanation;
+import io.fci.v1.GetGroupClaimsRequest;
+import io.fci.v1.GetGroupClaimsResponse;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.Group;
@@ -115,6 +117,14 @@ public final class AsyncGroups {
     /// @return a future of all pages as one response, with the header of the first page; no later page is older
     public CompletableFuture<ListGroupsResponse> overview(ReadOptions read, String labelSelector) {
         return calls.async(groups.overviewAction(read, labelSelector));
+    }
+
+    /// Asynchronous form of [Groups#claims(GetGroupClaimsRequest)].
+    ///
+    /// @param request the group's name and, optionally, a proposed specification
+    /// @return a future of the claims
+    public CompletableFuture<GetGroupClaimsResponse> claims(GetGroupClaimsRequest request) {
+        return calls.async(groups.claimsAction(request));
     }
 
     /// Asynchronous form of [Groups#validate(Group)].

@@ -8,6 +8,8 @@ import io.fci.v1.ErrorReason;
 import io.fci.v1.ExplainGroupRequest;
 import io.fci.v1.ExplainGroupResponse;
 import io.fci.v1.Explanation;
+import io.fci.v1.GetGroupClaimsRequest;
+import io.fci.v1.GetGroupClaimsResponse;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.Group;
@@ -141,6 +143,14 @@ public final class Groups {
     /// @return all pages as one response, with the header of the first page; no later page is older
     public ListGroupsResponse overview(ReadOptions read, String labelSelector) {
         return calls.block(overviewAction(read, labelSelector));
+    }
+
+    /// Reads what a group holds, or would hold, that another group cannot use at the same time.
+    ///
+    /// @param request the group's name and, optionally, a proposed specification
+    /// @return the claims
+    public GetGroupClaimsResponse claims(GetGroupClaimsRequest request) {
+        return calls.block(claimsAction(request));
     }
 
     /// Checks a group as if it were created or updated. Changes nothing.
@@ -337,6 +347,10 @@ public final class Groups {
     Action<ListGroupsResponse> overviewAction(ReadOptions read, String labelSelector) {
         return allPages(ListGroupsRequest.newBuilder().setRead(read).setLabelSelector(labelSelector).setSummary(true)
                 .setOverview(true));
+    }
+
+    Action<GetGroupClaimsResponse> claimsAction(GetGroupClaimsRequest request) {
+        return calls.read(GroupServiceGrpc.getGetGroupClaimsMethod(), request);
     }
 
     Action<ValidateGroupResponse> validateAction(Group group) {

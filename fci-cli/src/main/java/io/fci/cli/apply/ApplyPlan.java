@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -24,12 +25,17 @@ import java.util.stream.Gatherers;
 /// @param steps in the order of execution; empty if there are problems
 /// @param unchanged the groups of the files that need no change
 /// @param leftOffline the offline groups whose files have no desired state
-record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> leftOffline, List<Problem> problems) {
+/// @param stored the groups that this run may change, as they were read
+record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> leftOffline, List<Problem> problems,
+        List<Group> stored) {
     private static final int CONCURRENT_DRY_RUNS = 8;
 
-    /// @param takesFrom the groups that must release an address or a name first
+    /// @param takesFrom the groups that must release something first, each with a description of it
+    /// @param stopsFirst those of them that must be stopped ahead of their own steps
+    /// @param overlaps the groups that release something of this one only later, because they exchange it in a cycle
     /// @param follows the groups whose operations should end first
-    record Step(PlannedChange change, Set<String> takesFrom, Set<String> follows) {}
+    record Step(PlannedChange change, SortedMap<String, String> takesFrom, List<PlannedChange> stopsFirst,
+            List<String> overlaps, Set<String> follows) {}
 
     record Problem(String group, ExitCode code, String message) {}
 
@@ -53,20 +59,40 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
                         : rehearsal.delete(stored.get(name)))))
                 .toList();
         var problems = new ArrayList<>(results.stream().flatMap(result -> result.problems().stream()).toList());
+        var existing = managed.stream().filter(stored::containsKey).map(stored::get).toList();
         if (!problems.isEmpty()) {
-            return new ApplyPlan(List.of(), List.of(), List.of(), problems);
+            return new ApplyPlan(List.of(), List.of(), List.of(), problems, existing);
         }
         var changes = results.stream().flatMap(result -> result.change().stream()).toList();
         var all = new TreeMap<String, PlannedChange>();
         stored.forEach((name, group) -> all.put(name, PlannedChange.unchanged(group)));
         changes.forEach(change -> all.put(change.name(), change));
-        var steps = new ChangeOrder(all, problems).steps();
+        var conflicts = rehearsal.conflicts();
+        var handovers = new Handovers(claims(groups, all, changes, conflicts), conflicts, problems);
+        var steps = new ChangeOrder(all, handovers, problems).steps();
         var leftOffline = files.keySet().stream()
                 .filter(name -> all.get(name).after().getSpec().getDesiredState() == DesiredState.DESIRED_STATE_OFFLINE
                         && files.get(name).group().getSpec().getDesiredState() != DesiredState.DESIRED_STATE_OFFLINE)
                 .toList();
         return new ApplyPlan(steps, changes.stream().filter(change -> !change.isChange()).toList(), leftOffline,
-                problems);
+                problems, existing);
+    }
+
+    /// Reads the claims of the groups whose order can matter. A plan without changes needs no call.
+    private static Map<String, GroupClaims> claims(Groups groups, Map<String, PlannedChange> all,
+            List<PlannedChange> changes, List<ChangeRehearsal.Conflict> conflicts) {
+        var names = new TreeSet<String>();
+        changes.stream().filter(PlannedChange::isChange).forEach(change -> {
+            names.add(change.name());
+            // The dry run has disregarded these.
+            names.addAll(GroupRelations.newlyRequired(change.before(), change.after()));
+        });
+        conflicts.forEach(conflict -> names.addAll(List.of(conflict.group(), conflict.holder())));
+        if (!names.isEmpty()) {
+            changes.stream().filter(PlannedChange::isBusy).forEach(change -> names.add(change.name()));
+        }
+        names.retainAll(all.keySet());
+        return names.size() > 1 ? GroupClaims.read(groups, names.stream().map(all::get).toList()) : Map.of();
     }
 
     private static Rehearsed rehearse(String name, Supplier<PlannedChange> dryRun) {

@@ -3,83 +3,70 @@ package io.fci.cli.apply;
 import io.fci.cli.apply.PlannedChange.Action;
 import io.fci.cli.apply.PlannedChange.Effect;
 import io.fci.cli.output.ExitCode;
-import io.fci.v1.Resource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Checks the groups against each other as they will be, and orders the changes so that the server accepts each.
 final class ChangeOrder {
     private final Map<String, PlannedChange> groups;
     private final List<ApplyPlan.Problem> problems;
-    /// These three map a group to the groups that go before it.
-    private final Map<String, Set<String>> takesFrom = new HashMap<>();
+    private final Handovers handovers;
+    /// These two map a group to the groups that go before it.
     private final Map<String, Set<String>> mustFollow = new HashMap<>();
     private final Map<String, Set<String>> shouldFollow = new HashMap<>();
 
     /// @param groups every group of the cluster and of the files
     /// @param problems receives the conflicts
-    ChangeOrder(Map<String, PlannedChange> groups, List<ApplyPlan.Problem> problems) {
+    ChangeOrder(Map<String, PlannedChange> groups, Handovers handovers, List<ApplyPlan.Problem> problems) {
         this.groups = groups;
+        this.handovers = handovers;
         this.problems = problems;
     }
 
     List<ApplyPlan.Step> steps() {
-        claims();
+        groups.keySet().forEach(name -> edges(mustFollow, name).addAll(handovers.enforcedFor(name)));
         groups.values().forEach(this::requirements);
         var required = new HashMap<String, Set<String>>();
         groups.forEach((name, change) -> GroupRelations.required(change.after()).stream().filter(groups::containsKey)
                 .forEach(other -> edges(required, name).add(other)));
-        sorted(required, Map.of(), cycle -> problem(cycle.getFirst(), ExitCode.USAGE,
+        sorted(required, List.of(), cycle -> problem(cycle.getFirst(), ExitCode.USAGE,
                 "required groups form a cycle: " + String.join(" -> ", cycle)));
-        var order = sorted(mustFollow, shouldFollow, cycle -> problem(cycle.getFirst(), ExitCode.CONFLICT,
-                "each of these groups must change before the other: " + String.join(" -> ", cycle)
-                        + "; release the address or name in one run, and assign it in a second"));
-        return !problems.isEmpty()
-                ? List.of()
-                : order.stream().filter(name -> groups.get(name).isChange())
-                        .map(name -> new ApplyPlan.Step(groups.get(name), edges(takesFrom, name),
-                                edges(shouldFollow, name)))
-                        .toList();
-    }
-
-    private void claims() {
-        var holders = new HashMap<String, PlannedChange>();
-        groups.values().forEach(change -> GroupRelations.claims(change.before())
-                .forEach(claim -> holders.put(claim, change)));
-        var claimants = new HashMap<String, String>();
-        groups.forEach((name, change) -> {
-            for (var resource : change.after().getSpec().getResourcesList()) {
-                for (var claim : GroupRelations.claims(resource)) {
-                    var rival = claimants.put(claim, name);
-                    var holder = holders.getOrDefault(claim, change);
-                    if (rival != null) {
-                        problem(name, ExitCode.CONFLICT, claim + " is also in group '" + rival + "'");
-                    } else if (!GroupRelations.claims(holder.after()).contains(claim)) {
-                        handOver(claim, holder, name, resource);
-                    }
-                }
+        var order = sorted(mustFollow, List.of(name -> handovers.holdersFor(name).keySet(),
+                name -> edges(shouldFollow, name)),
+                cycle -> problem(cycle.getFirst(), ExitCode.CONFLICT,
+                        "each of these groups must change before the other: " + String.join(" -> ", cycle)
+                                + "; release the address or name in one run, and assign it in a second"));
+        var steps = new ArrayList<ApplyPlan.Step>();
+        var later = new HashSet<>(order);
+        for (var name : problems.isEmpty() ? order : Set.<String>of()) {
+            later.remove(name);
+            if (groups.get(name).isChange()) {
+                steps.add(step(name, later));
             }
-        });
+        }
+        return steps;
     }
 
-    private void handOver(String claim, PlannedChange from, String to, Resource resource) {
-        edges(takesFrom, to).add(from.name());
-        edges(mustFollow, to).add(from.name());
-        // Below feature level 3, only the probe of the network confirms that a running group has dropped an address.
-        if (resource.hasIpAddress() && !resource.getIpAddress().getConflictCheck()
-                && ChangeRehearsal.mayRun(from.before()) && !from.stops()) {
-            problem(to, ExitCode.CONFLICT, "without conflict_check it cannot take " + claim + " from running group '"
-                    + from.name() + "'; release the address in one run, and assign it in a second");
-        }
+    /// In a cycle, a holder's change comes later. One that ends offline can stop at once; any other overlaps.
+    private ApplyPlan.Step step(String name, Set<String> later) {
+        var takesFrom = new TreeMap<>(handovers.holdersFor(name));
+        var late = takesFrom.keySet().stream().filter(later::contains).map(groups::get).filter(PlannedChange::isChange)
+                .collect(Collectors.partitioningBy(PlannedChange::stops));
+        var overlaps = late.get(false).stream().map(PlannedChange::name).toList();
+        overlaps.forEach(takesFrom::remove);
+        return new ApplyPlan.Step(groups.get(name), takesFrom, late.get(true), overlaps, edges(shouldFollow, name));
     }
 
     private void requirements(PlannedChange change) {
@@ -116,18 +103,22 @@ final class ChangeOrder {
 
     /// A topological order that drops preferences where it must. Otherwise harmless changes come first and deletions
     /// last, so that a failure ends the run with the least damage.
-    private Set<String> sorted(Map<String, Set<String>> must, Map<String, Set<String>> should,
+    ///
+    /// @param preferences the strongest first; each maps a group to the groups that should go before it
+    private Set<String> sorted(Map<String, Set<String>> must, List<Function<String, Set<String>>> preferences,
             Consumer<List<String>> onCycle) {
         var remaining = groups.values().stream()
                 .sorted(Comparator.comparing((PlannedChange change) -> change.action() == Action.DELETE)
-                        .thenComparing(PlannedChange::disrupts))
+                        .thenComparing(PlannedChange::disrupts).thenComparing(change -> !change.isBusy()))
                 .map(PlannedChange::name).collect(Collectors.toCollection(LinkedHashSet::new));
         var done = new LinkedHashSet<String>();
-        Predicate<String> possible = name -> done.containsAll(edges(must, name));
         while (!remaining.isEmpty()) {
-            var next = remaining.stream().filter(possible)
-                    .filter(name -> done.containsAll(should.getOrDefault(name, Set.of()))).findFirst()
-                    .or(() -> remaining.stream().filter(possible).findFirst());
+            var next = Optional.<String>empty();
+            for (int count = preferences.size(); count >= 0 && next.isEmpty(); count--) {
+                var kept = preferences.subList(0, count);
+                next = remaining.stream().filter(name -> done.containsAll(edges(must, name))
+                        && kept.stream().allMatch(before -> done.containsAll(before.apply(name)))).findFirst();
+            }
             if (next.isEmpty()) {
                 onCycle.accept(cycle(must, remaining));
                 break;

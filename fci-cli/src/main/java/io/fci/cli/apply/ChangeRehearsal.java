@@ -7,7 +7,9 @@ import io.fci.cli.file.GroupYaml;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.ShortNames;
 import io.fci.client.ConflictException;
+import io.fci.client.FciException;
 import io.fci.client.Groups;
+import io.fci.client.InvalidException;
 import io.fci.client.NotFoundException;
 import io.fci.client.OperationHandle;
 import io.fci.client.PreconditionException;
@@ -17,11 +19,14 @@ import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.Operation;
 import io.fci.v1.Requirement;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /// Finds the change to one group with dry runs, so that spellings, defaults and effects are the server's.
@@ -31,6 +36,10 @@ final class ChangeRehearsal {
     private final Groups groups;
     private final Map<String, Group> stored;
     private final Set<String> managed;
+    private final Queue<Conflict> conflicts = new ConcurrentLinkedQueue<>();
+
+    /// The server refuses the group's new definition as long as the holder stays as it is.
+    record Conflict(String group, String holder, FciException refusal) {}
 
     /// @param managed the groups that this run may change or delete
     ChangeRehearsal(Groups groups, Map<String, Group> stored, Set<String> managed) {
@@ -39,7 +48,7 @@ final class ChangeRehearsal {
         this.managed = managed;
     }
 
-    /// Leaves conflicts with other managed groups to [ChangeOrder], which knows their new definitions.
+    /// Leaves conflicts with other managed groups to [Handovers], which knows their new definitions.
     PlannedChange define(Group definition) {
         var wanted = GroupSecrets.restored(definition, name -> stored.getOrDefault(name, Group.getDefaultInstance()));
         var before = stored.getOrDefault(wanted.getName(), Group.getDefaultInstance());
@@ -49,21 +58,21 @@ final class ChangeRehearsal {
         while (true) {
             try {
                 return before.hasSpec() ? change(before, wanted, ignored) : create(wanted, ignored);
-            } catch (ConflictException e) {
+            } catch (ConflictException | InvalidException e) {
                 var holder = e.metadata().getOrDefault("group", "");
-                var claim = e.metadata().getOrDefault("address", e.metadata().getOrDefault("name", ""));
-                if (e.reason() != ErrorReason.ERROR_REASON_ADDRESS_IN_USE || !mayRelease(holder, claim)
+                if (!managed.contains(holder) || !stored.containsKey(holder) || holder.equals(wanted.getName())
                         || !ignored.add(holder)) {
                     throw e;
                 }
+                conflicts.add(new Conflict(wanted.getName(), holder, e));
             }
         }
     }
 
-    /// After a deferred update, a group holds an address that is not in its specification until it restarts.
-    private boolean mayRelease(String holder, String claim) {
-        return managed.contains(holder) && stored.containsKey(holder)
-                && GroupRelations.claims(stored.get(holder)).contains(claim);
+    /// The refusals that the dry runs have set aside.
+    List<Conflict> conflicts() {
+        return conflicts.stream().sorted(Comparator.comparing(Conflict::group).thenComparing(Conflict::holder))
+                .toList();
     }
 
     PlannedChange delete(Group before) {
@@ -97,8 +106,7 @@ final class ChangeRehearsal {
 
     private PlannedChange change(Group before, Group wanted, Set<String> ignored) {
         var name = wanted.getName();
-        var status = before.getStatus();
-        if (!status.getOperation().isEmpty() && status.getLastChange().getKind() == Operation.Kind.KIND_DELETE) {
+        if (UnfinishedChanges.isBeingDeleted(before)) {
             throw new ConflictException("it is being deleted; apply again when it is gone");
         }
         var current = before.getSpec().getDesiredState();

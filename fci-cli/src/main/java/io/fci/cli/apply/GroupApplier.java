@@ -2,7 +2,9 @@ package io.fci.cli.apply;
 
 import io.fci.cli.file.GroupFiles.Definition;
 import io.fci.cli.output.ExitCode;
-import io.fci.client.Groups;
+import io.fci.client.FciClient;
+import io.fci.client.OperationFailedException;
+import io.fci.client.WaitTimedOutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +12,11 @@ import java.util.Optional;
 
 /// One run of `fci apply` or `fci diff`.
 public final class GroupApplier {
-    private final Groups groups;
+    private final FciClient client;
+    private final Optional<String> prune;
     private final Map<String, Definition> files;
     private final PlanPrinter printer;
-    private final ApplyPlan plan;
+    private ApplyPlan plan;
 
     /// @param waits false: waits only for operations that a later change depends on
     /// @param timeout of each wait
@@ -22,11 +25,12 @@ public final class GroupApplier {
     /// Makes the plan, which changes nothing.
     ///
     /// @param prune selects the groups to delete unless the files define them
-    public GroupApplier(Groups groups, Map<String, Definition> files, Optional<String> prune, PlanPrinter printer) {
-        this.groups = groups;
+    public GroupApplier(FciClient client, Map<String, Definition> files, Optional<String> prune, PlanPrinter printer) {
+        this.client = client;
+        this.prune = prune;
         this.files = files;
         this.printer = printer;
-        this.plan = ApplyPlan.of(groups, files, prune);
+        this.plan = ApplyPlan.of(client.groups(), files, prune);
     }
 
     public ExitCode diff() {
@@ -39,6 +43,9 @@ public final class GroupApplier {
     }
 
     public ExitCode apply(Settings settings) {
+        if (settings.waits() && !settings.dryRun() && awaitDeletions(settings.timeout())) {
+            plan = ApplyPlan.of(client.groups(), files, prune);
+        }
         if (!plan.problems().isEmpty()) {
             return refuse(plan.problems());
         }
@@ -52,10 +59,29 @@ public final class GroupApplier {
         }
         var failure = settings.dryRun()
                 ? Optional.<ApplyPlan.Problem>empty()
-                : new PlanExecution(groups, settings, printer::committed).run(plan.steps());
+                : new PlanExecution(client, settings, printer)
+                        .run(UnfinishedChanges.of(client.operations(), plan, files), plan.steps());
         printer.outcome(plan, failure.stream().toList(), files);
         failure.ifPresent(_ -> printer.stopped(plan));
         return failure.map(ApplyPlan.Problem::code).orElse(ExitCode.OK);
+    }
+
+    /// A group cannot be created again before it is gone, and a second deletion would supersede the first.
+    ///
+    /// @return whether there were any
+    private boolean awaitDeletions(Duration timeout) {
+        var deletions = plan.stored().stream().filter(UnfinishedChanges::isBeingDeleted)
+                .map(group -> new UnfinishedChanges.Change(group, group.getStatus().getLastChange())).toList();
+        for (var deletion : deletions) {
+            printer.takenOver(deletion);
+            try {
+                client.operations().handle(deletion.operation().getName()).await(timeout);
+            } catch (OperationFailedException | WaitTimedOutException e) {
+                // The new plan deletes the group again, or reports that it is still there.
+                printer.warn(deletion.name() + ": " + e.getMessage());
+            }
+        }
+        return !deletions.isEmpty();
     }
 
     private ExitCode refuse(List<ApplyPlan.Problem> problems) {

@@ -3,18 +3,26 @@ package io.fci.cli.apply;
 import io.fci.cli.apply.PlannedChange.Action;
 import io.fci.cli.apply.PlannedChange.Effect;
 import io.fci.cli.output.ExitCode;
+import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import io.fci.client.Groups;
+import io.fci.client.NotFoundException;
+import io.fci.client.OperationFailedException;
 import io.fci.client.OperationHandle;
+import io.fci.client.Operations;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
+import io.fci.v1.Operation;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /// Makes the changes of a plan, and stops at the first failure. Every write leads to the state in the files, never to
 /// a temporary one, so that a new plan can continue after an interruption.
@@ -25,20 +33,37 @@ final class PlanExecution {
 
     private final Groups groups;
     private final GroupApplier.Settings settings;
-    private final Consumer<String> committed;
+    private final Operations operations;
+    private final PlanPrinter printer;
     private final SequencedMap<String, OperationHandle> running = new LinkedHashMap<>();
+    /// Operations that are awaited only after the last step.
+    private final Map<String, OperationHandle> postponed = new LinkedHashMap<>();
+    private final Map<String, PlannedChange> remaining = new HashMap<>();
+    private final Set<String> released = new HashSet<>();
+    /// Operations whose failure a later step may repair.
+    private final Set<OperationHandle> mayRecover = new HashSet<>();
     private String current = "";
 
-    /// @param committed receives the name of each group whose change is stored
-    PlanExecution(Groups groups, GroupApplier.Settings settings, Consumer<String> committed) {
-        this.groups = groups;
+    PlanExecution(FciClient client, GroupApplier.Settings settings, PlanPrinter printer) {
+        this.groups = client.groups();
+        this.operations = client.operations();
         this.settings = settings;
-        this.committed = committed;
+        this.printer = printer;
     }
 
-    Optional<ApplyPlan.Problem> run(List<ApplyPlan.Step> steps) {
+    Optional<ApplyPlan.Problem> run(List<UnfinishedChanges.Change> unfinished, List<ApplyPlan.Step> steps) {
+        steps.forEach(step -> remaining.put(step.change().name(), step.change()));
         try {
+            unfinished.forEach(this::takeOver);
+            if (settings.waits() || remaining.values().stream().anyMatch(change -> change.effect() == Effect.START)) {
+                // The server no longer lists all that a restart or a stop in progress releases.
+                unfinished.stream().filter(change -> !change.hasFailed() && !remaining.containsKey(change.name())
+                        && change.operation().getKind() != Operation.Kind.KIND_ONLINE)
+                        .forEach(change -> await(change.name()));
+            }
             steps.forEach(this::execute);
+            running.putAll(postponed);
+            mayRecover.addAll(postponed.values());
             awaitAllBut(0);
             return Optional.empty();
         } catch (FciException e) {
@@ -46,20 +71,71 @@ final class PlanExecution {
         }
     }
 
+    private void takeOver(UnfinishedChanges.Change change) {
+        if (change.hasFailed() && !settings.waits()) {
+            return;
+        }
+        current = change.name();
+        var operation = operations.handle(change.operation().getName());
+        track(change.name(), change.group(), operation);
+        if (change.hasFailed()) {
+            mayRecover.add(operation);
+        }
+        if (!remaining.containsKey(change.name())) {
+            printer.takenOver(change);
+        }
+    }
+
+    /// A start that waits for a required group cannot end before that group's step.
+    private void track(String name, Group group, OperationHandle operation) {
+        boolean waits = GroupRelations.required(group).stream().anyMatch(required -> postponed.containsKey(required)
+                || (remaining.containsKey(required) && !remaining.get(required).stops()));
+        (waits ? postponed : running).put(name, operation);
+    }
+
     private void execute(ApplyPlan.Step step) {
-        var change = step.change();
+        var change = remaining.remove(step.change().name());
+        // The group's own earlier change must not hold back its correction.
+        var earlier = Optional.ofNullable(running.remove(change.name()))
+                .or(() -> Optional.ofNullable(postponed.remove(change.name())));
         // One disruption at a time, so that a bad change takes down one group and not all.
-        awaitAllBut(change.disrupts() || change.stops() ? 0 : MAX_RUNNING);
-        step.takesFrom().forEach(this::await);
+        awaitAllBut(change.disrupts() || change.stops() || !step.stopsFirst().isEmpty() ? 0 : MAX_RUNNING);
+        for (var holder : step.stopsFirst()) {
+            current = holder.name();
+            running.put(current, startOrStop(holder, holder.before()));
+        }
+        step.takesFrom().keySet().forEach(this::awaitRelease);
         if (settings.waits() || change.action() == Action.DELETE) {
             step.follows().forEach(this::await);
         }
         current = change.name();
         if (!step.takesFrom().isEmpty()) {
-            awaitRelease(change.after());
+            awaitFreeAddresses(change.after());
         }
-        write(change).ifPresent(operation -> running.put(change.name(), operation));
-        committed.accept(change.name());
+        write(change).or(() -> earlier.filter(_ -> !change.stops()))
+                .ifPresent(operation -> track(change.name(), change.after(), operation));
+        released.remove(change.name());
+        printer.committed(change.name());
+    }
+
+    /// The holder's operation need not be one of this run: an operator may have taken it offline.
+    private void awaitRelease(String holder) {
+        if (running.containsKey(holder)) {
+            await(holder);
+        } else if (!released.contains(holder)) {
+            current = holder;
+            runningOperation(holder).ifPresent(operation -> operation.await(settings.timeout()));
+        }
+        released.add(holder);
+    }
+
+    private Optional<OperationHandle> runningOperation(String group) {
+        try {
+            return Optional.of(groups.get(group).getStatus().getOperation()).filter(name -> !name.isEmpty())
+                    .map(operations::handle);
+        } catch (NotFoundException deleted) {
+            return Optional.empty();
+        }
     }
 
     /// Allows only the planned disruption: the server refuses one that has become necessary since.
@@ -92,7 +168,7 @@ final class PlanExecution {
     }
 
     /// The former owner answers for an address until it has removed it. After the timeout, the write reports that.
-    private void awaitRelease(Group group) {
+    private void awaitFreeAddresses(Group group) {
         long start = System.nanoTime();
         while (Duration.ofNanos(System.nanoTime() - start).compareTo(settings.timeout()) < 0 && groups.validate(group)
                 .getObjectionsList().stream().anyMatch(objection -> objection.getReason().equals("ADDRESS_IN_USE"))) {
@@ -108,9 +184,21 @@ final class PlanExecution {
 
     private void await(String group) {
         var operation = running.remove(group);
-        if (operation != null) {
-            current = group;
-            operation.await(settings.timeout());
+        if (operation == null) {
+            return;
         }
+        current = group;
+        try {
+            operation.await(settings.timeout());
+        } catch (OperationFailedException e) {
+            if (!mayRecover.contains(operation) || !recovers(group)) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean recovers(String group) {
+        runningOperation(group).ifPresent(retry -> retry.await(settings.timeout()));
+        return UnfinishedChanges.isAsDesired(groups.get(group));
     }
 }

@@ -7,6 +7,7 @@ import io.fci.cli.file.BoundedYaml;
 import io.fci.cli.file.GroupFiles.Definition;
 import io.fci.cli.file.GroupYaml;
 import io.fci.cli.output.Output.Format;
+import io.fci.cli.output.SpecWarnings;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
 import io.fci.v1.GroupStatus;
@@ -22,13 +23,16 @@ import java.util.stream.Stream;
 
 /// Prints a plan and its outcome.
 public final class PlanPrinter {
+    private static final int MAX_HOLDERS = 5;
+
     private final Terminal terminal;
     private final Format format;
     private final boolean showSecrets;
     private final Set<String> applied = new HashSet<>();
 
+    /// @param after null, and so omitted, if the group takes nothing over
     private record JsonChange(String group, Action action, Effect effect, boolean disruptive,
-            List<FieldDifferences.Difference> fields, boolean applied) {}
+            List<FieldDifferences.Difference> fields, List<String> after, boolean applied) {}
 
     private record JsonError(String group, String message) {}
 
@@ -51,7 +55,19 @@ public final class PlanPrinter {
             terminal.line("Plan: " + created + " to create, " + (plan.steps().size() - created - deleted)
                     + " to change, " + deleted + " to delete, " + plan.unchanged().size() + " unchanged.");
         }
-        warnings(plan).forEach(warning -> terminal.note("warning: " + warning));
+        warnings(plan).forEach(this::warn);
+    }
+
+    void warn(String warning) {
+        terminal.note("warning: " + warning);
+    }
+
+    void takenOver(UnfinishedChanges.Change change) {
+        terminal.note(change.hasFailed()
+                ? "The last change of " + change.name()
+                        + " has failed. Correct the group or take it offline; until then,"
+                        + " no other group is disrupted."
+                : "An earlier change of " + change.name() + " is still in progress; this run includes it.");
     }
 
     private void step(ApplyPlan.Step step) {
@@ -68,7 +84,11 @@ public final class PlanPrinter {
             terminal.line("    " + sign + " " + field.path() + ": " + Stream.of(field.before(), field.after())
                     .filter(Objects::nonNull).map(GroupYaml::inline).collect(Collectors.joining(" -> ")));
         }
-        step.takesFrom().forEach(other -> terminal.line("    takes an address or a name from " + other));
+        step.takesFrom().entrySet().stream().limit(MAX_HOLDERS).forEach(
+                holder -> terminal.line("    after " + holder.getKey() + " has released " + holder.getValue()));
+        if (step.takesFrom().size() > MAX_HOLDERS) {
+            terminal.line("    after " + (step.takesFrom().size() - MAX_HOLDERS) + " more groups");
+        }
         if (change.disrupts() && !change.stops()) {
             terminal.line("    " + change.disruption());
         }
@@ -84,7 +104,8 @@ public final class PlanPrinter {
     void outcome(ApplyPlan plan, List<ApplyPlan.Problem> problems, Map<String, Definition> files) {
         if (format == Format.JSON) {
             terminal.line(new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(new JsonPlan(
-                    changes(plan).map(this::json).toList(), plan.unchanged().stream().map(PlannedChange::name).toList(),
+                    plan.steps().stream().map(this::json).toList(),
+                    plan.unchanged().stream().map(PlannedChange::name).toList(),
                     warnings(plan),
                     problems.stream().map(problem -> new JsonError(problem.group(), problem.message())).toList())));
         }
@@ -104,9 +125,12 @@ public final class PlanPrinter {
                 + " changes. Correct the cause, then apply again.");
     }
 
-    private JsonChange json(PlannedChange change) {
+    private JsonChange json(ApplyPlan.Step step) {
+        var change = step.change();
         return new JsonChange(change.name(), change.action(), change.effect(), change.disrupts(),
-                FieldDifferences.of(change, showSecrets), applied.contains(change.name()));
+                FieldDifferences.of(change, showSecrets),
+                step.takesFrom().isEmpty() ? null : List.copyOf(step.takesFrom().keySet()),
+                applied.contains(change.name()));
     }
 
     private static Stream<PlannedChange> changes(ApplyPlan plan) {
@@ -125,6 +149,11 @@ public final class PlanPrinter {
                 warnings.add(group.name() + " matches its file but has a deferred change that waits for a restart");
             }
         }
+        Stream.concat(changes(plan), plan.unchanged().stream()).forEach(change -> warnings
+                .addAll(SpecWarnings.of(change.name(), change.after().getStatus().getSpecWarningsList())));
+        plan.steps().stream().filter(step -> !step.overlaps().isEmpty())
+                .forEach(step -> warnings.add(step.change().name() + " and " + step.overlaps().getFirst()
+                        + " exchange resources, so one may run twice for a moment; take one offline to avoid that"));
         plan.leftOffline().forEach(name -> warnings.add(name + " stays offline because its file has no desired_state;"
                 + " 'fci online " + name + "' starts it"));
         return warnings;

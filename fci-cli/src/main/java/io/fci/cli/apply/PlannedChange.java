@@ -2,6 +2,7 @@ package io.fci.cli.apply;
 
 import io.fci.cli.output.ShortNames;
 import io.fci.v1.Group;
+import io.fci.v1.GroupSpec.DesiredState;
 
 /// What applying does to one group.
 ///
@@ -25,6 +26,15 @@ record PlannedChange(String name, Action action, Effect effect, String disruptio
 
     boolean isChange() {
         return action != Action.NONE || effect != Effect.NONE;
+    }
+
+    /// Whether the stored group has an operation in progress.
+    boolean isBusy() {
+        return !before.getStatus().getOperation().isEmpty();
+    }
+
+    boolean endsOnline() {
+        return after.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_ONLINE;
     }
 
     boolean disrupts() {

@@ -12,6 +12,7 @@ import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
 import io.fci.cli.output.ShortLived;
 import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.SpecWarnings;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
 import io.fci.client.FailoverInstance;
@@ -86,6 +87,7 @@ public final class CreateCommand implements Callable<Integer> {
             var committed = client.groups()
                     .create(GroupSecrets.restored(wanted, client.groups()::get),
                             r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+            SpecWarnings.print(terminal, wanted.getName(), committed.group().getStatus().getSpecWarningsList());
             committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
             var group = options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed);
             show(group);

@@ -42,10 +42,16 @@ final class PlanOptions {
                     ? "--prune needs a label selector, such as -l team=orders"
                     : "--selector limits what --prune deletes, and does not filter the files; pass both or neither");
         }
-        var files = GroupFiles.read(paths);
+        var files = GroupFiles.read(paths, brokenLink -> {
+            if (prune) {
+                throw new IllegalArgumentException(brokenLink + ", so --prune could delete the groups behind it;"
+                        + " repair or remove the link. Nothing was changed");
+            }
+            terminal.note("warning: " + brokenLink + "; skipping it");
+        });
         try (var client = connection.open()) {
             return action
-                    .apply(new GroupApplier(client.groups(), files, prune ? Optional.of(selector) : Optional.empty(),
+                    .apply(new GroupApplier(client, files, prune ? Optional.of(selector) : Optional.empty(),
                             new PlanPrinter(terminal, output.format(), showSecrets)))
                     .number();
         }

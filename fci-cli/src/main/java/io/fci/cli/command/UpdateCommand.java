@@ -7,6 +7,7 @@ import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
 import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.SpecWarnings;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
 import io.fci.v1.Group;
@@ -61,6 +62,7 @@ public final class UpdateCommand implements Callable<Integer> {
                     .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))
                     .setAllowDisruption(allowDisruption)
                     .setDefer(defer));
+            SpecWarnings.print(terminal, wanted.getName(), committed.group().getStatus().getSpecWarningsList());
             committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
             show(options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed));
         }

@@ -7,6 +7,7 @@ import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
 import io.fci.cli.output.Output;
 import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.SpecWarnings;
 import io.fci.cli.output.Terminal;
 import io.fci.v1.ValidateGroupResponse;
 import java.nio.file.Path;
@@ -44,6 +45,7 @@ public final class ValidateGroupCommand implements Callable<Integer> {
         try (var client = connection.open()) {
             answer = client.groups().validate(GroupSecrets.restored(group, client.groups()::get));
         }
+        SpecWarnings.print(terminal, group.getName(), answer.getSpecWarningsList());
         boolean right = answer.getObjectionsCount() == 0;
         switch (output.format()) {
             case JSON -> terminal.line(Json.text(answer));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -36,11 +37,13 @@ public final class GroupFiles {
     /// A file or directory without groups is an error: it is often the output of a failed program, and would make
     /// pruning delete what it should have contained.
     ///
+    /// @param brokenLink receives the description of each link in a directory whose target cannot be read, and which
+    ///     may therefore hide group files
     /// @return the groups by name
     /// @throws IllegalArgumentException with one line for each faulty file
-    public static SortedMap<String, Definition> read(List<Path> paths) {
+    public static SortedMap<String, Definition> read(List<Path> paths, Consumer<String> brokenLink) {
         var files = new GroupFiles();
-        paths.stream().flatMap(path -> expand(path).stream()).distinct()
+        paths.stream().flatMap(path -> expand(path, brokenLink).stream()).distinct()
                 .takeWhile(_ -> files.errors.size() < MAX_ERRORS).forEach(files::readFile);
         if (!files.errors.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", files.errors));
@@ -48,7 +51,7 @@ public final class GroupFiles {
         return files.groups;
     }
 
-    private static List<Path> expand(Path path) {
+    private static List<Path> expand(Path path, Consumer<String> brokenLink) {
         if (path.toString().isEmpty()) {
             throw new IllegalArgumentException("the file name is empty; write . for the current directory");
         }
@@ -56,9 +59,15 @@ public final class GroupFiles {
             return List.of(path);
         }
         try (var tree = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
-            var found = tree.filter(file -> !("/" + path.relativize(file)).contains("/."))
-                    .filter(file -> FILE_NAME.matcher(file.toString()).matches() && !Files.isDirectory(file))
-                    .sorted().toList();
+            var found = new ArrayList<Path>();
+            tree.filter(file -> !("/" + path.relativize(file)).contains("/.")).forEach(file -> {
+                if (FILE_NAME.matcher(file.toString()).matches() && !Files.isDirectory(file)) {
+                    found.add(file);
+                } else if (!Files.exists(file)) {
+                    brokenLink.accept(file + " is a link whose target is missing or cannot be read");
+                }
+            });
+            found.sort(null);
             if (found.isEmpty()) {
                 throw new IllegalArgumentException(path + " has no .yaml, .yml or .json files");
             }

@@ -12,7 +12,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,21 +34,48 @@ class GroupFilesTest {
         for (var ignored : List.of("README.md", ".git/x.yml", "a.yaml~", "group.schema.json")) {
             write(ignored, "[");
         }
-        var groups = GroupFiles.read(List.of(directory, file));
+        var groups = GroupFiles.read(List.of(directory, file), Assertions::fail);
         assertThat(groups).containsOnlyKeys("a", "b", "c");
         assertThat(groups.get("b").origin()).isEqualTo(file + ":6");
     }
 
     @Test
     void namesEveryFaultyFile() throws IOException {
-        assertThatThrownBy(() -> GroupFiles.read(List.of(directory))).hasMessageContaining("has no .yaml");
+        assertThatThrownBy(() -> GroupFiles.read(List.of(directory), Assertions::fail))
+                .hasMessageContaining("has no .yaml");
         write("a.yaml", "{name: a, spec: {}}\n---\n{name: groups/a, spec: {}}");
         write("b.yaml", "# empty\n");
         write("c.yaml", "name: c\n");
         write("d.yaml", "{name: d, spec: {}}\n---\n[");
         Files.createSymbolicLink(directory.resolve("e.yaml"), directory.resolve("gone"));
-        assertThatThrownBy(() -> GroupFiles.read(List.of(directory))).hasMessageContainingAll("'a' again in line 3",
+        assertThatThrownBy(() -> GroupFiles.read(List.of(directory), Assertions::fail)).hasMessageContainingAll(
+                "'a' again in line 3",
                 "b.yaml defines no group", "needs a name and a spec", "d.yaml is not YAML: line 3", "e.yaml cannot");
+    }
+
+    @Test
+    void aBrokenLinkStopsPruningBeforeAnyCall() throws IOException {
+        write("a.yaml", "{name: a, spec: {}}");
+        Files.createSymbolicLink(directory.resolve(".#a.yaml"), Path.of("editor"));
+        for (var target : List.of("gone", "common", "a.yaml/below", ".")) {
+            var link = Files.createSymbolicLink(directory.resolve("common"), Path.of(target));
+            for (var command : List.of("apply", "diff")) {
+                var text = new StringWriter();
+                assertThat(Fci.execute(new Terminal(new PrintWriter(text), new PrintWriter(text), false), command, "-f",
+                        directory.toString(), "--prune", "-l", "a=b", "-e", "127.0.0.1:1")).as(target).isEqualTo(2);
+                assertThat(text.toString()).contains(link.toString());
+            }
+            Files.delete(link);
+        }
+    }
+
+    @Test
+    void withoutPruningABrokenLinkIsOnlyReported() throws IOException {
+        write("a.yaml", "{name: a, spec: {}}");
+        var link = Files.createSymbolicLink(directory.resolve("common"), Path.of("gone"));
+        var reported = new ArrayList<String>();
+        assertThat(GroupFiles.read(List.of(directory), reported::add)).containsOnlyKeys("a");
+        assertThat(reported).singleElement().asString().startsWith(link.toString());
     }
 
     @Test

@@ -22,16 +22,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Assertions;
 
 /// A cluster with the real rules, and the work of the three commands against it.
 final class ApplyFixture implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     final TestCluster cluster = TestCluster.builder().zone("fci.test").timeout(TIMEOUT).start();
-    private final FciClient client = cluster.clientBuilder().budget(TIMEOUT).attempt(TIMEOUT).build();
+    final FciClient client = cluster.clientBuilder().budget(TIMEOUT).attempt(TIMEOUT).build();
     final Groups groups = client.groups();
     private final StringWriter output = new StringWriter();
     private final Terminal terminal = new Terminal(new PrintWriter(output), new PrintWriter(output), false);
+    final PlanPrinter printer = new PlanPrinter(terminal, Format.TABLE, false);
     private final Path file;
 
     ApplyFixture(Path directory) {
@@ -44,7 +46,7 @@ final class ApplyFixture implements AutoCloseable {
 
     Map<String, Definition> read(String yaml) {
         try {
-            return GroupFiles.read(List.of(Files.writeString(file, yaml)));
+            return GroupFiles.read(List.of(Files.writeString(file, yaml)), Assertions::fail);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -53,7 +55,7 @@ final class ApplyFixture implements AutoCloseable {
     /// Prunes the groups that have the label `managed`.
     GroupApplier applier(String yaml, Format format) {
         output.getBuffer().setLength(0);
-        return new GroupApplier(groups, read(yaml), Optional.of("managed"), new PlanPrinter(terminal, format, false));
+        return new GroupApplier(client, read(yaml), Optional.of("managed"), new PlanPrinter(terminal, format, false));
     }
 
     /// @return standard output and standard error

@@ -10,6 +10,7 @@ import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.ResourceStatus;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -112,8 +113,8 @@ class ApplyPropertiesTest {
             var yaml = files.next();
             var steps = plan(yaml).steps();
             var noWait = new GroupApplier.Settings(true, false, false, ApplyFixture.TIMEOUT);
-            assertThat(new PlanExecution(fci.groups, noWait, _ -> {})
-                    .run(steps.subList(0, random.nextInt(steps.size() + 1)))).isEmpty();
+            assertThat(new PlanExecution(fci.client, noWait, fci.printer)
+                    .run(List.of(), steps.subList(0, random.nextInt(steps.size() + 1)))).isEmpty();
             fci.apply(yaml, true, ExitCode.OK);
             assertThat(plan(yaml).steps()).isEmpty();
             isStored(yaml);

@@ -8,10 +8,14 @@ import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output.Format;
 import io.fci.core.state.Access.Role;
 import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +83,116 @@ class ApplyScenariosTest {
                 ExitCode.CONFLICT);
         assertThat(apply(group("a", 1) + group("b", 2) + group("c", 3)))
                 .containsSubsequence("d applied", "c applied", "b applied", "a applied");
+    }
+
+    private static String holding(String name, String resource, String... fields) {
+        return "---\n{name: " + name + ", labels: {managed: x}, spec: {safety: {takeover: TAKEOVER_MANUAL}, "
+                + Stream.of(fields).map(field -> field + ", ").collect(Collectors.joining())
+                + "resources: [{id: r, " + resource + "}]}}\n";
+    }
+
+    private static String command(String name) {
+        return "process: {command: [/bin/" + name + "]}";
+    }
+
+    @Test
+    void aReplacementFollowsTheGroupThatHoldsTheSameThing() {
+        for (var resource : List.of(command("app"), "systemd_unit: {unit: app.service}",
+                "ocf: {agent: 'heartbeat:Dummy', parameters: {state: /run/x}}",
+                "file_system: {device: /dev/sdz, directory: /srv/a, type: ext4}",
+                "ip_address: {address: 192.0.2.1/24}")) {
+            apply(holding("old", resource));
+            assertThat(apply(holding("new", resource))).as(resource).contains("after old has released")
+                    .containsSubsequence("old applied", "new applied");
+            apply(holding("other", command("other")));
+        }
+    }
+
+    @Test
+    void aRoutePassesOnUnlessItsHolderKeepsIt() {
+        var routed = "ip_address: {address: 192.0.2.#/24, routes: [{destination: 198.51.100.0/24}]}";
+        apply(holding("old", routed.replace("#", "1")));
+        fci.changesNothing(holding("old", routed.replace("#", "1"), "priority: 7")
+                + holding("new", routed.replace("#", "2")), true, ExitCode.USAGE);
+        assertThat(apply(holding("new", routed.replace("#", "2")))).containsSubsequence("old applied", "new applied");
+    }
+
+    @Test
+    void anUnrelatedGroupIsPrunedLast() {
+        apply(holding("old", command("a")));
+        assertThat(apply(holding("new", command("b")))).containsSubsequence("new applied", "old applied");
+    }
+
+    @Test
+    void groupsMayShareAndExchangeCommands() {
+        apply(holding("a", command("x")) + holding("b", command("x")) + holding("c", command("y")));
+        assertThat(apply(holding("a", command("y")) + holding("b", command("x")) + holding("c", command("x"))))
+                .contains("exchange resources");
+    }
+
+    @Test
+    void aPrunedGroupStopsFirstEvenIfItsDeletionMustWait() {
+        apply(holding("old", command("x")) + holding("heir", command("y"), requires("old")));
+        fci.groups.offline("heir").await(ApplyFixture.TIMEOUT);
+        var oldOwner = new CompletableFuture<String>();
+        fci.cluster.register("heir", _ -> {
+            oldOwner.complete(fci.groups.list().stream().filter(group -> group.getName().equals("groups/old"))
+                    .map(group -> group.getStatus().getOwner()).findAny().orElse(""));
+            return () -> {};
+        });
+        assertThat(apply(holding("heir", command("x"), "desired_state: DESIRED_STATE_ONLINE")))
+                .containsSubsequence("heir applied", "old applied");
+        assertThat(oldOwner).isCompletedWithValue("");
+    }
+
+    @Test
+    void aFailedChangeHoldsBackTheNextDisruptionUntilItIsCorrected() {
+        var version = "policy: {on_failure: ON_FAILURE_IGNORE}, process: {command: [/bin/#], environment: {V: @}}";
+        Function<String, String> files = each -> Stream.of("a", "b")
+                .map(name -> holding(name, version.replace("#", name).replace("@", each)))
+                .collect(Collectors.joining());
+        fci.cluster.register("a", context -> {
+            assertThat(context.environment().get("V")).isNotEqualTo("bad");
+            return () -> {};
+        });
+        apply(files.apply("good"));
+        fci.apply(files.apply("bad"), true, ExitCode.OPERATION_FAILED);
+        assertThat(fci.changesNothing(files.apply("bad"), true, ExitCode.OPERATION_FAILED))
+                .contains("The last change of a has failed");
+        fci.apply(files.apply("bad").replace("managed: x", "managed: y"), true, ExitCode.OPERATION_FAILED);
+        assertThat(fci.groups.get("b").getLabelsMap()).containsEntry("managed", "x");
+        apply(files.apply("better"));
+    }
+
+    @Test
+    void aRequiredGroupIsRenamedInOneRun() {
+        apply(holding("db", command("db")) + holding("app", command("one"), requires("db")));
+        apply(holding("store", command("db")) + holding("app", command("two"), requires("store")));
+        assertThat(fci.groups.list()).extracting(group -> group.getStatus().getState())
+                .containsExactly(GroupStatus.State.STATE_ONLINE, GroupStatus.State.STATE_ONLINE);
+    }
+
+    @Test
+    void warnsOfAServiceThatCanRunWithoutItsName() {
+        var yaml = """
+                name: a
+                spec:
+                  resources:
+                    - {id: ip, ip_address: {address: 192.0.2.1/24}}
+                    - {id: name, depends_on: [{any_of: [ip]}], network_name: {fqdn: a.fci.test}}
+                    - {id: either, depends_on: [{any_of: [name, ip]}], process: {command: [/bin/a]}}
+                    - {id: indirect, depends_on: [{any_of: [either]}], systemd_unit: {unit: b.service}}
+                    - {id: checked, ocf: {agent: "heartbeat:Dummy"}, checks: [{tcp: {port: 80}}]}
+                    - {id: server, ocf: {agent: "heartbeat:nginx"}}
+                    - {id: right, depends_on: [{any_of: [name]}], process: {command: [/bin/c]}}
+                    - {id: supporting, ocf: {agent: "heartbeat:Delay"}}
+                """;
+        for (var output : List.of(apply(yaml), apply(yaml))) {
+            assertThat(output).contains("warning: a: resource 'either'", "'indirect'", "'checked'", "'server'")
+                    .doesNotContain("'right'", "'supporting'");
+        }
+        assertThat(fci.groups.validate(fci.read(yaml).get("a").group()).getSpecWarningsList()).hasSize(4)
+                .allMatch(warning -> warning.getReason().equals("SERVICE_WITHOUT_NAME"));
     }
 
     @Test

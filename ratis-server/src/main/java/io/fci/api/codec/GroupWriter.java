@@ -20,6 +20,7 @@ import io.fci.core.state.StopSignals;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.GroupStates.ShownResource;
+import io.fci.core.status.InstanceWarnings;
 import io.fci.core.status.NameAddresses;
 import io.fci.core.status.Overlooked;
 import io.fci.core.status.Stopping;
@@ -27,6 +28,7 @@ import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Instance;
+import io.fci.v1.Notice;
 import io.fci.v1.ObjectMeta;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.Stop;
@@ -121,7 +123,13 @@ public final class GroupWriter {
     private static GroupStatus status(State state, Group group) {
         return status(state, group, group.spec().resources())
                 .addAllObstacles(obstacles(state, group.name(), group.spec()))
+                .addAllSpecWarnings(warnings(group.spec()))
                 .setSuspension(SuspensionWriter.write(state, group)).build();
+    }
+
+    public static List<Notice> warnings(GroupSpec spec) {
+        return InstanceWarnings.of(spec).stream()
+                .map(text -> Notice.newBuilder().setReason(InstanceWarnings.REASON).setMessage(text).build()).toList();
     }
 
     private static GroupStatus.Builder status(State state, Group group, List<ResourceSpec> resources) {
@@ -285,10 +293,7 @@ public final class GroupWriter {
         return group.inEffect().resources().stream()
                 .filter(resource -> resource.kind() instanceof NetworkName)
                 .findFirst()
-                .map(resource -> {
-                    var told = NameAddresses.told(state, group, resource, (NetworkName) resource.kind());
-                    return told.isEmpty() ? List.copyOf(NameAddresses.all(group, resource).values()) : told;
-                })
+                .map(resource -> NameAddresses.toldOrAll(state, group, resource, (NetworkName) resource.kind()))
                 .orElseThrow();
     }
 

@@ -9,6 +9,7 @@ import io.fci.api.call.SizeLimits;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
+import io.fci.api.codec.ClaimWriter;
 import io.fci.api.codec.Etag;
 import io.fci.api.codec.ExplainWriter;
 import io.fci.api.codec.GroupReader;
@@ -32,6 +33,8 @@ import io.fci.v1.DeleteGroupResponse;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.ExplainGroupRequest;
 import io.fci.v1.ExplainGroupResponse;
+import io.fci.v1.GetGroupClaimsRequest;
+import io.fci.v1.GetGroupClaimsResponse;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.GroupServiceGrpc;
@@ -50,6 +53,7 @@ import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -151,6 +155,22 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void validateGroup(ValidateGroupRequest request, StreamObserver<ValidateGroupResponse> caller) {
         answers.unary(caller, () -> validation.of(request.getGroup()));
+    }
+
+    @Override
+    public void getGroupClaims(GetGroupClaimsRequest request, StreamObserver<GetGroupClaimsResponse> caller) {
+        answers.unary(caller, () -> {
+            var name = ApiNames.group("name", request.getName());
+            var proposed = reader.spec("spec", request.getSpec());
+            return limits.reserve(Footprint.of(proposed, Map.of()), () -> {
+                var state = consensus.read(request.getRead());
+                var response = GetGroupClaimsResponse.newBuilder().setHeader(consensus.header(state.revision()))
+                        .addAllProposed(ClaimWriter.of(proposed));
+                state.group(name).ifPresent(group -> response.addAllStored(ClaimWriter.of(group.spec()))
+                        .addAllEarlier(ClaimWriter.earlier(group)));
+                return response.build();
+            });
+        });
     }
 
     @Override

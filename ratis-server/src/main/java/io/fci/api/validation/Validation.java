@@ -66,6 +66,7 @@ public final class Validation {
             objections.addAll(whole(name, looked.spec()));
             if (objections.isEmpty()) {
                 places(state, name, looked.spec(), response);
+                response.addAllSpecWarnings(GroupWriter.warnings(looked.spec()));
             }
         }
         return response.addAllObjections(objections).build();

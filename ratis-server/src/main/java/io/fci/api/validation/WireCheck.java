@@ -52,9 +52,10 @@ public final class WireCheck {
                         .stream());
     }
 
-    /// Some group has it already, this one or another: then the rules of groups have the better answer.
+    /// Some group has it already, this one or another, or is removing it: then the rules of groups have the better
+    /// answer.
     private static boolean isOurs(State state, ResourceKind.Address address) {
-        return state.groups()
+        return state.groups().reserving(address.ip()).findAny().isPresent() || state.groups()
                 .withAddress(address.ip())
                 .flatMap(group -> Stream.of(group.spec(), group.inEffect()))
                 .flatMap(WireCheck::addresses)

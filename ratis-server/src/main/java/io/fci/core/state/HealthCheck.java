@@ -12,7 +12,7 @@ public record HealthCheck(Way way, long intervalMillis, long timeoutMillis, int 
     public static final long TIMEOUT_MILLIS = 3_000;
 
     /// Where it is asked, if that is a port.
-    Optional<Port> port() {
+    public Optional<Port> port() {
         return switch (way) {
             case Tcp tcp -> Optional.of(tcp.port());
             case Http http -> Optional.of(http.port());

@@ -57,7 +57,7 @@ public record Need(Kind kind, String name) implements Comparable<Need> {
     }
 
     /// A service listens where its checks ask. Those of other programs may well ask something that the node runs by itself.
-    private static Stream<Need> ports(GroupSpec spec, ResourceSpec resource) {
+    public static Stream<Need> ports(GroupSpec spec, ResourceSpec resource) {
         if (resource.kind() instanceof ResourceKind.Address address) {
             return address.clients().probePort().stream().mapToObj(number -> port(address.ip(), number));
         }

@@ -13,10 +13,15 @@ public final class SharedStorage {
 
     private SharedStorage() {}
 
+    /// @param type an agent's name without its provider
+    public static boolean isStorageAgent(String type) {
+        return STORAGE_AGENTS.contains(type);
+    }
+
     /// The agent or type of such a resource; empty for any other.
     public static Optional<String> needingFencing(ResourceKind kind) {
         if (kind instanceof OcfAgent ocf && !ocf.safeWithoutFencing()
-                && STORAGE_AGENTS.contains(ocf.agent().substring(ocf.agent().indexOf(':') + 1))) {
+                && isStorageAgent(ocf.agent().substring(ocf.agent().indexOf(':') + 1))) {
             return Optional.of(ocf.agent());
         }
         return kind instanceof FileSystem system && system.needsFencing()

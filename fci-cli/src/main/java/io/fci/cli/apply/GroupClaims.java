@@ -1,0 +1,100 @@
+package io.fci.cli.apply;
+
+import io.fci.cli.apply.PlannedChange.Action;
+import io.fci.cli.apply.PlannedChange.Effect;
+import io.fci.client.Groups;
+import io.fci.client.ServerException;
+import io.fci.v1.Claim;
+import io.fci.v1.Claim.Scope;
+import io.fci.v1.GetGroupClaimsRequest;
+import io.fci.v1.GetGroupClaimsResponse;
+import io.fci.v1.GroupSpec.DesiredState;
+import io.fci.v1.ReadOptions;
+import io.grpc.Status;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// What one group holds before and after its change, according to the server.
+record GroupClaims(PlannedChange change, GetGroupClaimsResponse claims) {
+    private static final int CONCURRENT_CALLS = 8;
+    /// A node of an earlier release lists no claims. Every pruned group then stops before any group starts, and no
+    /// other group counts as releasing anything.
+    private static final Claim UNKNOWN = Claim.newBuilder().setKey("unknown").setScope(Scope.SCOPE_ADVISORY)
+            .setDescription("its resources").build();
+
+    /// @return the claims by group
+    static Map<String, GroupClaims> read(Groups groups, List<PlannedChange> changes) {
+        List<GroupClaims> all;
+        try {
+            all = changes.stream().gather(Gatherers.mapConcurrent(CONCURRENT_CALLS, change -> read(groups, change)))
+                    .toList();
+        } catch (ServerException e) {
+            if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
+                throw e;
+            }
+            all = changes.stream().map(GroupClaims::unknown).toList();
+        }
+        var byName = new TreeMap<String, GroupClaims>();
+        all.forEach(each -> byName.put(each.change().name(), each));
+        return byName;
+    }
+
+    private static GroupClaims read(Groups groups, PlannedChange change) {
+        return new GroupClaims(change, groups.claims(GetGroupClaimsRequest.newBuilder().setName(change.name())
+                .setSpec(change.after().getSpec())
+                .setRead(ReadOptions.newBuilder().setConsistency(ReadOptions.Consistency.CONSISTENCY_LOCAL)
+                        .setMinRevision(change.before().getMeta().getModRevision()))
+                .build()));
+    }
+
+    private static GroupClaims unknown(PlannedChange change) {
+        var claims = GetGroupClaimsResponse.newBuilder();
+        return new GroupClaims(change,
+                (change.action() == Action.DELETE ? claims.addStored(UNKNOWN) : claims.addProposed(UNKNOWN)).build());
+    }
+
+    /// The claims that the group does not use yet, and will use after its change.
+    List<Claim> acquired() {
+        var stored = keys(claims.getStoredList());
+        return claims.getProposedList().stream().filter(claim -> change.isChange() && (isAdvisory(claim)
+                ? change.endsOnline() && (change.effect() == Effect.START || !stored.contains(claim.getKey()))
+                : !stored.contains(claim.getKey()))).toList();
+    }
+
+    /// The claims that are free once the group's change, or its operation in progress, has ended.
+    List<Claim> released() {
+        var proposed = keys(claims.getProposedList());
+        boolean stops = !change.endsOnline();
+        boolean mayRun = ChangeRehearsal.mayRun(change.before())
+                || change.before().getSpec().getDesiredState() == DesiredState.DESIRED_STATE_ONLINE;
+        // After a deferred change, a group keeps its earlier claims until it restarts.
+        var earlier = stops || change.isBusy() ? claims.getEarlierList() : List.<Claim>of();
+        return Stream.concat(claims.getStoredList().stream(), earlier.stream())
+                .filter(claim -> isAdvisory(claim)
+                        ? mayRun && (stops || !proposed.contains(claim.getKey()))
+                        : !proposed.contains(claim.getKey()))
+                .toList();
+    }
+
+    /// Whether this group, after its change, still has something that the server refuses to give to the other.
+    boolean blocks(GroupClaims other) {
+        var kept = keys(Stream.concat(claims.getProposedList().stream(), claims.getEarlierList().stream()).toList());
+        kept.removeAll(keys(released()));
+        return kept.contains(UNKNOWN.getKey()) || other.claims.getProposedList().stream()
+                .anyMatch(claim -> !isAdvisory(claim) && kept.contains(claim.getKey()));
+    }
+
+    private static boolean isAdvisory(Claim claim) {
+        return claim.getScope() == Scope.SCOPE_ADVISORY;
+    }
+
+    private static Set<String> keys(List<Claim> claims) {
+        return claims.stream().map(Claim::getKey).collect(Collectors.toCollection(HashSet::new));
+    }
+}
