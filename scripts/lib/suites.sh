@@ -30,7 +30,8 @@ need_suites() {
   need ip:iproute2 nft:nftables jq:jq dig:bind9-dnsutils curl:curl socat:socat ping:iputils-ping named:bind9 \
     nginx:nginx-light redis-server:redis-server keepalived:keepalived ocf-tester:resource-agents psql:postgresql-client \
     mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
-    mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver || return
+    mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver \
+    dnsmasq:dnsmasq-base unbound:unbound || return
   need_prometheus || return
   # The server's programs are not on the path.
   ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql

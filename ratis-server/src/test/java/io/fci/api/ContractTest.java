@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What holds for every call of the API, read from its descriptors.
-class ContractTest {
-    static Stream<MethodDescriptor> methods() {
+public class ContractTest {
+    public static Stream<MethodDescriptor> methods() {
         return Stream.of(GroupProto.getDescriptor(), NodeProto.getDescriptor(), OperationProto.getDescriptor(),
                 WatchProto.getDescriptor(), InstanceProto.getDescriptor(), ResourceProto.getDescriptor(),
                 HistoryProto.getDescriptor(), ConfigProto.getDescriptor(), HoldProto.getDescriptor(),
