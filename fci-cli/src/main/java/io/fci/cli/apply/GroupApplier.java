@@ -20,7 +20,9 @@ public final class GroupApplier {
 
     /// @param waits false: waits only for operations that a later change depends on
     /// @param timeout of each wait
-    public record Settings(boolean allowDisruption, boolean dryRun, boolean waits, Duration timeout) {}
+    /// @param minUptime how long a group must stay online for its start to count
+    public record Settings(boolean allowDisruption, boolean dryRun, boolean waits, Duration timeout,
+            Duration minUptime) {}
 
     /// Makes the plan, which changes nothing.
     ///
@@ -57,10 +59,10 @@ public final class GroupApplier {
         if (!disruptions.isEmpty() && !settings.allowDisruption()) {
             return refuse(disruptions);
         }
+        var unfinished = UnfinishedChanges.of(client.operations(), plan, files, settings.minUptime());
         var failure = settings.dryRun()
-                ? Optional.<ApplyPlan.Problem>empty()
-                : new PlanExecution(client, settings, printer)
-                        .run(UnfinishedChanges.of(client.operations(), plan, files), plan.steps());
+                ? certainFailure(unfinished).filter(_ -> settings.waits())
+                : new PlanExecution(client, settings, printer).run(unfinished, plan.steps());
         printer.outcome(plan, failure.stream().toList(), files);
         failure.ifPresent(_ -> printer.stopped(plan));
         return failure.map(ApplyPlan.Problem::code).orElse(ExitCode.OK);
@@ -82,6 +84,17 @@ public final class GroupApplier {
             }
         }
         return !deletions.isEmpty();
+    }
+
+    /// A failed change ends the run, unless a step before the first disruption repairs it.
+    private Optional<ApplyPlan.Problem> certainFailure(List<UnfinishedChanges.Change> unfinished) {
+        if (!plan.steps().stream().map(ApplyPlan.Step::change)
+                .allMatch(change -> change.disrupts() || change.stops())) {
+            return Optional.empty();
+        }
+        return unfinished.stream().filter(UnfinishedChanges.Change::hasFailed).findFirst()
+                .map(change -> new ApplyPlan.Problem(change.name(), ExitCode.OPERATION_FAILED,
+                        "its last change has failed; correct the group or take it offline"));
     }
 
     private ExitCode refuse(List<ApplyPlan.Problem> problems) {

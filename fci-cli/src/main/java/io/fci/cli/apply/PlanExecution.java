@@ -35,6 +35,7 @@ final class PlanExecution {
     private final GroupApplier.Settings settings;
     private final Operations operations;
     private final PlanPrinter printer;
+    private final StartWatch starts;
     private final SequencedMap<String, OperationHandle> running = new LinkedHashMap<>();
     /// Operations that are awaited only after the last step.
     private final Map<String, OperationHandle> postponed = new LinkedHashMap<>();
@@ -49,6 +50,7 @@ final class PlanExecution {
         this.operations = client.operations();
         this.settings = settings;
         this.printer = printer;
+        this.starts = new StartWatch(groups, settings.minUptime());
     }
 
     Optional<ApplyPlan.Problem> run(List<UnfinishedChanges.Change> unfinished, List<ApplyPlan.Step> steps) {
@@ -61,11 +63,15 @@ final class PlanExecution {
                         && change.operation().getKind() != Operation.Kind.KIND_ONLINE)
                         .forEach(change -> await(change.name()));
             }
-            steps.forEach(this::execute);
+            for (var step : steps) {
+                var failure = execute(step);
+                if (failure.isPresent()) {
+                    return failure;
+                }
+            }
             running.putAll(postponed);
             mayRecover.addAll(postponed.values());
-            awaitAllBut(0);
-            return Optional.empty();
+            return settle();
         } catch (FciException e) {
             return Optional.of(new ApplyPlan.Problem(current, ExitCode.of(e), e.getMessage()));
         }
@@ -93,13 +99,19 @@ final class PlanExecution {
         (waits ? postponed : running).put(name, operation);
     }
 
-    private void execute(ApplyPlan.Step step) {
+    private Optional<ApplyPlan.Problem> execute(ApplyPlan.Step step) {
         var change = remaining.remove(step.change().name());
         // The group's own earlier change must not hold back its correction.
         var earlier = Optional.ofNullable(running.remove(change.name()))
                 .or(() -> Optional.ofNullable(postponed.remove(change.name())));
         // One disruption at a time, so that a bad change takes down one group and not all.
-        awaitAllBut(change.disrupts() || change.stops() || !step.stopsFirst().isEmpty() ? 0 : MAX_RUNNING);
+        if (change.disrupts() || change.stops() || !step.stopsFirst().isEmpty()) {
+            var failure = settle();
+            if (failure.isPresent()) {
+                return failure;
+            }
+        }
+        awaitAllBut(MAX_RUNNING);
         for (var holder : step.stopsFirst()) {
             current = holder.name();
             running.put(current, startOrStop(holder, holder.before()));
@@ -116,6 +128,12 @@ final class PlanExecution {
                 .ifPresent(operation -> track(change.name(), change.after(), operation));
         released.remove(change.name());
         printer.committed(change.name());
+        return Optional.empty();
+    }
+
+    private Optional<ApplyPlan.Problem> settle() {
+        awaitAllBut(0);
+        return settings.waits() ? starts.check() : Optional.empty();
     }
 
     /// The holder's operation need not be one of this run: an operator may have taken it offline.
@@ -189,7 +207,7 @@ final class PlanExecution {
         }
         current = group;
         try {
-            operation.await(settings.timeout());
+            starts.succeeded(group, operation.await(settings.timeout()));
         } catch (OperationFailedException e) {
             if (!mayRecover.contains(operation) || !recovers(group)) {
                 throw e;

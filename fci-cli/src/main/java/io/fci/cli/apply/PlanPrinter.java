@@ -145,7 +145,7 @@ public final class PlanPrinter {
                     || status.getState() == GroupStatus.State.STATE_BLOCKED) {
                 warnings.add(group.name() + " matches its file but is " + Words.of(status.getState())
                         + "; see 'fci explain " + group.name() + "'");
-            } else if (status.getPendingRestartCount() > 0) {
+            } else if (status.getPendingRestartCount() > 0 && !group.isBusy()) {
                 warnings.add(group.name() + " matches its file but has a deferred change that waits for a restart");
             }
         }

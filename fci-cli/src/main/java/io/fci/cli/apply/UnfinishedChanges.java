@@ -1,5 +1,6 @@
 package io.fci.cli.apply;
 
+import com.google.protobuf.util.Timestamps;
 import io.fci.cli.apply.PlannedChange.Effect;
 import io.fci.cli.file.GroupFiles.Definition;
 import io.fci.cli.output.ShortNames;
@@ -9,31 +10,33 @@ import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Operation;
 import io.fci.v1.ResourceStatus;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Finds the changes that an earlier run has stored but not seen succeed. A run takes them over as its own.
 final class UnfinishedChanges {
     /// @param group as it is stored
-    /// @param operation running, failed or superseded
+    /// @param operation running, failed, superseded, or followed at once by a failure
     record Change(Group group, Operation operation) {
         String name() {
             return ShortNames.of(group.getName());
         }
 
         boolean hasFailed() {
-            return operation.getState() == Operation.State.STATE_FAILED
-                    || operation.getState() == Operation.State.STATE_SUPERSEDED;
+            return operation.getState() != Operation.State.STATE_RUNNING
+                    && operation.getState() != Operation.State.STATE_PENDING;
         }
     }
 
     private UnfinishedChanges() {}
 
     /// Makes no call if every group is in its desired state or has its change in progress.
-    static List<Change> of(Operations operations, ApplyPlan plan, Map<String, Definition> files) {
+    static List<Change> of(Operations operations, ApplyPlan plan, Map<String, Definition> files, Duration minUptime) {
         var unfinished = new ArrayList<Change>();
         for (var group : plan.stored()) {
             var last = group.getStatus().getLastChange();
@@ -42,22 +45,40 @@ final class UnfinishedChanges {
             }
         }
         // A failure no longer matters if this run starts, restarts or stops the group.
-        var doubtful = new HashMap<String, Group>();
+        var doubtful = new TreeMap<String, Group>();
         Stream.concat(plan.unchanged().stream(), plan.steps().stream().map(ApplyPlan.Step::change))
                 .filter(change -> change.effect() == Effect.NONE && change.before().hasSpec() && !change.stops())
                 .map(PlannedChange::before).filter(group -> !isAsDesired(group))
                 .forEach(group -> doubtful.put(group.getName(), group));
         unfinished.forEach(change -> doubtful.remove(change.group().getName()));
-        // Retries follow a failed change, so the group's last operation does not show it. The newest comes first.
-        for (var operation : doubtful.isEmpty() ? List.<Operation>of() : operations.list()) {
-            var group = operation.getTargetsCount() == 0 ? null : doubtful.get(operation.getTargets(0));
-            if (group != null && operation.getState() == Operation.State.STATE_SUCCEEDED) {
-                doubtful.remove(group.getName());
-            } else if (group != null && isFromApply(operation, group, files)) {
-                unfinished.add(new Change(doubtful.remove(group.getName()), operation));
-            }
-        }
+        var history = doubtful.isEmpty() ? List.<Operation>of() : operations.list();
+        doubtful.values().forEach(group -> failedChange(group, history, files, minUptime).ifPresent(unfinished::add));
         return unfinished;
+    }
+
+    /// The group's last change, unless the group has stayed online for a while since then. Retries follow a failed
+    /// change, so the group's last operation does not show it.
+    ///
+    /// @param history the newest first
+    private static Optional<Change> failedChange(Group group, List<Operation> history, Map<String, Definition> files,
+            Duration minUptime) {
+        var nextFailure = group.getStatus().getResourcesList().stream()
+                .filter(resource -> resource.getState() == ResourceStatus.State.STATE_FAILED)
+                .map(ResourceStatus::getSince).min(Timestamps.comparator());
+        for (var operation : history.stream().filter(each -> each.getTargetsList().contains(group.getName()))
+                .toList()) {
+            if (operation.getState() == Operation.State.STATE_SUCCEEDED && nextFailure.filter(failure -> Timestamps
+                    .toMillis(failure) - Timestamps.toMillis(operation.getEndTime()) <= minUptime.toMillis())
+                    .isEmpty()) {
+                break;
+            }
+            if (isFromApply(operation, group, files)) {
+                return Optional.of(new Change(group, operation));
+            }
+            nextFailure = Optional.of(operation.getCreateTime())
+                    .filter(_ -> operation.getCause() == Operation.Cause.CAUSE_RESOURCE_FAILED);
+        }
+        return Optional.empty();
     }
 
     static boolean isBeingDeleted(Group group) {

@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
                 "  fci apply -f groups/",
                 "  fci apply -f groups/ --prune -l team=orders --allow-disruption"})
 public final class ApplyCommand implements Callable<Integer> {
+    private static final Duration MIN_UPTIME = Duration.ofSeconds(1);
+
     private final Terminal terminal;
 
     @Mixin
@@ -39,7 +41,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        var settings = new GroupApplier.Settings(allowDisruption, dryRun, !noWait, timeout);
+        var settings = new GroupApplier.Settings(allowDisruption, dryRun, !noWait, timeout, MIN_UPTIME);
         return plan.run(terminal, applier -> applier.apply(settings));
     }
 }

@@ -41,7 +41,7 @@ final class ApplyFixture implements AutoCloseable {
     }
 
     static GroupApplier.Settings settings(boolean allowDisruption) {
-        return new GroupApplier.Settings(allowDisruption, false, true, TIMEOUT);
+        return new GroupApplier.Settings(allowDisruption, false, true, TIMEOUT, Duration.ZERO);
     }
 
     Map<String, Definition> read(String yaml) {

@@ -10,6 +10,7 @@ import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.ResourceStatus;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -112,7 +113,7 @@ class ApplyPropertiesTest {
         for (int i = 0; i < VERSIONS; i++) {
             var yaml = files.next();
             var steps = plan(yaml).steps();
-            var noWait = new GroupApplier.Settings(true, false, false, ApplyFixture.TIMEOUT);
+            var noWait = new GroupApplier.Settings(true, false, false, ApplyFixture.TIMEOUT, Duration.ZERO);
             assertThat(new PlanExecution(fci.client, noWait, fci.printer)
                     .run(List.of(), steps.subList(0, random.nextInt(steps.size() + 1)))).isEmpty();
             fci.apply(yaml, true, ExitCode.OK);

@@ -10,8 +10,10 @@ import io.fci.core.state.Access.Role;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -165,6 +167,24 @@ class ApplyScenariosTest {
     }
 
     @Test
+    void aProgramThatExitsRightAfterItsStartEndsTheRun() {
+        fci.cluster.register("new", context -> {
+            var unused = CompletableFuture.runAsync(() -> context.exit(1),
+                    CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
+            return () -> {};
+        });
+        apply(holding("old", command("good")));
+        var yaml = holding("new", "policy: {on_failure: ON_FAILURE_IGNORE}, " + command("bad"));
+        // The run, its repetition, and a dry run.
+        for (boolean dryRun : List.of(false, false, true)) {
+            var settings = new GroupApplier.Settings(true, dryRun, true, ApplyFixture.TIMEOUT, Duration.ofSeconds(3));
+            assertThat(fci.applier(yaml, Format.TABLE).apply(settings)).as(fci.output())
+                    .isEqualTo(ExitCode.OPERATION_FAILED);
+        }
+        assertThat(fci.groups.get("old").getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
+    }
+
+    @Test
     void aRequiredGroupIsRenamedInOneRun() {
         apply(holding("db", command("db")) + holding("app", command("one"), requires("db")));
         apply(holding("store", command("db")) + holding("app", command("two"), requires("store")));
@@ -263,7 +283,8 @@ class ApplyScenariosTest {
                 """
                         {changes: [{group: a, action: UPDATE, effect: NONE, disruptive: false, applied: false,
                           fields: [{path: spec.priority, before: 500, after: 7}]}], unchanged: [], warnings: [], errors: []}"""));
-        fci.applier(changed, Format.TABLE).apply(new GroupApplier.Settings(true, true, true, ApplyFixture.TIMEOUT));
+        fci.applier(changed, Format.TABLE)
+                .apply(new GroupApplier.Settings(true, true, true, ApplyFixture.TIMEOUT, Duration.ZERO));
         assertThat(fci.output()).contains("~ spec.priority: 500 -> 7");
         assertThat(fci.applier(group("a", 1), Format.TABLE).diff()).isEqualTo(ExitCode.OK);
     }

@@ -196,7 +196,7 @@ class InterruptedApplyPropertyTest {
         var terminal = new Terminal(new PrintWriter(output), new PrintWriter(output), false);
         return new GroupApplier(client, GroupFiles.read(List.of(files), Assertions::fail), Optional.of("site=" + site),
                 new PlanPrinter(terminal, Format.TABLE, false))
-                .apply(new GroupApplier.Settings(true, false, true, TIMEOUT));
+                .apply(new GroupApplier.Settings(true, false, true, TIMEOUT, Duration.ZERO));
     }
 
     /// Ends the caller at its first call after so many writes.
