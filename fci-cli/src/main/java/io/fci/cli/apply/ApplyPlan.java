@@ -89,7 +89,10 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
         });
         conflicts.forEach(conflict -> names.addAll(List.of(conflict.group(), conflict.holder())));
         if (!names.isEmpty()) {
-            changes.stream().filter(PlannedChange::isBusy).forEach(change -> names.add(change.name()));
+            // After an update, a running group may still be stopping a removed resource.
+            changes.stream().filter(change -> change.isBusy()
+                    || (ChangeRehearsal.mayRun(change.before()) && change.before().getMeta().getGeneration() > 1))
+                    .forEach(change -> names.add(change.name()));
         }
         names.retainAll(all.keySet());
         return names.size() > 1 ? GroupClaims.read(groups, names.stream().map(all::get).toList()) : Map.of();

@@ -60,9 +60,13 @@ public final class GroupApplier {
             return refuse(disruptions);
         }
         var unfinished = UnfinishedChanges.of(client.operations(), plan, files, settings.minUptime());
+        var execution = new PlanExecution(client, settings, printer);
+        if (!disruptions.isEmpty()) {
+            execution.watch(plan.unchanged());
+        }
         var failure = settings.dryRun()
                 ? certainFailure(unfinished).filter(_ -> settings.waits())
-                : new PlanExecution(client, settings, printer).run(unfinished, plan.steps());
+                : execution.run(unfinished, plan.steps());
         printer.outcome(plan, failure.stream().toList(), files);
         failure.ifPresent(_ -> printer.stopped(plan));
         return failure.map(ApplyPlan.Problem::code).orElse(ExitCode.OK);

@@ -8,9 +8,11 @@ import io.fci.v1.Claim;
 import io.fci.v1.Claim.Scope;
 import io.fci.v1.GetGroupClaimsRequest;
 import io.fci.v1.GetGroupClaimsResponse;
+import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.ReadOptions;
 import io.grpc.Status;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +37,7 @@ record GroupClaims(PlannedChange change, GetGroupClaimsResponse claims) {
             all = changes.stream().gather(Gatherers.mapConcurrent(CONCURRENT_CALLS, change -> read(groups, change)))
                     .toList();
         } catch (ServerException e) {
-            if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
+            requireOlderNode(e);
             all = changes.stream().map(GroupClaims::unknown).toList();
         }
         var byName = new TreeMap<String, GroupClaims>();
@@ -51,6 +51,24 @@ record GroupClaims(PlannedChange change, GetGroupClaimsResponse claims) {
                 .setRead(ReadOptions.newBuilder().setConsistency(ReadOptions.Consistency.CONSISTENCY_LOCAL)
                         .setMinRevision(change.before().getMeta().getModRevision()))
                 .build()));
+    }
+
+    /// Whether something that the holder has given up, and that the other group needs, may still be in use.
+    static boolean isStillReleasing(Groups groups, String holder, Group other) {
+        try {
+            var claims = groups
+                    .claims(GetGroupClaimsRequest.newBuilder().setName(holder).setSpec(other.getSpec()).build());
+            return !Collections.disjoint(keys(claims.getEarlierList()), keys(claims.getProposedList()));
+        } catch (ServerException e) {
+            requireOlderNode(e);
+            return false;
+        }
+    }
+
+    private static void requireOlderNode(ServerException e) {
+        if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
+            throw e;
+        }
     }
 
     private static GroupClaims unknown(PlannedChange change) {
@@ -74,7 +92,9 @@ record GroupClaims(PlannedChange change, GetGroupClaimsResponse claims) {
         boolean mayRun = ChangeRehearsal.mayRun(change.before())
                 || change.before().getSpec().getDesiredState() == DesiredState.DESIRED_STATE_ONLINE;
         // After a deferred change, a group keeps its earlier claims until it restarts.
-        var earlier = stops || change.isBusy() ? claims.getEarlierList() : List.<Claim>of();
+        var earlier = stops || change.isBusy() || change.before().getStatus().getPendingRestartCount() == 0
+                ? claims.getEarlierList()
+                : List.<Claim>of();
         return Stream.concat(claims.getStoredList().stream(), earlier.stream())
                 .filter(claim -> isAdvisory(claim)
                         ? mayRun && (stops || !proposed.contains(claim.getKey()))

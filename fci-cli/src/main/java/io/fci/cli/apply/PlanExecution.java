@@ -10,6 +10,7 @@ import io.fci.client.NotFoundException;
 import io.fci.client.OperationFailedException;
 import io.fci.client.OperationHandle;
 import io.fci.client.Operations;
+import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.Operation;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /// Makes the changes of a plan, and stops at the first failure. Every write leads to the state in the files, never to
 /// a temporary one, so that a new plan can continue after an interruption.
@@ -37,13 +39,15 @@ final class PlanExecution {
     private final PlanPrinter printer;
     private final StartWatch starts;
     private final SequencedMap<String, OperationHandle> running = new LinkedHashMap<>();
-    /// Operations that are awaited only after the last step.
-    private final Map<String, OperationHandle> postponed = new LinkedHashMap<>();
+    /// Operations that are awaited only after the steps of their required groups.
+    private final Map<String, Postponed> postponed = new LinkedHashMap<>();
     private final Map<String, PlannedChange> remaining = new HashMap<>();
     private final Set<String> released = new HashSet<>();
     /// Operations whose failure a later step may repair.
     private final Set<OperationHandle> mayRecover = new HashSet<>();
     private String current = "";
+
+    private record Postponed(Group group, OperationHandle operation) {}
 
     PlanExecution(FciClient client, GroupApplier.Settings settings, PlanPrinter printer) {
         this.groups = client.groups();
@@ -51,6 +55,13 @@ final class PlanExecution {
         this.settings = settings;
         this.printer = printer;
         this.starts = new StartWatch(groups, settings.minUptime());
+    }
+
+    /// An earlier run may have started these groups a moment ago, or they may be online only between two crashes.
+    void watch(List<PlannedChange> unchanged) {
+        unchanged.stream().filter(each -> each.endsOnline() && !each.isBusy()
+                && UnfinishedChanges.isAsDesired(each.before()))
+                .forEach(each -> starts.succeeded(each.name(), each.before().getStatus().getLastChange()));
     }
 
     Optional<ApplyPlan.Problem> run(List<UnfinishedChanges.Change> unfinished, List<ApplyPlan.Step> steps) {
@@ -69,8 +80,6 @@ final class PlanExecution {
                     return failure;
                 }
             }
-            running.putAll(postponed);
-            mayRecover.addAll(postponed.values());
             return settle();
         } catch (FciException e) {
             return Optional.of(new ApplyPlan.Problem(current, ExitCode.of(e), e.getMessage()));
@@ -92,18 +101,32 @@ final class PlanExecution {
         }
     }
 
-    /// A start that waits for a required group cannot end before that group's step.
+    /// A start that waits for a required group cannot end before that group's step, and may fail until then.
     private void track(String name, Group group, OperationHandle operation) {
-        boolean waits = GroupRelations.required(group).stream().anyMatch(required -> postponed.containsKey(required)
-                || (remaining.containsKey(required) && !remaining.get(required).stops()));
-        (waits ? postponed : running).put(name, operation);
+        if (GroupRelations.required(group).stream().anyMatch(required -> postponed.containsKey(required)
+                || (remaining.containsKey(required) && !remaining.get(required).stops()))) {
+            postponed.put(name, new Postponed(group, operation));
+            mayRecover.add(operation);
+        } else {
+            running.put(name, operation);
+        }
+    }
+
+    private void resumePostponed() {
+        for (int before = -1; before != postponed.size();) {
+            before = postponed.size();
+            for (var name : List.copyOf(postponed.keySet())) {
+                var each = postponed.remove(name);
+                track(name, each.group(), each.operation());
+            }
+        }
     }
 
     private Optional<ApplyPlan.Problem> execute(ApplyPlan.Step step) {
         var change = remaining.remove(step.change().name());
         // The group's own earlier change must not hold back its correction.
         var earlier = Optional.ofNullable(running.remove(change.name()))
-                .or(() -> Optional.ofNullable(postponed.remove(change.name())));
+                .or(() -> Optional.ofNullable(postponed.remove(change.name())).map(Postponed::operation));
         // One disruption at a time, so that a bad change takes down one group and not all.
         if (change.disrupts() || change.stops() || !step.stopsFirst().isEmpty()) {
             var failure = settle();
@@ -116,7 +139,7 @@ final class PlanExecution {
             current = holder.name();
             running.put(current, startOrStop(holder, holder.before()));
         }
-        step.takesFrom().keySet().forEach(this::awaitRelease);
+        step.takesFrom().keySet().forEach(holder -> awaitRelease(holder, change.after()));
         if (settings.waits() || change.action() == Action.DELETE) {
             step.follows().forEach(this::await);
         }
@@ -126,6 +149,7 @@ final class PlanExecution {
         }
         write(change).or(() -> earlier.filter(_ -> !change.stops()))
                 .ifPresent(operation -> track(change.name(), change.after(), operation));
+        resumePostponed();
         released.remove(change.name());
         printer.committed(change.name());
         return Optional.empty();
@@ -136,15 +160,30 @@ final class PlanExecution {
         return settings.waits() ? starts.check() : Optional.empty();
     }
 
-    /// The holder's operation need not be one of this run: an operator may have taken it offline.
-    private void awaitRelease(String holder) {
-        if (running.containsKey(holder)) {
-            await(holder);
-        } else if (!released.contains(holder)) {
-            current = holder;
+    private void awaitRelease(String holder, Group taker) {
+        await(holder);
+        current = holder;
+        if (released.add(holder)) {
+            // An operator or an earlier run may have begun to stop it.
             runningOperation(holder).ifPresent(operation -> operation.await(settings.timeout()));
         }
-        released.add(holder);
+        // The removal of a resource from a running group is no operation.
+        if (!poll(() -> !GroupClaims.isStillReleasing(groups, holder, taker))) {
+            throw new WaitTimedOutException("a resource that was removed from it has not stopped yet",
+                    Operation.getDefaultInstance());
+        }
+    }
+
+    /// @return whether the condition became true before the timeout
+    private boolean poll(BooleanSupplier condition) {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (Duration.ofNanos(System.nanoTime() - start).compareTo(settings.timeout()) >= 0) {
+                return false;
+            }
+            LockSupport.parkNanos(RELEASE_POLL.toNanos());
+        }
+        return true;
     }
 
     private Optional<OperationHandle> runningOperation(String group) {
@@ -175,7 +214,14 @@ final class PlanExecution {
                 .clearStatus().setMeta(change.before().getMeta()).build();
         var result = groups.update(group, request -> request.setUpdateMask(ChangeRehearsal.SPEC_AND_LABELS)
                 .setAllowDisruption(change.disrupts()));
-        return change.effect() == Effect.START ? Optional.of(startOrStop(change, result.group())) : result.operation();
+        if (change.effect() == Effect.START) {
+            return Optional.of(startOrStop(change, result.group()));
+        }
+        // A move or restart that is already in progress starts the new resources.
+        boolean redefines = !change.before().getSpec().getResourcesList()
+                .equals(change.after().getSpec().getResourcesList());
+        return result.operation().or(() -> Optional.of(result.group().getStatus().getOperation())
+                .filter(name -> redefines && !name.isEmpty()).map(operations::handle));
     }
 
     private OperationHandle startOrStop(PlannedChange change, Group version) {
@@ -187,11 +233,8 @@ final class PlanExecution {
 
     /// The former owner answers for an address until it has removed it. After the timeout, the write reports that.
     private void awaitFreeAddresses(Group group) {
-        long start = System.nanoTime();
-        while (Duration.ofNanos(System.nanoTime() - start).compareTo(settings.timeout()) < 0 && groups.validate(group)
-                .getObjectionsList().stream().anyMatch(objection -> objection.getReason().equals("ADDRESS_IN_USE"))) {
-            LockSupport.parkNanos(RELEASE_POLL.toNanos());
-        }
+        poll(() -> groups.validate(group).getObjectionsList().stream()
+                .noneMatch(objection -> objection.getReason().equals("ADDRESS_IN_USE")));
     }
 
     private void awaitAllBut(int count) {
@@ -217,6 +260,8 @@ final class PlanExecution {
 
     private boolean recovers(String group) {
         runningOperation(group).ifPresent(retry -> retry.await(settings.timeout()));
-        return UnfinishedChanges.isAsDesired(groups.get(group));
+        var now = groups.get(group);
+        starts.succeeded(group, now.getStatus().getLastChange());
+        return UnfinishedChanges.isAsDesired(now);
     }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -117,6 +118,24 @@ class ApplyScenariosTest {
         fci.changesNothing(holding("old", routed.replace("#", "1"), "priority: 7")
                 + holding("new", routed.replace("#", "2")), true, ExitCode.USAGE);
         assertThat(apply(holding("new", routed.replace("#", "2")))).containsSubsequence("old applied", "new applied");
+    }
+
+    @Test
+    void aProgramLeavesARunningGroupBeforeItStartsInAnother() {
+        var stop = new CountDownLatch(1);
+        fci.cluster.register("a", "worker", _ -> stop::await);
+        apply(holding("a", command("main") + "}, {id: worker, " + command("worker")));
+        var yaml = holding("a", command("main")) + holding("b", command("worker"));
+        var impatient = new GroupApplier.Settings(true, false, true, Duration.ofMillis(500), Duration.ZERO);
+        try {
+            for (var run : List.of("first", "repeated")) {
+                assertThat(fci.applier(yaml, Format.TABLE).apply(impatient)).as(run).isEqualTo(ExitCode.WAIT_TIMED_OUT);
+                assertThat(fci.stored()).extracting(Group::getName).containsExactly("groups/a");
+            }
+        } finally {
+            stop.countDown();
+        }
+        apply(yaml);
     }
 
     @Test

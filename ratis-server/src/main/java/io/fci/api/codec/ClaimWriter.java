@@ -4,7 +4,6 @@ import io.fci.core.state.Claims;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Need;
-import io.fci.core.state.OcfAgent;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
@@ -52,14 +51,7 @@ public final class ClaimWriter {
         if (SharedStorage.needingFencing(resource.kind()).isPresent()) {
             claims.add(named(name, Scope.SCOPE_ADVISORY, ANY_STORAGE));
         }
-        if (resource.kind() instanceof ResourceKind.Process process) {
-            claims.add(claim(name, Scope.SCOPE_ADVISORY, "the command of resource '" + name + "'",
-                    "command " + String.join("\0", process.command())));
-        }
-        if (resource.kind() instanceof OcfAgent ocf) {
-            claims.add(claim(name, Scope.SCOPE_ADVISORY, "agent " + ocf.agent(),
-                    "agent " + ocf.agent() + " " + ocf.parameters()));
-        }
+        Claims.program(resource.kind()).ifPresent(claim -> claims.add(reservable(name, claim)));
         return claims;
     }
 
@@ -71,6 +63,9 @@ public final class ClaimWriter {
         if (Claims.isRouting(claim)) {
             return named(resource, Scope.SCOPE_NODE, claim);
         }
+        if (Claims.isProgram(claim)) {
+            return claim(resource, Scope.SCOPE_ADVISORY, "the program of resource '" + resource + "'", claim);
+        }
         // The name of an agent's storage comes from its parameters, which a plan hides.
         return claim(resource, Scope.SCOPE_ADVISORY,
                 Claims.unit(claim).isPresent() ? claim : "the storage of resource '" + resource + "'", claim);
@@ -80,7 +75,7 @@ public final class ClaimWriter {
         return claim(resource, scope, name, name);
     }
 
-    /// The key is a digest, because a command can be long.
+    /// The key is a digest, because a name can be long.
     private static Claim claim(ResourceName resource, Scope scope, String description, String identity) {
         return Claim.newBuilder().setKey(UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString())
                 .setScope(scope).setDescription(description).setResource(resource.value()).build();

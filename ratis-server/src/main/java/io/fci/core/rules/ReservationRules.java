@@ -37,7 +37,11 @@ final class ReservationRules {
         for (var resource : old.resources()) {
             var name = resource.name();
             var kept = now.resource(name).map(present -> Claims.of(now, present)).orElse(List.of());
-            for (var claim : Claims.of(old, resource)) {
+            var claims = new ArrayList<>(Claims.of(old, resource));
+            if (now.resource(name).isEmpty()) {
+                Claims.program(resource.kind()).ifPresent(claims::add);
+            }
+            for (var claim : claims) {
                 if (!kept.contains(claim) && (allClaims || Claims.isAddress(claim))) {
                     reservations.removeIf(each -> each.resource().equals(name) && each.claim().equals(claim));
                     reservations.add(new Reservation(name, claim, turn.revision()));

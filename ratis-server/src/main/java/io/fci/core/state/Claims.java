@@ -11,6 +11,7 @@ public final class Claims {
     private static final String UNIT = "unit ";
     private static final String VOLUME_GROUP = "volume group ";
     private static final String ARRAY = "array ";
+    private static final String PROGRAM = "program ";
     /// Longer names that begin alike only make a start wait.
     private static final int MAX_CHARACTERS = 512;
 
@@ -40,6 +41,23 @@ public final class Claims {
             default -> Optional.empty();
         };
         return claim.map(text -> text.length() > MAX_CHARACTERS ? Names.beginning(text, MAX_CHARACTERS) : text);
+    }
+
+    /// A command, or an agent with its parameters. Groups may share one, so it is not among a resource's claims, and
+    /// its reservation keeps nothing from starting: it only shows that a removed resource has not stopped yet.
+    public static Optional<String> program(ResourceKind kind) {
+        Optional<String> identity = switch (kind) {
+            case ResourceKind.Process process -> Optional.of(String.join("\0", process.command()));
+            case OcfAgent agent -> Optional.of(agent.parameters().entrySet().stream()
+                    .map(each -> "\0" + each.getKey() + "=" + each.getValue()).reduce(agent.agent(), String::concat));
+            default -> Optional.empty();
+        };
+        // A command can be long and hold secrets. Java specifies this hash, and a collision only orders two changes.
+        return identity.map(text -> PROGRAM + Integer.toHexString(text.hashCode()));
+    }
+
+    public static boolean isProgram(String claim) {
+        return claim.startsWith(PROGRAM);
     }
 
     private static Optional<String> storage(OcfAgent agent) {

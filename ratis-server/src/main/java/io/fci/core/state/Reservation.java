@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /// Something exclusive that a resource no longer has, but that may still be in use on the group's node. No other group
 /// starts it.
 ///
-/// @param claim one of the resource's former [Claims]
+/// @param claim one of the resource's former [Claims], or the [Claims#program] of a removed resource
 /// @param revision since which the owner's orders omit it
 public record Reservation(ResourceName resource, String claim, long revision) {
     private record Held(String claim, Group holder) {}
