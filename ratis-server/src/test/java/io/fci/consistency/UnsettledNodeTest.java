@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Sends every RPC of `unsettled-calls.txt` to a node that lacks an acknowledged change.
 class UnsettledNodeTest {
-    private static final Duration DEADLINE = Duration.ofSeconds(5);
+    /// Beyond the limits of a node, so that its refusal does not race with the deadline.
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     enum Condition {
         BOOTING, CUT_OFF, CATCHING_UP
