@@ -7,10 +7,10 @@ import io.fci.api.call.CallStatistics;
 import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.FinalAnswers;
-import io.fci.api.call.Freshness;
 import io.fci.api.call.Mutations;
 import io.fci.api.call.RequestSize;
 import io.fci.api.call.SameCluster;
+import io.fci.api.call.StateFreshness;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.codec.GroupReader;
 import io.fci.api.report.ReportFileCalls;
@@ -84,7 +84,7 @@ public final class ApiServices implements AutoCloseable {
     private final SessionStore sessions = new SessionStore(new SystemClock());
     private final CallStatistics statistics = new CallStatistics();
     private final DashboardCalls dashboard;
-    private final Freshness freshness;
+    private final StateFreshness freshness;
     private final Feed feed;
     private final Health health;
     private final OutputCalls output;
@@ -194,7 +194,7 @@ public final class ApiServices implements AutoCloseable {
         return health.isServing();
     }
 
-    public Freshness freshness() {
+    public StateFreshness freshness() {
         return freshness;
     }
 

@@ -68,7 +68,7 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
         stored.forEach((name, group) -> all.put(name, PlannedChange.unchanged(group)));
         changes.forEach(change -> all.put(change.name(), change));
         var conflicts = rehearsal.conflicts();
-        var handovers = new Handovers(claims(groups, all, changes, conflicts), conflicts, problems);
+        var handovers = new ClaimHandovers(claims(groups, all, changes, conflicts), conflicts, problems);
         var steps = new ChangeOrder(all, handovers, problems).steps();
         var leftOffline = files.keySet().stream()
                 .filter(name -> all.get(name).after().getSpec().getDesiredState() == DesiredState.DESIRED_STATE_OFFLINE

@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 final class ChangeOrder {
     private final Map<String, PlannedChange> groups;
     private final List<ApplyPlan.Problem> problems;
-    private final Handovers handovers;
+    private final ClaimHandovers handovers;
     /// These two map a group to the groups that go before it.
     private final Map<String, Set<String>> mustFollow = new HashMap<>();
     private final Map<String, Set<String>> shouldFollow = new HashMap<>();
 
     /// @param groups every group of the cluster and of the files
     /// @param problems receives the conflicts
-    ChangeOrder(Map<String, PlannedChange> groups, Handovers handovers, List<ApplyPlan.Problem> problems) {
+    ChangeOrder(Map<String, PlannedChange> groups, ClaimHandovers handovers, List<ApplyPlan.Problem> problems) {
         this.groups = groups;
         this.handovers = handovers;
         this.problems = problems;

@@ -48,7 +48,7 @@ final class ChangeRehearsal {
         this.managed = managed;
     }
 
-    /// Leaves conflicts with other managed groups to [Handovers], which knows their new definitions.
+    /// Leaves conflicts with other managed groups to [ClaimHandovers], which knows their new definitions.
     PlannedChange define(Group definition) {
         var wanted = GroupSecrets.restored(definition, name -> stored.getOrDefault(name, Group.getDefaultInstance()));
         var before = stored.getOrDefault(wanted.getName(), Group.getDefaultInstance());

@@ -37,7 +37,7 @@ public final class Consensus {
     private final String clusterId;
     private final String node;
     private final Duration lease;
-    private final Freshness freshness;
+    private final StateFreshness freshness;
 
     /// @param lease how long a node may have heard nothing before it counts as cut off
     public Consensus(Journal journal, String clusterId, String node, Duration lease) {
@@ -45,10 +45,10 @@ public final class Consensus {
         this.clusterId = clusterId;
         this.node = node;
         this.lease = lease;
-        this.freshness = new Freshness(journal, this::cutOff);
+        this.freshness = new StateFreshness(journal, this::cutOff);
     }
 
-    public Freshness freshness() {
+    public StateFreshness freshness() {
         return freshness;
     }
 

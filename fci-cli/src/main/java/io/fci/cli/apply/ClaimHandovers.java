@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Finds the groups that take something over from another, and the conflicts that no order resolves.
-final class Handovers {
+final class ClaimHandovers {
     private final Map<String, GroupClaims> groups;
     private final List<ApplyPlan.Problem> problems;
     private final Map<String, SortedMap<String, String>> holders = new HashMap<>();
@@ -22,7 +22,7 @@ final class Handovers {
 
     /// @param groups the groups that change or are busy, and those that they conflict with
     /// @param problems receives the conflicts
-    Handovers(Map<String, GroupClaims> groups, List<ChangeRehearsal.Conflict> conflicts,
+    ClaimHandovers(Map<String, GroupClaims> groups, List<ChangeRehearsal.Conflict> conflicts,
             List<ApplyPlan.Problem> problems) {
         this.groups = groups;
         this.problems = problems;

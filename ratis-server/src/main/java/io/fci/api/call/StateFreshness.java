@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 /// Whether this node's state is current: it has applied a barrier entry, and has been in contact with a quorum ever
 /// since. Contact alone is not enough, because a node hears the leader before it has the entries that it missed.
 /// Thread-safe.
-public final class Freshness {
+public final class StateFreshness {
     /// A shorter loss of contact does not count. An election is over sooner, also on a busy machine.
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -19,7 +19,7 @@ public final class Freshness {
     private long contactSinceNanos = contactNanos;
     private boolean barrierPending;
 
-    Freshness(Journal journal, BooleanSupplier cutOff) {
+    StateFreshness(Journal journal, BooleanSupplier cutOff) {
         this.journal = journal;
         this.cutOff = cutOff;
     }
