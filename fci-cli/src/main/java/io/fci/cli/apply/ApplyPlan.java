@@ -32,10 +32,9 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
 
     /// @param takesFrom the groups that must release something first, each with a description of it
     /// @param stopsFirst those of them that must be stopped ahead of their own steps
-    /// @param overlaps the groups that release something of this one only later, because they exchange it in a cycle
     /// @param follows the groups whose operations should end first
     record Step(PlannedChange change, SortedMap<String, String> takesFrom, List<PlannedChange> stopsFirst,
-            List<String> overlaps, Set<String> follows) {}
+            Set<String> follows) {}
 
     record Problem(String group, ExitCode code, String message) {}
 

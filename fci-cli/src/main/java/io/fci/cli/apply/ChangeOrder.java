@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Checks the groups against each other as they will be, and orders the changes so that the server accepts each.
 final class ChangeOrder {
@@ -59,14 +60,12 @@ final class ChangeOrder {
         return steps;
     }
 
-    /// In a cycle, a holder's change comes later. One that ends offline can stop at once; any other overlaps.
+    /// In a cycle, a holder's change comes later, so the holder must stop ahead of it.
     private ApplyPlan.Step step(String name, Set<String> later) {
         var takesFrom = new TreeMap<>(handovers.holdersFor(name));
-        var late = takesFrom.keySet().stream().filter(later::contains).map(groups::get).filter(PlannedChange::isChange)
-                .collect(Collectors.partitioningBy(PlannedChange::stops));
-        var overlaps = late.get(false).stream().map(PlannedChange::name).toList();
-        overlaps.forEach(takesFrom::remove);
-        return new ApplyPlan.Step(groups.get(name), takesFrom, late.get(true), overlaps, edges(shouldFollow, name));
+        var stopsFirst = takesFrom.keySet().stream().filter(later::contains).map(groups::get)
+                .filter(holder -> holder.isChange() && (holder.stops() || TemporaryStop.isNeeded(holder))).toList();
+        return new ApplyPlan.Step(groups.get(name), takesFrom, stopsFirst, edges(shouldFollow, name));
     }
 
     private void requirements(PlannedChange change) {
@@ -116,11 +115,16 @@ final class ChangeOrder {
             var next = Optional.<String>empty();
             for (int count = preferences.size(); count >= 0 && next.isEmpty(); count--) {
                 var kept = preferences.subList(0, count);
+                if (count == 0 && !preferences.isEmpty()) {
+                    // One member of the cycle is offline until the others have changed, so they all go next.
+                    cycle(name -> Stream.concat(edges(must, name).stream(),
+                            preferences.getFirst().apply(name).stream()), remaining).forEach(remaining::addFirst);
+                }
                 next = remaining.stream().filter(name -> done.containsAll(edges(must, name))
                         && kept.stream().allMatch(before -> done.containsAll(before.apply(name)))).findFirst();
             }
             if (next.isEmpty()) {
-                onCycle.accept(cycle(must, remaining));
+                onCycle.accept(cycle(name -> edges(must, name).stream(), remaining));
                 break;
             }
             remaining.remove(next.get());
@@ -129,12 +133,12 @@ final class ChangeOrder {
         return done;
     }
 
-    private static List<String> cycle(Map<String, Set<String>> graph, Set<String> blocked) {
+    private static List<String> cycle(Function<String, Stream<String>> successors, Set<String> blocked) {
         var path = new ArrayList<String>();
         var name = blocked.iterator().next();
         while (!path.contains(name)) {
             path.add(name);
-            name = edges(graph, name).stream().filter(blocked::contains).findFirst().orElseThrow();
+            name = successors.apply(name).filter(blocked::contains).findFirst().orElseThrow();
         }
         path.add(name);
         return path.subList(path.indexOf(name), path.size());

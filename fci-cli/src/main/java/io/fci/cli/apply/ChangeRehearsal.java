@@ -110,7 +110,10 @@ final class ChangeRehearsal {
             throw new ConflictException("it is being deleted; apply again when it is gone");
         }
         var current = before.getSpec().getDesiredState();
-        var desired = wanted.getSpec().getDesiredState();
+        var desired = TemporaryStop.isMarked(before)
+                && wanted.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_UNSPECIFIED
+                        ? DesiredState.DESIRED_STATE_ONLINE
+                        : wanted.getSpec().getDesiredState();
         var update = update(before, withState(wanted, current).toBuilder().setMeta(before.getMeta()).build(), ignored);
         if (desired == current || desired == DesiredState.DESIRED_STATE_UNSPECIFIED) {
             return update;

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Makes the changes of a plan, and stops at the first failure. Every write leads to the state in the files, never to
-/// a temporary one, so that a new plan can continue after an interruption.
+/// Makes the changes of a plan, and stops at the first failure. Every write but a [TemporaryStop] leads to the state in
+/// the files, so that a new plan can continue after an interruption.
 final class PlanExecution {
     /// Far fewer than the finished operations that a cluster remembers.
     private static final int MAX_RUNNING = 32;
@@ -123,7 +123,7 @@ final class PlanExecution {
     }
 
     private Optional<ApplyPlan.Problem> execute(ApplyPlan.Step step) {
-        var change = remaining.remove(step.change().name());
+        var change = remaining.get(step.change().name());
         // The group's own earlier change must not hold back its correction.
         var earlier = Optional.ofNullable(running.remove(change.name()))
                 .or(() -> Optional.ofNullable(postponed.remove(change.name())).map(Postponed::operation));
@@ -135,10 +135,7 @@ final class PlanExecution {
             }
         }
         awaitAllBut(MAX_RUNNING);
-        for (var holder : step.stopsFirst()) {
-            current = holder.name();
-            running.put(current, startOrStop(holder, holder.before()));
-        }
+        step.stopsFirst().forEach(holder -> stopAhead(remaining.get(holder.name())));
         step.takesFrom().keySet().forEach(holder -> awaitRelease(holder, change.after()));
         if (settings.waits() || change.action() == Action.DELETE) {
             step.follows().forEach(this::await);
@@ -147,12 +144,27 @@ final class PlanExecution {
         if (!step.takesFrom().isEmpty()) {
             awaitFreeAddresses(change.after());
         }
-        write(change).or(() -> earlier.filter(_ -> !change.stops()))
-                .ifPresent(operation -> track(change.name(), change.after(), operation));
+        var written = write(change).or(() -> earlier.filter(_ -> !change.stops()));
+        remaining.remove(change.name());
+        written.ifPresent(operation -> track(change.name(), change.after(), operation));
         resumePostponed();
         released.remove(change.name());
         printer.committed(change.name());
         return Optional.empty();
+    }
+
+    private void stopAhead(PlannedChange holder) {
+        current = holder.name();
+        var rest = holder.stops() || holder.effect() == Effect.START ? holder : TemporaryStop.begin(groups, holder);
+        remaining.put(current, rest);
+        running.put(current,
+                groups.offline(current, request -> request.setEtag(rest.before().getMeta().getEtag())));
+    }
+
+    List<String> leftStopped() {
+        return remaining.values().stream()
+                .filter(change -> change.effect() == Effect.START && TemporaryStop.isMarked(change.before()))
+                .map(PlannedChange::name).sorted().toList();
     }
 
     private Optional<ApplyPlan.Problem> settle() {
@@ -212,10 +224,15 @@ final class PlanExecution {
         }
         var group = ChangeRehearsal.withState(change.after(), DesiredState.DESIRED_STATE_UNSPECIFIED).toBuilder()
                 .clearStatus().setMeta(change.before().getMeta()).build();
-        var result = groups.update(group, request -> request.setUpdateMask(ChangeRehearsal.SPEC_AND_LABELS)
-                .setAllowDisruption(change.disrupts()));
+        boolean resumes = change.effect() == Effect.START && TemporaryStop.isMarked(change.before());
+        var result = groups.update(resumes ? TemporaryStop.marked(group) : group, request -> request
+                .setUpdateMask(ChangeRehearsal.SPEC_AND_LABELS).setAllowDisruption(change.disrupts()));
         if (change.effect() == Effect.START) {
-            return Optional.of(startOrStop(change, result.group()));
+            var start = startOrStop(change, result.group());
+            if (resumes) {
+                TemporaryStop.end(groups, result.group(), change);
+            }
+            return Optional.of(start);
         }
         // A move or restart that is already in progress starts the new resources.
         boolean redefines = !change.before().getSpec().getResourcesList()

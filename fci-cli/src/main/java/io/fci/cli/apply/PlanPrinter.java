@@ -89,6 +89,8 @@ public final class PlanPrinter {
         if (step.takesFrom().size() > MAX_HOLDERS) {
             terminal.line("    after " + (step.takesFrom().size() - MAX_HOLDERS) + " more groups");
         }
+        step.stopsFirst().stream().filter(holder -> !holder.stops()).forEach(holder -> terminal
+                .line("    " + holder.name() + " goes offline for this exchange, until its own change"));
         if (change.disrupts() && !change.stops()) {
             terminal.line("    " + change.disruption());
         }
@@ -120,7 +122,9 @@ public final class PlanPrinter {
         terminal.note("Nothing was changed.");
     }
 
-    void stopped(ApplyPlan plan) {
+    /// @param leftStopped the groups that went offline for an exchange and were not started again
+    void stopped(ApplyPlan plan, List<String> leftStopped) {
+        leftStopped.forEach(name -> warn(name + " was stopped for an exchange of resources; the next run starts it"));
         terminal.note("Stopped after " + applied.size() + " of " + plan.steps().size()
                 + " changes. Correct the cause, then apply again.");
     }
@@ -151,9 +155,6 @@ public final class PlanPrinter {
         }
         Stream.concat(changes(plan), plan.unchanged().stream()).forEach(change -> warnings
                 .addAll(SpecWarnings.of(change.name(), change.after().getStatus().getSpecWarningsList())));
-        plan.steps().stream().filter(step -> !step.overlaps().isEmpty())
-                .forEach(step -> warnings.add(step.change().name() + " and " + step.overlaps().getFirst()
-                        + " exchange resources, so one may run twice for a moment; take one offline to avoid that"));
         plan.leftOffline().forEach(name -> warnings.add(name + " stays offline because its file has no desired_state;"
                 + " 'fci online " + name + "' starts it"));
         return warnings;

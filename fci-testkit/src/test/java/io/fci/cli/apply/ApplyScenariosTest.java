@@ -9,9 +9,15 @@ import io.fci.cli.output.Output.Format;
 import io.fci.core.state.Access.Role;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -147,8 +153,48 @@ class ApplyScenariosTest {
     @Test
     void groupsMayShareAndExchangeCommands() {
         apply(holding("a", command("x")) + holding("b", command("x")) + holding("c", command("y")));
-        assertThat(apply(holding("a", command("y")) + holding("b", command("x")) + holding("c", command("x"))))
-                .contains("exchange resources");
+        assertThat(apply(holding("a", command("y")) + holding("b", command("x")) + holding("c", command("x"))
+                + holding("d", command("y")))).containsOnlyOnce("goes offline for this exchange")
+                .containsSubsequence("a goes offline", "c applied", "a applied", "d applied");
+        assertThat(fci.groups.list()).allSatisfy(group -> {
+            assertThat(group.getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
+            assertThat(group.getLabelsMap()).containsOnlyKeys("managed");
+        });
+    }
+
+    @Test
+    void theNextRunStartsAGroupThatAFailedExchangeLeftOffline() {
+        var version = "policy: {on_failure: ON_FAILURE_IGNORE}, process: {command: [/bin/y], environment: {V: @}}";
+        fci.cluster.register("a", context -> {
+            assertThat(context.environment().get("V")).isNotEqualTo("bad");
+            return () -> {};
+        });
+        apply(holding("a", command("x")) + holding("b", command("y")));
+        assertThat(fci.apply(holding("a", version.replace("@", "bad")) + holding("b", command("x")), true,
+                ExitCode.OPERATION_FAILED)).contains("b was stopped for an exchange");
+        apply(holding("a", command("x")) + holding("b", command("y")));
+        assertThat(fci.groups.get("b").getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
+    }
+
+    @Test
+    void withoutClaimsFromTheServerEveryPrunedGroupStopsFirst() {
+        apply(holding("old", command("x")) + group("vip", 1));
+        var olderNode = new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
+                    Channel next) {
+                return next.newCall(method.toBuilder()
+                        .setFullMethodName(method.getFullMethodName().replace("GetGroupClaims", "Unknown")).build(),
+                        options);
+            }
+        };
+        try (var client = fci.cluster.clientBuilder().intercept(olderNode).build()) {
+            var files = fci.read(holding("new", command("y")) + group("heir", 1));
+            assertThat(new GroupApplier(client, files, Optional.of("managed"), fci.printer)
+                    .apply(ApplyFixture.settings(true))).as(fci.output()).isEqualTo(ExitCode.OK);
+        }
+        assertThat(fci.output()).contains("after old has released its resources")
+                .containsSubsequence("old applied", "vip applied", "heir applied", "new applied");
     }
 
     @Test

@@ -65,8 +65,10 @@ class InterruptedApplyPropertyTest {
     private Path directory;
     private int deployments;
 
-    /// The file of one exclusive service. A new `name` replaces its group.
-    record Service(boolean present, char name, String version, boolean hasAddress) {}
+    /// The file of one group. A new `name` replaces the group.
+    ///
+    /// @param program the exclusive program that it runs, which another group may have run before
+    record Service(boolean present, char name, int program, String version, boolean hasAddress) {}
 
     record Result(ExitCode code, List<String> groups) {}
 
@@ -112,14 +114,15 @@ class InterruptedApplyPropertyTest {
 
     private static Arbitrary<List<Service>> services(Arbitrary<String> versions) {
         return Combinators.combine(Arbitraries.integers().between(0, 4).map(each -> each > 0), Arbitraries.of('a', 'b'),
-                versions, Arbitraries.of(true, false)).as(Service::new).list().ofSize(SERVICES)
+                Arbitraries.integers().between(0, SERVICES - 1), versions, Arbitraries.of(true, false))
+                .as(Service::new).list().uniqueElements(Service::program).ofSize(SERVICES)
                 .filter(services -> services.stream().anyMatch(Service::present));
     }
 
     @AddLifecycleHook(Seeded.class)
     @Property(tries = 15, shrinking = ShrinkingMode.OFF)
     void anInterruptedRunEndsAsAWholeOne(@ForAll("healthy") List<Service> before,
-            @ForAll("anyVersion") List<Service> after, @ForAll @IntRange(min = 1, max = 6) int writes)
+            @ForAll("anyVersion") List<Service> after, @ForAll @IntRange(min = 1, max = 9) int writes)
             throws IOException {
         var whole = deploy(before, after, Optional.empty());
         assertThat(deploy(before, after, Optional.of(writes))).as("%s", output).isEqualTo(whole);
@@ -151,7 +154,7 @@ class InterruptedApplyPropertyTest {
             // After a failure, starts that were already under way may or may not have ended.
             groups.add(group.getName().replace(site, "") + " " + group.getSpec().getResources(0).getProcess()
                     .getEnvironmentOrThrow("VERSION")
-                    + (code == ExitCode.OK ? " " + group.getStatus().getState() : ""));
+                    + (code == ExitCode.OK ? " " + group.getStatus().getState() + " " + group.getLabelsCount() : ""));
         }
         return new Result(code, groups);
     }
@@ -183,10 +186,11 @@ class InterruptedApplyPropertyTest {
                           resources:
                             - id: app
                               policy: {on_failure: ON_FAILURE_IGNORE}
-                              process: {command: [/bin/%1$s], environment: {SERVICE: %1$s, VERSION: %s}}
-                        """.formatted(id, service.name(), site, service.version()) + (service.hasAddress()
-                        ? "    - {id: ip, ip_address: {address: '2001:db8::" + deployments + ":" + i + "/64'}}"
-                        : ""));
+                              process: {command: [/bin/%3$s-%4$d], environment: {SERVICE: %3$s-%4$d, VERSION: %5$s}}
+                        """.formatted(id, service.name(), site, service.program(), service.version())
+                        + (service.hasAddress()
+                                ? "    - {id: ip, ip_address: {address: '2001:db8::" + deployments + ":" + i + "/64'}}"
+                                : ""));
             }
         }
         return files;
