@@ -7,11 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -30,16 +34,21 @@ final class NameLedger {
             .compile("((?:[a-z0-9_-]{1,63}\\.)+[a-z0-9_-]{1,63}) (\\p{Graph}{1,64})");
     private static final int MAX_LINE_LENGTH = 320;
     private static final long MAX_FILE_BYTES = 64 << 20;
+    private static final Duration MAX_SAVE_WAIT = Duration.ofMillis(100);
 
     private final Path file;
     private final SequencedSet<Entry> entries = new LinkedHashSet<>();
+    private final Executor writer;
+    private final Semaphore writing = new Semaphore(1);
     private boolean unsaved;
+    private volatile Optional<String> failure = Optional.empty();
 
     /// @param group the uid of the group that has or had the name
     record Entry(String name, String group) {}
 
     /// A damaged file must not keep the node from starting: the other nodes have the same list.
-    NameLedger(Path data) {
+    NameLedger(Path data, Executor writer) {
+        this.writer = writer;
         file = data.resolve(FILE);
         try {
             if (Files.size(file) > MAX_FILE_BYTES) {
@@ -79,21 +88,37 @@ final class NameLedger {
         unsaved |= entries.remove(entry);
     }
 
-    /// Writes the file if the list has changed.
+    /// Writes the file if the list has changed. Waits only briefly, because a stalled disk must not hold back the
+    /// records of a group that has failed over.
     ///
-    /// @return a warning if that failed
-    Optional<String> save() {
+    /// @return a warning if the last write failed
+    Optional<String> save() throws InterruptedException {
+        if ((unsaved || failure.isPresent()) && writing.tryAcquire()) {
+            unsaved = false;
+            var lines = entries.stream().map(entry -> entry.name() + " " + entry.group() + "\n")
+                    .collect(Collectors.joining());
+            writer.execute(() -> write(lines));
+            awaitWrite(MAX_SAVE_WAIT);
+        }
+        return failure;
+    }
+
+    void awaitWrite(Duration maxWait) throws InterruptedException {
+        if (writing.tryAcquire(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
+            writing.release();
+        }
+    }
+
+    private void write(String lines) {
         try {
-            if (unsaved) {
-                DurableFiles.write(file, entries.stream().map(entry -> entry.name() + " " + entry.group() + "\n")
-                        .collect(Collectors.joining()).getBytes(StandardCharsets.US_ASCII));
-                unsaved = false;
-            }
-            return Optional.empty();
+            DurableFiles.write(file, lines.getBytes(StandardCharsets.US_ASCII));
+            failure = Optional.empty();
         } catch (IOException e) {
-            return Optional
+            failure = Optional
                     .of("cannot write " + file + ", so the records of a deleted group may stay at the name server"
                             + " after a reboot: " + e.getClass().getSimpleName());
+        } finally {
+            writing.release();
         }
     }
 }

@@ -7,6 +7,7 @@ import io.fci.core.state.State;
 import io.fci.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class Publishing implements AutoCloseable {
     private static final int MAX_WARNINGS = 10;
     /// A node that has heard nothing for so long may not know that a group is deleted, and would publish it again.
     private static final long CUT_OFF_MILLIS = 5_000;
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
     private final NodeName self;
     private final String zone;
@@ -70,7 +72,7 @@ public final class Publishing implements AutoCloseable {
         this.journal = journal;
         this.clock = clock;
         this.attempts = new Attempts(clock);
-        this.ledger = new NameLedger(data);
+        this.ledger = new NameLedger(data, Thread.ofPlatform().daemon().name("dns-names")::start);
         this.subscription = journal.follow(change -> changed.release());
         this.loop = Thread.ofPlatform().daemon().name("publish")
                 .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
@@ -109,7 +111,7 @@ public final class Publishing implements AutoCloseable {
     private void look(State state) throws InterruptedException {
         var wanted = WantedRecords.of(state, self, zone);
         var former = ledger.update(WantedRecords.names(state, zone));
-        // Before the records exist, so that no crash leaves them unlisted.
+        // Before the records exist, so that a crash leaves them unlisted only if the disk stalls too.
         var unsaved = ledger.save();
         done.keySet().retainAll(wanted.keySet());
         var unpublished = new TreeSet<String>();
@@ -264,6 +266,7 @@ public final class Publishing implements AutoCloseable {
     public void close() throws InterruptedException {
         subscription.close();
         loop.interrupt();
-        loop.join(TimeUnit.SECONDS.toMillis(5));
+        loop.join(CLOSE_WAIT);
+        ledger.awaitWrite(CLOSE_WAIT);
     }
 }
