@@ -40,6 +40,7 @@
       <groupId>io.fci</groupId><artifactId>fci-client</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

@@ -24,7 +24,9 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Sends every RPC of `unsettled-calls.txt` to a node that lacks an acknowledged change.
+/// Sends every RPC of `unsettled-calls.txt` and every command of `unsettled-commands.txt` to a node that lacks an
+/// acknowledged change.
 class UnsettledNodeTest {
     /// Beyond the limits of a node, so that its refusal does not race with the deadline.
     private static final Duration DEADLINE = Duration.ofMinutes(2);
@@ -52,19 +55,29 @@ class UnsettledNodeTest {
     /// @param reason of a refusal; empty if it has none
     private record Reply(long revision, Status.Code code, String reason) {}
 
-    private static List<Row> rows() throws IOException {
-        try (var table = UnsettledNodeTest.class.getResourceAsStream("/unsettled-calls.txt")) {
+    static List<String> table(String name) {
+        try (var table = UnsettledNodeTest.class.getResourceAsStream("/" + name)) {
             return new String(table.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> (line + " ").split(" +", 3))
-                    .map(parts -> new Row(parts[0], parts[1].equals("local"), parts[2])).toList();
+                    .filter(line -> !line.startsWith("#")).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
+    private static List<Row> rows() {
+        return table("unsettled-calls.txt").stream().map(line -> (line + " ").split(" +", 3))
+                .map(parts -> new Row(parts[0], parts[1].equals("local"), parts[2])).toList();
+    }
+
     @Test
-    void theTableHasEveryRpc() throws IOException {
+    void theTableHasEveryRpc() {
         assertThat(rows().stream().map(Row::rpc).distinct()).containsExactlyInAnyOrderElementsOf(
                 ContractTest.methods().map(Descriptors.MethodDescriptor::getName).toList());
+    }
+
+    @Test
+    void theTableHasEveryCommand() {
+        assertThat(UnsettledCommands.missing()).isEmpty();
     }
 
     @Tag("thorough")
@@ -90,8 +103,10 @@ class UnsettledNodeTest {
             }
             var rows = rows();
             var settled = ask(cluster, leader, rows, revision, true);
+            Files.writeString(data.resolve("late.yaml"),
+                    "{name: late, spec: {resources: [{id: app, process: {command: [/bin/app]}}]}}");
             var unsettled = ask(cluster, node, rows, revision, false);
-            var wrong = new ArrayList<String>();
+            var wrong = new ArrayList<>(UnsettledCommands.wrong(cluster.api(node), data));
             for (int i = 0; i < rows.size(); i++) {
                 if (!isRight(rows.get(i), unsettled.get(i), settled.get(i), revision)) {
                     wrong.add(rows.get(i) + ": " + unsettled.get(i) + "; a settled node: " + settled.get(i));
