@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs as all there is on a machine that has FCI from its package: a cluster of one node brings an instance online, and a client gets
-# its page. An emulated machine stands still for a second at times, so it has the longest lease.
+# its page. The emulated CPU is slow, so the node has the longest lease.
 systemd-sysusers fci.conf && systemd-tmpfiles --create fci.conf
 uname -r
 sed -e 's/^nodes:.*/nodes: {n1: 127.0.0.1}/' -e '$a profile: wan' -e '/^tls:/d' \

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node from its package on the kernels of Debian's releases, each booted in an emulated machine. FCI's time
-/// limits expire under emulation on a small host, so CI's rotation leaves this class out.
+/// A node from its package on the kernels of Debian's releases, each booted in an emulated machine. The emulated
+/// CPU lacks AVX, which every build machine has. A boot takes minutes, so CI's rotation leaves this class out.
 @Tag("packages")
 @Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
