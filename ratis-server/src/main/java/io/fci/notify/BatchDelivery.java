@@ -84,7 +84,7 @@ final class BatchDelivery {
                         notification.id(), attempt, result.get().summary());
                 return false;
             }
-            Thread.sleep(timing.backoffAfter(attempt));
+            Thread.sleep(timing.backoffAfter(attempt, result.get()));
         }
     }
 

@@ -16,9 +16,10 @@ public record DeliveryTiming(Duration poll, Duration timeout, Duration firstBack
     /// After these attempts a target counts as failing, and a rejected notification is given up.
     static final int FEW_ATTEMPTS = 3;
 
-    Duration backoffAfter(int attempt) {
-        var doubled = firstBackoff.multipliedBy(1L << Math.min(attempt - 1, 20));
-        return doubled.compareTo(maxBackoff) < 0 ? doubled : maxBackoff;
+    /// A receiver can lengthen the pause only up to the usual maximum, so that it cannot hold back the later events.
+    Duration backoffAfter(int attempt, DeliveryFailure failure) {
+        long doubled = firstBackoff.toMillis() << Math.min(attempt - 1, 20);
+        return Duration.ofMillis(Math.min(Math.max(doubled, failure.retryAfter().toMillis()), maxBackoff.toMillis()));
     }
 
     boolean givesUp(int attempt, DeliveryFailure failure) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,6 +23,10 @@ import javax.net.ssl.SSLException;
 /// One POST to a webhook.
 public final class WebhookRequest {
     private static final int MAX_PORT = 65_535;
+    /// These describe the receiver and not the notification. A proxy answers so while its backend or its login service
+    /// restarts, which is likely during a failover.
+    private static final Set<Integer> TEMPORARY = Set.of(302, 303, 307, 401, 403, 404, 405, 407, 408, 421, 423, 425,
+            429);
 
     private WebhookRequest() {}
 
@@ -63,7 +68,7 @@ public final class WebhookRequest {
                     .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             // Unread, because it may be endless.
             response.body().close();
-            return judge(response.statusCode());
+            return judge(response);
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             return failed(summary(cause, timeout), cause);
@@ -79,12 +84,15 @@ public final class WebhookRequest {
                 .of(new DeliveryFailure(summary, cause.getMessage() == null ? "" : ": " + cause.getMessage(), false));
     }
 
-    private static Optional<DeliveryFailure> judge(int status) {
+    private static Optional<DeliveryFailure> judge(HttpResponse<?> response) {
+        int status = response.statusCode();
         if (status / 100 == 2) {
             return Optional.empty();
         }
-        boolean temporary = status >= 500 || status == 408 || status == 429;
-        return Optional.of(new DeliveryFailure("the webhook returned HTTP " + status, "", !temporary));
+        boolean temporary = status >= 500 || TEMPORARY.contains(status);
+        var retryAfter = response.headers().firstValue("Retry-After").filter(value -> value.matches("[0-9]{1,9}"))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))).orElse(Duration.ZERO);
+        return Optional.of(new DeliveryFailure("the webhook returned HTTP " + status, "", !temporary, retryAfter));
     }
 
     private static String summary(Throwable failure, Duration timeout) {

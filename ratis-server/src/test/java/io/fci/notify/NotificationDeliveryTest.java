@@ -165,9 +165,11 @@ class NotificationDeliveryTest {
     @Test
     void retriesAreBoundedAndFailingTargetsDoNotKeepEachOtherBusy() {
         add("down", 503);
-        add("gone", 404);
+        add("gone", 410);
+        add("restarting", 404);
         warn();
-        awaitDrained("down", "gone");
+        awaitDrained("down", "gone", "restarting");
+        assertThat(fields("restarting", "reason")).filteredOn("ROLES_OFF"::equals).hasSize(MAX_ATTEMPTS);
         assertThat(fields("down", "reason")).filteredOn("ROLES_OFF"::equals).hasSize(MAX_ATTEMPTS);
         assertThat(fields("gone", "reason")).filteredOn("ROLES_OFF"::equals).hasSize(DeliveryTiming.FEW_ATTEMPTS);
         assertThat(progress("down").failure()).contains("the webhook returned HTTP 503 on n1");
@@ -178,6 +180,21 @@ class NotificationDeliveryTest {
         awaitDrained("down", "gone");
         assertThat(progress("down").failure()).isEmpty();
         assertThat(fields("down", "reason")).endsWith("ROLES_OFF", "NOTIFICATIONS_DROPPED");
+    }
+
+    @Test
+    void aReceiverCanLengthenThePauseUpToTheMaximum() throws InterruptedException {
+        server.createContext("/busy", exchange -> {
+            exchange.getResponseHeaders().add("Retry-After", "30");
+            exchange.sendResponseHeaders(429, -1);
+            exchange.close();
+        });
+        var failure = WebhookRequest
+                .post("http://127.0.0.1:" + server.getAddress().getPort() + "/busy", SAMPLE, PATIENT)
+                .orElseThrow();
+        assertThat(DeliveryTiming.DEFAULT.backoffAfter(1, failure)).hasSeconds(30);
+        assertThat(DeliveryTiming.DEFAULT.backoffAfter(1, new DeliveryFailure("", "", false, Duration.ofDays(1))))
+                .isEqualTo(DeliveryTiming.DEFAULT.maxBackoff());
     }
 
     @Test
