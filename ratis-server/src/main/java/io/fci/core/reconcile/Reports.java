@@ -4,9 +4,11 @@ import io.fci.core.command.Command;
 import io.fci.core.reconcile.Orders.EpochKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the log, and tells it again until it has heard. Per subject one report is under way and at most one waits: a newer
@@ -14,12 +16,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What nothing follows from may be told a little later: an entry of the log costs every node a write to its disk, and what is
 /// urgent would wait for it.
+///
+/// A start is reported only after the earlier stops of its group. Otherwise the log would see a restarted resource
+/// beside dependants that still count as online, and end the outage early.
 final class Reports {
     private static final long AGAIN_MILLIS = 200;
     private static final long LATER_MILLIS = 100;
 
     private final List<Deed> deeds;
     private final Map<Subject, Line> lines = new LinkedHashMap<>();
+
+    /// The subjects whose lines may hold a stop. The many starts of a failover must not search all lines.
+    private final Set<Subject> stops = new LinkedHashSet<>();
 
     private static final class Line {
         Command current;
@@ -42,6 +50,7 @@ final class Reports {
 
     /// @param subject what the report is about; equal subjects are told in order
     void tell(Subject subject, Command command, long now) {
+        noteStop(subject, command);
         var line = lines.get(subject);
         if (line == null) {
             line = new Line(command);
@@ -64,10 +73,35 @@ final class Reports {
             tell(subject, command, now);
             return;
         }
+        noteStop(subject, command);
         var line = new Line(command);
         line.kept = true;
         line.notBefore = now + LATER_MILLIS;
         lines.put(subject, line);
+    }
+
+    private void noteStop(Subject subject, Command command) {
+        if (isStop(command)) {
+            stops.add(subject);
+        }
+    }
+
+    private static boolean isStop(@Nullable Command command) {
+        return command instanceof Command.ReportResource report && report.report() instanceof Command.Report.Stopped;
+    }
+
+    /// The other subjects of the group whose stops a start waits for. A line that is itself waiting is not among them.
+    private List<Subject> earlierStops(Subject subject, Line line) {
+        if (stops.isEmpty() || !(line.current instanceof Command.ReportResource report
+                && report.report() instanceof Command.Report.Online)) {
+            return List.of();
+        }
+        return stops.stream().filter(other -> other.key().equals(subject.key()) && !other.equals(subject))
+                .filter(other -> holdsStop(lines.get(other))).toList();
+    }
+
+    private static boolean holdsStop(@Nullable Line line) {
+        return line != null && (isStop(line.current) || (line.underWay && isStop(line.next)));
     }
 
     /// Takes back what was not sent yet about resources of the ownership that were stopped: it is told in another way.
@@ -80,6 +114,7 @@ final class Reports {
                 line.next = null;
             }
         });
+        stops.retainAll(lines.keySet());
         return taken;
     }
 
@@ -110,6 +145,10 @@ final class Reports {
         } else {
             line.notBefore = now + AGAIN_MILLIS;
         }
+        if (stops.contains(subject) && !holdsStop(lines.get(subject))) {
+            stops.remove(subject);
+            again(now);
+        }
     }
 
     /// Sends what was not decided before and whose pause is over.
@@ -120,8 +159,9 @@ final class Reports {
     /// When [#again] has something to do; never later than `latest`.
     long nextLook(long latest) {
         long next = latest;
-        for (var line : lines.values()) {
-            if (!line.underWay) {
+        for (var each : lines.entrySet()) {
+            var line = each.getValue();
+            if (!line.underWay && earlierStops(each.getKey(), line).isEmpty()) {
                 next = Math.min(next, line.notBefore);
             }
         }
@@ -131,10 +171,22 @@ final class Reports {
     /// What was to be told is about an incarnation that is over.
     void clear() {
         lines.clear();
+        stops.clear();
     }
 
     private void send(Subject subject, Line line, long now) {
         if (line.underWay || now < line.notBefore) {
+            return;
+        }
+        var earlier = earlierStops(subject, line);
+        for (var other : earlier) {
+            var stop = lines.get(other);
+            if (stop != null && stop.kept) {
+                stop.notBefore = 0;
+                send(other, stop, now);
+            }
+        }
+        if (!earlier.isEmpty()) {
             return;
         }
         line.underWay = true;

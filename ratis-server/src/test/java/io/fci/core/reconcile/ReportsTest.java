@@ -91,6 +91,24 @@ class ReportsTest {
                 new Deed.Tell(ip, said("ip", 1, new Report.Online())));
     }
 
+    @Test
+    void aRestartedProviderIsReportedAfterTheStopOfItsDependant() {
+        var ip = Subject.of(KEY, new ResourceName("ip"));
+        var stopped = new Deed.Tell(WEB, said("web", 1, new Report.Stopped()));
+        var restarted = new Deed.Tell(ip, said("ip", 2, new Report.Online()));
+        reports.tellLater(WEB, stopped.command(), now);
+        reports.tell(ip, restarted.command(), now);
+        assertThat(told).containsExactly(stopped);
+        assertThat(reports.nextLook(now + 10_000)).as("waiting is no reason to wake up").isEqualTo(now + 10_000);
+
+        reports.answered(WEB, false, now);
+        now = reports.nextLook(now + 10_000);
+        reports.again(now);
+        assertThat(told).containsExactly(stopped, stopped);
+        reports.answered(WEB, true, now);
+        assertThat(told).containsExactly(stopped, stopped, restarted);
+    }
+
     /// Told apart by the attempt.
     private static Command said(int attempt) {
         return said("web", attempt, new Report.Online());
