@@ -109,11 +109,11 @@ public final class HistoryCommand implements Callable<Integer> {
                 default -> 0;
             };
             lines.add(new Loops.Line(instant(event.getTime()), about(event.getSubject()), weight, MARKS.get(weight)
-                    + (event.getCause().isEmpty() ? "" : "-> ") + event.getMessage()));
+                    + (event.getCause().isEmpty() ? "" : "-> ") + event.getMessage(), Loops.kindOf(event)));
         }
         if (severity == Level.INFO) {
             operations(client).forEach(operation -> lines.add(new Loops.Line(instant(operation.getEndTime()),
-                    about(operation.getTargets(0)), 0, "  == " + summary(operation))));
+                    about(operation.getTargets(0)), 0, "  == " + summary(operation), Loops.kindOf(operation))));
         }
         lines.sort(Comparator.comparing(Loops.Line::time));
         if (lines.isEmpty()) {

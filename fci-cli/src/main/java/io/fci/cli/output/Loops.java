@@ -1,10 +1,13 @@
 package io.fci.cli.output;
 
+import io.fci.v1.Event;
+import io.fci.v1.Operation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /// Makes one line of what happened to something again and again: a process that fails at each start would fill the screen.
@@ -14,17 +17,32 @@ public final class Loops {
     /// Lines that a round may have: a failure, a restart, a start and what came of it for each resource.
     private static final int LONGEST = 12;
 
+    /// The events of a loop that concern a whole group or node.
+    private static final Set<String> OF_WHOLE_SUBJECT = Set.of("GROUP_ONLINE", "GROUP_ASSIGNED", "GROUP_STOPPING",
+            "GROUP_RELEASED", "GROUP_MOVING", "GROUP_MOVED", "GROUP_FAILING_OVER", "GROUP_RETRIED", "NODE_UP",
+            "NODE_LOST", "NODE_TORN_DOWN", "FENCING_STARTED", "FENCING_FAILED");
+
     private Loops() {}
 
     /// Something that happened.
     ///
     /// @param about whose story it is
     /// @param weight of the line that speaks for its round; the highest does
-    public record Line(Instant time, String about, int weight, String text) {
-        /// The same with other numbers: process ids, durations and counts differ from round to round. One within a word is part of a name.
-        private String kind() {
-            return text.replaceAll("(?<![A-Za-z0-9])[0-9]+", "0");
-        }
+    /// @param kind equal for lines that repeat each other
+    public record Line(Instant time, String about, int weight, String text, String kind) {}
+
+    /// Events repeat each other if they have the same code and subject. Process IDs, durations and counts differ from
+    /// round to round, so the text counts only if nothing else says what an event is about.
+    public static String kindOf(Event event) {
+        var resource = event.getMetadataOrDefault("resource", "");
+        boolean identified = OF_WHOLE_SUBJECT.contains(event.getReason()) || !resource.isEmpty();
+        return String.join(" ", event.getReason(), event.getSubject(), event.getNode(), resource,
+                event.getMetadataOrDefault("cause", ""), identified ? "" : event.getMessage());
+    }
+
+    public static String kindOf(Operation operation) {
+        return String.join(" ", operation.getKind().name(), operation.getCause().name(), operation.getState().name(),
+                operation.getFromNode(), operation.getToNode());
     }
 
     /// @param until how to write a time
@@ -53,7 +71,7 @@ public final class Loops {
                     .orElseThrow();
             at += rounds * length;
             to.add(new Line(speaker.time(), speaker.about(), speaker.weight(), speaker.text() + " (" + rounds
-                    + " times until " + until.apply(story.get(at - 1).time()) + ")"));
+                    + " times until " + until.apply(story.get(at - 1).time()) + ")", speaker.kind()));
         }
     }
 
