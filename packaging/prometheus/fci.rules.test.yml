@@ -160,9 +160,17 @@ tests:
     input_series:
       - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x30}
       - {series: 'fci_voters{job="fci", instance="a"}', values: 2x30}
+      - {series: 'fci_voter_failures_tolerated{job="fci", instance="a"}', values: 0x30}
       - {series: 'fci_group_standby_nodes{job="fci", instance="a", group="sql"}', values: 0x30}
       - {series: 'fci_group_standby_nodes{job="fci", instance="a", group="web"}', values: 0x30}
     alert_rule_test:
+      - alertname: FciQuorumAtRisk
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: warning}
+            exp_annotations:
+              summary: The loss of one more voter would stop all groups.
+              runbook: docs/troubleshooting.md#fciquorumatrisk
       - alertname: FciNoStandby
         eval_time: 20m
         exp_alerts:
@@ -174,6 +182,22 @@ tests:
             exp_annotations:
               summary: No node could take over group web.
               runbook: docs/troubleshooting.md#fcinostandby
+
+  - name: a problem without an alert of its own keeps its severity
+    interval: 1m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x10}
+      - {series: 'fci_health_problems{job="fci", instance="a", code="ADDRESS_CONFLICT", severity="critical"}', values: 1x5 0x5}
+      - {series: 'fci_health_problems{job="fci", instance="a", code="NODE_DOWN", severity="warning"}', values: 1x10}
+    alert_rule_test:
+      - alertname: FciProblem
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: critical, code: ADDRESS_CONFLICT}
+            exp_annotations:
+              summary: The cluster has a problem with the code ADDRESS_CONFLICT.
+              runbook: docs/troubleshooting.md#fciproblem
+      - {alertname: FciProblem, eval_time: 7m}
 
   - name: a group that stays down, and its deletion
     interval: 1m

@@ -49,12 +49,23 @@ groups:
       - alert: FciQuorumAtRisk
         expr: |
           max by (job, cluster) (fci_voter_failures_tolerated and on (job, instance) fci_state_stale == 0) == 0
-          and max by (job, cluster) (fci_voters and on (job, instance) fci_state_stale == 0) >= 3
+          and max by (job, cluster) (fci_voters and on (job, instance) fci_state_stale == 0) >= 2
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The loss of one more voter would stop all groups."
           runbook: docs/troubleshooting.md#fciquorumatrisk
+
+      # The problems of `fci status` that no other alert covers.
+      - alert: FciProblem
+        expr: |
+          min by (job, cluster, code, severity) (
+            fci_health_problems{code=~"ADDRESS_CONFLICT|DUPLICATE_NODE|NETWORK_PATH_FAILED|DRAIN_FAILED|VOTER_CHANGE|GROUP_UNREACHABLE|CRASH_LOOP|RESOURCE_EXITED|PROBE_FINDING"}
+            and on (job, instance) fci_state_stale == 0) > 0
+        for: 2m
+        annotations:
+          summary: "The cluster has a problem with the code {{ $labels.code }}."
+          runbook: docs/troubleshooting.md#fciproblem
 
       - alert: FciNodeWarning
         expr: min by (job, cluster, node) (fci_node_warnings and on (job, instance) fci_state_stale == 0) > 0

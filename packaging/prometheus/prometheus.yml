@@ -8,6 +8,8 @@ rule_files:
 
 scrape_configs:
   - job_name: fci
+    # A target label such as "group" or "node" would otherwise replace that of a metric, and silence its alerts.
+    honor_labels: true
     # Without TLS, remove "scheme" and "tls_config".
     scheme: https
     # Written by: fci user add prometheus --role viewer

@@ -7,8 +7,11 @@ declare namespace Api {
     leader?: string;
     staleness?: string;
     failuresTolerated?: number;
-    notices?: { message: string }[];
   }
+  interface Problem {
+    code: string; severity: string; subject: string; startTime?: string; message: string; remedy: string;
+  }
+  interface Health { verdict: string; severity?: string; problems?: Problem[]; omittedProblems?: number }
   interface Suggestion { text: string; command?: string }
   interface Failure { message?: string; suggestions?: Suggestion[] }
   interface Hold { reason?: string; by?: string; since?: string; until?: string }
@@ -117,5 +120,7 @@ declare namespace Api {
   interface Change { type: string; object: { node?: Node; group?: Group; event?: Event } }
   interface WatchResponse { header: Header; kind: string; changes?: Change[] }
   interface Session { user?: string; role: string; node: string; cluster: string; login?: boolean }
-  interface Overview { session: Session; header: Header; events?: Event[]; nodes: Node[]; groups: Group[] }
+  interface Overview {
+    session: Session; header: Header; health: Health; events?: Event[]; nodes: Node[]; groups: Group[];
+  }
 }

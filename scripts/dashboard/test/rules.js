@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";
-import { clusterProblems, verdict } from "../../../ratis-server/src/main/resources/dashboard/data/health.js";
+import { verdict } from "../../../ratis-server/src/main/resources/dashboard/data/health.js";
 import { mergeEvents } from "../../../ratis-server/src/main/resources/dashboard/data/store.js";
 import { fciCommand, numberText, sortByName } from "../../../ratis-server/src/main/resources/dashboard/format.js";
 
@@ -11,16 +11,17 @@ import { fciCommand, numberText, sortByName } from "../../../ratis-server/src/ma
 
 const HEADER = { node: "nodes/n1", leader: "nodes/n2", staleness: "0.050s" };
 
-/** @param {Partial<Cluster>} changes @param {Partial<Api.Group["status"]>} status of the only group */
-function title(changes, status = {}) {
+/** @param {Partial<Cluster>} changes */
+function title(changes) {
   /** @type {Cluster} */
   const cluster = {
     connection: "live", error: "", heardAt: 60_000, quorumAt: 59_950, events: [], history: "latest", eventsError: "", header: HEADER, details: { ...HEADER, failuresTolerated: 1 },
     nodes: ["n1", "n2", "n3"].map((name) => ({ name: `nodes/${name}`, spec: {}, status: { state: "STATE_UP", profile: "lan" } })),
-    groups: [{ name: "groups/orders", spec: {}, status: { state: "STATE_ONLINE", owner: "nodes/n1", standbyNodes: ["nodes/n2"], ...status } }],
+    groups: [{ name: "groups/orders", spec: {}, status: { state: "STATE_ONLINE", owner: "nodes/n1" } }],
+    health: { verdict: "VERDICT_OK" },
     ...changes,
   };
-  return verdict(cluster, clusterProblems(cluster)).title;
+  return verdict(cluster).title;
 }
 
 test("only a current state is healthy", () => {
@@ -32,14 +33,13 @@ test("only a current state is healthy", () => {
   assert.equal(title({ quorumAt: 0, header: { ...HEADER, staleness: undefined } }), "No quorum");
 });
 
-test("any problem degrades the health, as in fci status", () => {
-  assert.equal(title({}, { requirementWarning: "its owner n1 fails a requirement" }), "Degraded");
-  assert.equal(title({}, { state: "STATE_OFFLINE" }), "Healthy");
-  assert.equal(title({}, { state: "STATE_STARTING" }), "Degraded");
-  assert.equal(title({}, { standbyNodes: undefined }), "Degraded");
-  assert.equal(title({}, { state: "STATE_OF_A_LATER_RELEASE" }), "Degraded");
-  assert.equal(title({ details: { ...HEADER, failuresTolerated: 0 } }), "Degraded");
-  assert.equal(title({ details: { ...HEADER, failuresTolerated: 0 } }, { state: "STATE_BLOCKED" }), "Degraded");
+test("a current page shows the node's verdict", () => {
+  assert.equal(title({ health: { verdict: "VERDICT_DEGRADED", severity: "SEVERITY_WARNING" } }), "Degraded");
+  assert.equal(title({ health: { verdict: "VERDICT_DEGRADED", severity: "SEVERITY_CRITICAL" } }), "Degraded");
+  assert.equal(title({ health: { verdict: "VERDICT_NO_QUORUM" } }), "No quorum");
+  assert.equal(title({ health: { verdict: "VERDICT_UNKNOWN" } }), "Unknown");
+  assert.equal(title({ health: { verdict: "VERDICT_OF_A_LATER_RELEASE" } }), "Unknown");
+  assert.equal(title({ health: undefined }), "Unknown");
 });
 
 test("events are newest first, in whatever order they arrive", () => {

@@ -1,13 +1,13 @@
 import { ActionDialog } from "./actions/dialog.js";
 import { needHistory, stayConnected } from "./data/connect.js";
-import { clusterProblems, freshness, verdict as judge } from "./data/health.js";
+import { freshness, verdict as judge } from "./data/health.js";
 import { current, subscribe } from "./data/store.js";
 import { shortName } from "./format.js";
 import { html } from "./html.js";
 import { enableShortcuts } from "./keyboard.js";
 import { StaleBanner, TopBar } from "./parts/frame.js";
 import { href, useRoute } from "./router.js";
-import { useEffect, useLayoutEffect, useMemo, useState } from "./vendor/hooks.js";
+import { useEffect, useLayoutEffect, useState } from "./vendor/hooks.js";
 import { render } from "./vendor/preact.js";
 import { GroupView } from "./views/group.js";
 import { GroupListView } from "./views/groups.js";
@@ -19,7 +19,6 @@ import { WhatIfView } from "./views/what-if.js";
 /**
  * @typedef {object} ViewProps
  * @property {import("./data/store.js").Cluster} cluster
- * @property {import("./data/health.js").Problem[]} problems
  * @property {import("./data/health.js").Verdict} verdict
  * @property {URLSearchParams} query
  */
@@ -52,8 +51,7 @@ function App() {
     return subscribe(rerender);
   }, []);
   const { path, query } = useRoute();
-  const problems = useMemo(() => clusterProblems(cluster), [cluster.nodes, cluster.groups, cluster.details]);
-  const verdict = judge(cluster, problems);
+  const verdict = judge(cluster);
   const state = freshness(cluster);
 
   const title = [verdict.title, shortName(path), cluster.session?.cluster, "FCI"].filter(Boolean).join(" · ");
@@ -74,7 +72,9 @@ function App() {
       <${TopBar} cluster=${cluster} verdict=${verdict} path=${path} />
       <${StaleBanner} cluster=${cluster} verdict=${verdict} />
     </div>
-    <main tabindex="-1" class=${state === "live" || state === "loading" ? "" : "stale"}>${view(path, { cluster, problems, verdict, query })}</main>
+    <main tabindex="-1" class=${state === "live" || state === "loading" ? "" : "stale"}>
+      ${view(path, { cluster, verdict, query })}
+    </main>
     <${ActionDialog} cluster=${cluster} />`;
 }
 

@@ -2,6 +2,7 @@
 
 import { sortByName, toMillis } from "../format.js";
 import { ApiError, LOCAL_READ, call, errorText, readOverview, stream } from "./api.js";
+import { freshness } from "./health.js";
 import { current, mergeEvents, update } from "./store.js";
 
 const WATCH = { kinds: ["OBJECT_KIND_NODE", "OBJECT_KIND_GROUP", "OBJECT_KIND_EVENT"], bookmarkInterval: "1s", allowStale: true };
@@ -11,6 +12,8 @@ const WATCH_HEADERS = { "X-FCI-Max-Message-Bytes": "131072" };
 const MAX_REREAD_MS = 1000;
 /** Keeps a tab from reading overviews without a pause while a large cluster keeps changing. */
 const MIN_REREAD_INTERVAL_MS = 400;
+/** The node places every group to judge a new revision. */
+const MIN_HEALTH_INTERVAL_MS = 250;
 const MAX_SILENCE_MS = 3500;
 const RETRY_MS = 1000;
 /** Browsers allow six connections to a host, so hidden tabs must give theirs back. */
@@ -66,23 +69,21 @@ export function needHistory() {
   historyWanted = true;
 }
 
-/** Watches omit the tolerated failures and the notices, so they come from the smallest possible read. */
-async function readDetails() {
-  const request = { read: LOCAL_READ, activeOnly: true, page: { pageSize: 1 } };
-  return /** @type {Api.Header} */ ((await call("OperationService/ListOperations", request)).header);
-}
+let readingHealth = false;
 
-let readingDetails = false;
-
-/** @param {Api.Header} header */
-async function refreshDetails(header) {
-  const known = current().details;
-  // A node that is briefly cut off reports that it tolerates no failure, without a new revision when that ends.
-  if (readingDetails || (known?.failuresTolerated && known.revision === header.revision)) return;
-  readingDetails = true;
-  // Without details the page does not claim to know the tolerated failures. The watch reports a lost connection.
-  update({ details: await readDetails().catch(() => undefined) });
-  readingDetails = false;
+/** Watches omit the health and the tolerated failures. */
+async function refreshHealth() {
+  const { details, health, header } = current();
+  // A problem can end without a new revision, and a node is cut off without one.
+  const settled = details?.failuresTolerated && health?.verdict === "VERDICT_OK" && freshness(current()) === "live";
+  if (readingHealth || (settled && details.revision === header?.revision)) return;
+  readingHealth = true;
+  // After a failure the page claims to know neither. The watch reports a lost connection.
+  const answer = await call("NodeService/GetClusterHealth", { read: LOCAL_READ }).catch(() => undefined);
+  update({ details: answer?.header, health: answer?.health });
+  await new Promise((resolve) => setTimeout(resolve, MIN_HEALTH_INTERVAL_MS));
+  readingHealth = false;
+  if (answer && BigInt(current().header?.revision ?? 0) > BigInt(answer.header.revision ?? 0)) refreshHealth();
 }
 
 /** Returns when the tab has been hidden for too long. */
@@ -91,7 +92,7 @@ async function watch() {
   const askedAt = current().connection === "loading" ? performance.timeOrigin : Date.now();
   const slow = setTimeout(() => current().connection === "live" && update({ connection: "reloading" }), MAX_REREAD_MS);
   const overview = await readOverview().finally(() => clearTimeout(slow));
-  const { session, header: details } = overview;
+  const { session, header: details, health } = overview;
   const revision = details.revision ?? "0";
   const nodes = new ObjectTable(overview.nodes);
   const groups = new ObjectTable(overview.groups.map((group) => /** @type {Api.Group} */ ({ ...group, summaryAt: revision })));
@@ -107,10 +108,10 @@ async function watch() {
     // A node that has no leader may not say when it last had one.
     const quorumAt = header.staleness ? heardAt - toMillis(header.staleness) : current().quorumAt;
     update({
-      ...(!live && { session, details }),
+      ...(!live && { session, details, health }),
       connection: "live", header, heardAt, quorumAt, nodes: nodes.list(), groups: groups.list(), events: withEvents(events.splice(0)),
     });
-    if (live) refreshDetails(header);
+    if (live) refreshHealth();
     else if (historyWanted) loadHistory();
     live = true;
   };

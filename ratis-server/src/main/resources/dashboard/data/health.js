@@ -1,17 +1,15 @@
-// What the cluster's state means for an operator. The rules follow those of `fci status`.
+// How the page shows states and the node's verdict on the cluster.
 
-import { count, enumText, numberText, shortName } from "../format.js";
+import { count, numberText } from "../format.js";
 
 /**
  * @typedef {import("./store.js").Cluster} Cluster
  * @typedef {"good" | "busy" | "warn" | "bad" | "idle"} Tone
- * @typedef {{tone: Tone, subject?: string, text: string}} Problem the text follows the subject's name
  */
 
 /** How long a node may go without hearing from a quorum: its lease, but at least a second. @type {Record<string, number>} */
 const MAX_STALENESS_MS = { relaxed: 2000, safe: 4000, wan: 8000 };
 const ELECTION_MS = 2000;
-const MAX_OBSTACLES = 5;
 
 /** @type {Record<string, Tone>} */
 const STATE_TONES = {
@@ -54,69 +52,15 @@ export function freshness({ connection, header, nodes, heardAt, quorumAt }) {
   return staleness <= limit + ELECTION_MS ? "no-leader" : "no-quorum";
 }
 
-/** @param {Api.Node} node @returns {Problem[]} */
-export function nodeProblems({ name: subject, status }) {
-  /** @type {Problem[]} */
-  const problems = [];
-  const warn = (/** @type {string} */ text) => problems.push({ tone: "warn", subject, text });
-  if (status.state === "STATE_JOINING") warn("has not joined yet");
-  else if (status.state !== "STATE_UP") warn(`is ${enumText(status.state)}: ${status.downReason ?? status.fencingProgress ?? ""}`);
-  if (status.unattended) warn(`has no working daemon: ${status.unattended.message}`);
-  if (status.drain?.failure) warn(`was not fully drained: ${status.drain.failure}`);
-  if (status.pendingRole) warn(status.pendingRole === "PENDING_ROLE_VOTER" ? "is being promoted" : "is being demoted");
-  for (const { id, failure } of status.fencingDevices ?? []) {
-    if (failure) warn(`has a failing fencing device, ${id}: ${failure.message}`);
-  }
-  for (const concern of status.concerns ?? []) {
-    if (status.state === "STATE_UP" && /^the \w+ network path /.test(concern)) warn(`reports that ${concern}`);
-    if (status.state === "STATE_UP" && /^group \S+ is online here, but /.test(concern)) warn(`has an address conflict: ${concern}`);
-  }
-  return problems;
+/** @param {{severity?: string, code?: string}} problem @returns {Tone} */
+export function problemTone({ severity, code }) {
+  if (code === "GROUP_CHANGING") return "busy";
+  return severity === "SEVERITY_WARNING" ? "warn" : "bad";
 }
 
-/**
- * @param {Api.Group} group
- * @param {boolean} expectStandby false if no group can have one, which is then reported once for the cluster
- * @returns {Problem[]}
- */
-export function groupProblems(group, expectStandby) {
-  const { name: subject, status } = group;
-  /** @type {Problem[]} */
-  const problems = [];
-  const add = (/** @type {Tone} */ tone, /** @type {string} */ text) => problems.push({ tone, subject, text });
-  if (isOnline(group)) {
-    const exited = status.resources?.find((resource) => resource.ended);
-    if (status.failure) add("warn", `is online, but ${status.failure.message}`);
-    if (exited) add("warn", `is in maintenance, and ${shortName(exited.name)} has exited: ${exited.ended}`);
-    if (expectStandby && !status.requirementWarning && !status.standbyNodes?.length) {
-      const obstacles = (status.obstacles ?? []).filter(({ node }) => node !== status.owner);
-      const why = obstacles.map(({ node, message }, i) => (i < MAX_OBSTACLES ? `${shortName(node)} ${message}` : "and more")).slice(0, MAX_OBSTACLES + 1);
-      add("warn", `has no standby: ${why.join("; ") || "no other node can take it over"}`);
-    }
-  } else if (status.state !== "STATE_OFFLINE") {
-    const why = status.failure?.message ?? status.probeWait ?? status.lastChange?.message;
-    add(stateTone(status.state), `is ${enumText(status.state)}${status.owner ? ` on ${shortName(status.owner)}` : ""}${why ? `: ${why}` : ""}`);
-  }
-  if (status.requirementWarning) add("warn", `needs attention: ${status.requirementWarning}`);
-  for (const { node, resource, message, blocksStart } of status.warnings ?? []) {
-    add("warn", `has a problem with ${shortName(resource)}: ${shortName(node)} ${message}${blocksStart ? "; failover is blocked" : ""}`);
-  }
-  return problems;
-}
-
-/** Most urgent first. @param {Cluster} cluster @returns {Problem[]} */
-export function clusterProblems({ nodes, groups, details }) {
-  const voters = nodes.filter(isVoter);
-  const noSpareVoter = voters.length > 1 && (details?.failuresTolerated === 0 || voters.filter(isUp).length - 1 <= voters.length / 2);
-  const general = (details?.notices ?? []).map(({ message }) => message);
-  if (noSpareVoter) general.push("If another voter is lost, the cluster loses quorum and every group stops.");
-  /** @type {Problem[]} */
-  const problems = [
-    ...nodes.flatMap(nodeProblems),
-    ...general.map((text) => /** @type {Problem} */ ({ tone: "warn", text })),
-    ...groups.flatMap((group) => groupProblems(group, !noSpareVoter)),
-  ];
-  return TONES.flatMap((tone) => problems.filter((problem) => problem.tone === tone));
+/** Of a node, or of a group and its resources. @param {Api.Health | undefined} health @param {string} name */
+export function problemsOf(health, name) {
+  return (health?.problems ?? []).filter(({ subject }) => subject === name || subject.startsWith(`${name}/`));
 }
 
 /** @type {Record<string, [Tone, string]>} */
@@ -132,9 +76,11 @@ const NOT_LIVE = {
 
 /** @typedef {{tone: Tone, title: string, summary: string}} Verdict */
 
-/** @param {Cluster} cluster @param {Problem[]} problems @returns {Verdict} */
-export function verdict(cluster, problems) {
-  const state = freshness(cluster);
+/** @param {Cluster} cluster @returns {Verdict} */
+export function verdict(cluster) {
+  const { health } = cluster;
+  const fresh = freshness(cluster);
+  const state = fresh === "live" && health?.verdict === "VERDICT_NO_QUORUM" ? "no-quorum" : fresh;
   if (state !== "live") {
     const [tone, title] = NOT_LIVE[state];
     return { tone, title, summary: state === "loading" ? "Reading the cluster's state." : "The present state of the groups is unknown." };
@@ -143,7 +89,8 @@ export function verdict(cluster, problems) {
   const missing = wanted.filter((group) => !isOnline(group)).length;
   const running = wanted.length === 0 ? "No group is set to be online." : "Every group that should run is online.";
   const summary = missing ? `${numberText(missing)} of ${count(wanted.length, "group")} ${missing === 1 ? "is" : "are"} not online.` : running;
-  if (problems.length === 0) return { tone: "good", title: "Healthy", summary };
+  if (health?.verdict === "VERDICT_OK") return { tone: "good", title: "Healthy", summary };
   // Like `fci status`, one word for any problem. The colour tells whether a group is down.
-  return { tone: problems[0].tone === "bad" ? "bad" : "warn", title: "Degraded", summary };
+  if (health?.verdict === "VERDICT_DEGRADED") return { tone: problemTone(health), title: "Degraded", summary };
+  return { tone: "warn", title: "Unknown", summary: "This node cannot judge the cluster at the moment." };
 }

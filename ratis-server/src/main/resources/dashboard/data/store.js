@@ -11,6 +11,7 @@
  * @property {Api.Session} [session]
  * @property {Api.Header} [header] of the last message of the watch
  * @property {Api.Header} [details] of the last read, with the fields that watches omit
+ * @property {Api.Health} [health] of the last read
  * @property {Api.Node[]} nodes
  * @property {Api.Group[]} groups
  * @property {Api.Event[]} events newest first

@@ -1,7 +1,7 @@
 import { ActionButton } from "../actions/dialog.js";
 import { groupActions } from "../actions/group-actions.js";
 import { LOCAL_READ } from "../data/api.js";
-import { freshness, groupProblems } from "../data/health.js";
+import { freshness, problemsOf } from "../data/health.js";
 import { stateVersion, useQuery } from "../data/query.js";
 import { capitalize, clockText, durationText, enumText, holdText, shortName, toMillis } from "../format.js";
 import { html } from "../html.js";
@@ -9,6 +9,7 @@ import { Age, Card, Facts, Filter, NameList, Note, ObjectLink, Pending, StateBad
 import { EventList, eventObject } from "../parts/events.js";
 import { DependencyGraph } from "../parts/graph.js";
 import { OutputCard } from "../parts/output.js";
+import { ProblemNotes } from "../parts/problems.js";
 import { RequirementsCard } from "../parts/requirements.js";
 import { ResourceTable } from "../parts/resources.js";
 import { Waterfall } from "../parts/waterfall.js";
@@ -101,7 +102,9 @@ export function GroupView(props) {
   const { whole, error } = useWholeGroup(props);
   const group = whole ?? props.group;
   const { name, spec, status } = group;
-  const problems = freshness(cluster) === "live" ? groupProblems(group, true) : [];
+  const request = cluster.health?.omittedProblems ? { groups: [name], read: LOCAL_READ } : undefined;
+  const own = useQuery("NodeService/GetClusterHealth", request, stateVersion(cluster));
+  const problems = freshness(cluster) === "live" ? problemsOf(own.data?.health ?? cluster.health, name) : [];
   const hasAlternatives = spec.resources?.some(({ dependsOn }) => dependsOn?.some(({ anyOf }) => anyOf.length > 1));
   return html`
     <div class="heading">
@@ -111,7 +114,7 @@ export function GroupView(props) {
         <span>${spec.description}</span>${Object.entries(group.labels ?? {}).map(([key, value]) => html`<span class="tag">${key}=${value}</span>`)}
       </p>`}
     </div>
-    ${problems.map(({ tone, text }) => html`<${Note} tone=${tone}>${shortName(name)} ${text}<//>`)}
+    <${ProblemNotes} problems=${problems} />
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
     <section class="card" id="summary"><${Facts} facts=${{
       Owner: html`<${ObjectLink} name=${status.owner} />`,

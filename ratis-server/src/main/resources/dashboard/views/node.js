@@ -1,10 +1,11 @@
 import { ActionButton } from "../actions/dialog.js";
 import { drainOrResume, nodeMaintenance } from "../actions/node-actions.js";
-import { freshness, isUp, nodeProblems } from "../data/health.js";
+import { freshness, isUp, problemsOf } from "../data/health.js";
 import { holdText, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Age, Card, Facts, Note, StateBadge } from "../parts/basics.js";
 import { EventList, eventObject } from "../parts/events.js";
+import { ProblemNotes } from "../parts/problems.js";
 import { href } from "../router.js";
 import { GroupTable } from "./groups.js";
 import { NodeTags } from "./overview.js";
@@ -15,8 +16,8 @@ const MAX_EVENTS = 8;
 export function NodeView({ node, cluster, query }) {
   const { spec, status } = node;
   const name = shortName(node.name);
-  const problems = freshness(cluster) === "live" ? nodeProblems(node) : [];
-  const concerns = status.concerns?.filter((concern) => !problems.some(({ text }) => text.endsWith(concern)));
+  const problems = freshness(cluster) === "live" ? problemsOf(cluster.health, node.name) : [];
+  const concerns = status.concerns?.filter((concern) => !problems.some(({ message }) => message.endsWith(concern)));
   return html`
     <div class="heading">
       <h1>${name}</h1><${StateBadge} state=${status.state} /><${NodeTags} node=${node} leader=${cluster.header?.leader} />
@@ -25,7 +26,7 @@ export function NodeView({ node, cluster, query }) {
         <${ActionButton} action=${drainOrResume(node)} /><${ActionButton} action=${nodeMaintenance(node)} />
       </div>
     </div>
-    ${problems.map(({ tone, text }) => html`<${Note} tone=${tone}>${name} ${text}<//>`)}
+    <${ProblemNotes} problems=${problems} />
     ${spec.drained && html`<${Note} tone="warn">Drained${holdText({ by: status.drain?.initiator, reason: spec.drainReason })}<//>`}
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
     ${concerns?.map((concern) => html`<${Note} tone="idle">${isUp(node) ? concern : `Last reported: ${concern}`}<//>`)}

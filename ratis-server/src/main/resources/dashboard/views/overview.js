@@ -39,13 +39,21 @@ function Headline({ cluster, verdict }) {
 }
 
 /** @param {ViewProps} props */
-function Attention({ cluster, problems, query }) {
-  if (problems.length === 0 || freshness(cluster) !== "live") return null;
+function Attention({ cluster, query }) {
+  const { problems: known = [], omittedProblems } = cluster.health ?? {};
+  const state = freshness(cluster);
+  // Without a quorum, the other problems may be out of date.
+  const problems = state === "live" ? known : known.filter(({ code }) => code === "NO_QUORUM" && state === "no-quorum");
+  if (problems.length === 0) return null;
   const all = query.has("problems");
   const { shown, pager } = all ? paginate(problems, query) : { shown: problems.slice(0, MAX_PROBLEMS), pager: null };
   const toggle = problems.length > MAX_PROBLEMS
     && html`<a href=${href("", { problems: all ? "" : "all" })}>${all ? "Show fewer" : `Show all ${numberText(problems.length)}`}</a>`;
-  return html`<${Card} id="attention" title="Needs attention" aside=${toggle}><${ProblemList} problems=${shown} />${pager}<//>`;
+  const omitted = all && state === "live" && !!omittedProblems
+    && html`<p class="empty">${count(omittedProblems, "more problem")}; see the groups.</p>`;
+  return html`<${Card} id="attention" title="Needs attention" aside=${toggle}>
+    <${ProblemList} problems=${shown} />${pager}${omitted}
+  <//>`;
 }
 
 /** @param {{group: Api.Group}} props */
@@ -54,10 +62,11 @@ function GroupRow({ group }) {
   const { tone, text } = stateLook(status.state);
   const standby = status.standbyNodes?.length ? `standby ${shortName(status.standbyNodes[0])}` : "no standby";
   const change = status.lastChange;
+  const held = status.maintenance && html`${" "}<span class="tag warn">maintenance</span>`;
   return html`<li><a href=${href(name)}>
     <${Icon} tone=${tone} label=${text} />
     <strong>${shortName(name)}</strong>
-    <span class=${tone === "good" ? "muted" : tone}>${tone === "good" ? standby : text}</span>
+    <span class=${tone === "good" ? "muted" : tone}>${tone === "good" ? standby : text}${held}</span>
     ${change && html`<small>
       ${groupAddresses(group)[0]?.concat(" · ")}
       <${ChangeSummary} change=${change} />

@@ -67,7 +67,7 @@ class FencingIT {
             var seen = lab.await("sql waits", SOON,
                     s -> s.group("sql").orElseThrow().state().equals("STATE_RECOVERING"));
             assertThat(seen.group("sql").orElseThrow().owner()).isEmpty();
-            assertThat(lab.fci("status").orFail().out()).contains("sql is recovering since",
+            assertThat(lab.fci("status").orFail().out()).contains("sql is recovering: ",
                     before.owner() + " may still run it and must be fenced",
                     "fci node confirm-down " + before.owner());
             assertThat(lab.fci("node", "confirm-down", before.owner(), "--confirm", "n9").code()).isEqualTo(2);

@@ -155,7 +155,7 @@ class OrdinaryNetworksIT {
         try {
             eventually("the status names the machine", Duration.ofMinutes(1), () -> lab.fci("status").orFail().out(),
                     status -> status.contains("group shared is online here, but address " + address)
-                            && status.contains(" has an address conflict; see its note")
+                            && status.contains(" has an address conflict: ")
                             && status.contains(lab.hardwareAddress("client")));
         } finally {
             lab.onClient("ip", "addr", "del", address + "/32", "dev", "eth0").orFail();

@@ -5,6 +5,7 @@ import io.fci.cli.command.HelpCommand;
 import io.fci.cli.command.StatusCommand;
 import io.fci.cli.option.NettyChannels;
 import io.fci.cli.option.ShellWords;
+import io.fci.cli.output.CheckCode;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.WaysOut;
@@ -14,6 +15,7 @@ import java.io.InputStreamReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -104,9 +106,13 @@ public final class Fci implements Runnable {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.registerConverter(int.class, Fci::number);
         line.registerConverter(Integer.class, Fci::number);
-        line.setParameterExceptionHandler(misused(terminal));
+        // A monitoring system would read the usual codes of errors as verdicts on the cluster.
+        boolean plugIn = args.length > 0 && args[0].equals("status") && List.of(args).contains("--check");
+        IntUnaryOperator error = code -> plugIn ? CheckCode.UNKNOWN.number() : code;
+        line.setParameterExceptionHandler(
+                (e, given) -> error.applyAsInt(misused(terminal).handleParseException(e, given)));
         line.setExecutionExceptionHandler(
-                (e, command, parsed) -> failed(terminal, e, command.getCommandSpec()).number());
+                (e, command, parsed) -> error.applyAsInt(failed(terminal, e, command.getCommandSpec()).number()));
         return line.execute(args);
     }
 

@@ -17,6 +17,7 @@ import io.fci.v1.CancelVoterChangeResponse;
 import io.fci.v1.Change;
 import io.fci.v1.ClearGroupFailuresRequest;
 import io.fci.v1.ClearGroupFailuresResponse;
+import io.fci.v1.ClusterHealth;
 import io.fci.v1.ConfirmNodeDownRequest;
 import io.fci.v1.ConfirmNodeDownResponse;
 import io.fci.v1.CreateGroupRequest;
@@ -38,6 +39,8 @@ import io.fci.v1.Explanation;
 import io.fci.v1.FenceNodeRequest;
 import io.fci.v1.FenceNodeResponse;
 import io.fci.v1.FencingDevice;
+import io.fci.v1.GetClusterHealthRequest;
+import io.fci.v1.GetClusterHealthResponse;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.GetNodeRequest;
@@ -148,6 +151,8 @@ public final class FakeCluster implements AutoCloseable {
     public final List<Message> asked = new CopyOnWriteArrayList<>();
 
     volatile ResponseHeader nodesHeader = HEADER;
+    /// Empty: as a node of an earlier release.
+    volatile Optional<ClusterHealth> health = Optional.empty();
 
     /// If set, a create or update is answered like a retry whose group is gone, and a read fails with this.
     volatile Optional<StatusRuntimeException> gone = Optional.empty();
@@ -578,6 +583,14 @@ public final class FakeCluster implements AutoCloseable {
         @Override
         public void confirmNodeDown(ConfirmNodeDownRequest request, StreamObserver<ConfirmNodeDownResponse> caller) {
             answer(request, false, caller, ConfirmNodeDownResponse.newBuilder().setHeader(HEADER).build());
+        }
+
+        @Override
+        public void getClusterHealth(GetClusterHealthRequest request, StreamObserver<GetClusterHealthResponse> caller) {
+            health.ifPresentOrElse(result -> {
+                caller.onNext(GetClusterHealthResponse.newBuilder().setHeader(nodesHeader).setHealth(result).build());
+                caller.onCompleted();
+            }, () -> super.getClusterHealth(request, caller));
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.fci.cli.output.DurationText;
 import io.fci.cli.output.Tables;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FailoverInstance;
+import io.fci.v1.ClusterHealth;
 import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.DescribeOcfAgentRequest;
@@ -16,6 +17,7 @@ import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.ListGroupsRequest;
 import io.fci.v1.MoveGroupRequest;
 import io.fci.v1.Operation;
+import io.fci.v1.Problem;
 import io.fci.v1.ReadOutputRequest;
 import io.fci.v1.Resource;
 import io.fci.v1.UpdateGroupRequest;
@@ -320,6 +322,35 @@ class FciTest {
                   GROUPS  STATE   OWNER  EPOCH  SINCE   STANDBY  ADDRESS     LAST CHANGE
                   orders  online  n1     40     %s  n2       10.77.0.50  -
                 """.formatted(sinceTheEpoch()));
+    }
+
+    @Test
+    void statusShowsTheVerdictOfTheNode() {
+        cluster.health = Optional.of(ClusterHealth.newBuilder().setVerdict(ClusterHealth.Verdict.VERDICT_DEGRADED)
+                .addProblems(Problem.newBuilder().setCode("LATER_CODE").setMessage("it rains").setRemedy("wait"))
+                .setOmittedProblems(7).build());
+        assertThat(fci("status")).isZero();
+        assertThat(out.toString()).startsWith("DEGRADED").contains("  ! it rains\n      next: wait\n  ! and 7 more")
+                .doesNotContain("! n2 is down");
+        assertThat(fci("status", "-o", "json")).isZero();
+        assertThat(out.toString()).contains("\"health\": {\n    \"verdict\": \"VERDICT_DEGRADED\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0", "2, 1, 1", "2, 2, 2", "2, 99, 2", "3, 2, 2", "4, 0, 3", "99, 0, 3"})
+    void aCheckExitsAsAMonitoringPlugIn(int verdict, int severity, int code) {
+        cluster.health = Optional
+                .of(ClusterHealth.newBuilder().setVerdictValue(verdict).setSeverityValue(severity).build());
+        assertThat(fci("status", "--check")).isEqualTo(code);
+    }
+
+    @Test
+    void aCheckThatFailsIsUnknown() {
+        assertThat(fci("status", "--check")).as("an older node with one node down").isEqualTo(1);
+        assertThat(fci("status", "--check", "--nonsense")).isEqualTo(3);
+        assertThat(fci("status", "--check", "--watch")).isEqualTo(3);
+        cluster.refusal = Optional.of(Status.UNAUTHENTICATED.asRuntimeException());
+        assertThat(fci("status", "--check")).isEqualTo(3);
     }
 
     @Test

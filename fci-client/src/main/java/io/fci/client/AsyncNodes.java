@@ -5,6 +5,8 @@ import io.fci.v1.ConfirmNodeDownRequest;
 import io.fci.v1.DemoteNodesRequest;
 import io.fci.v1.DrainNodeRequest;
 import io.fci.v1.FenceNodeRequest;
+import io.fci.v1.GetClusterHealthRequest;
+import io.fci.v1.GetClusterHealthResponse;
 import io.fci.v1.GetNodeRequest;
 import io.fci.v1.GetNodeResponse;
 import io.fci.v1.ListNodesResponse;
@@ -61,6 +63,14 @@ public final class AsyncNodes {
     /// @return a future of the nodes and the header with their revision
     public CompletableFuture<ListNodesResponse> list(ReadOptions read) {
         return calls.async(nodes.listAction(read));
+    }
+
+    /// Asynchronous form of [Nodes#health(Consumer)].
+    ///
+    /// @param settings sets further fields of the request
+    /// @return a future of the health and the header with its revision
+    public CompletableFuture<GetClusterHealthResponse> health(Consumer<GetClusterHealthRequest.Builder> settings) {
+        return calls.async(nodes.healthAction(settings));
     }
 
     /// Asynchronous form of [Nodes#validate(List)].

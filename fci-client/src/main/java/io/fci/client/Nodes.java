@@ -5,6 +5,8 @@ import io.fci.v1.ConfirmNodeDownRequest;
 import io.fci.v1.DemoteNodesRequest;
 import io.fci.v1.DrainNodeRequest;
 import io.fci.v1.FenceNodeRequest;
+import io.fci.v1.GetClusterHealthRequest;
+import io.fci.v1.GetClusterHealthResponse;
 import io.fci.v1.GetNodeRequest;
 import io.fci.v1.GetNodeResponse;
 import io.fci.v1.ListNodesRequest;
@@ -73,6 +75,14 @@ public final class Nodes {
     /// @return the nodes and the header with their revision
     public ListNodesResponse list(ReadOptions read) {
         return calls.block(listAction(read));
+    }
+
+    /// Returns the cluster's problems and their summary. Needs a node of release 0.3.0 or later.
+    ///
+    /// @param settings sets further fields of the request
+    /// @return the health and the header with its revision
+    public GetClusterHealthResponse health(Consumer<GetClusterHealthRequest.Builder> settings) {
+        return calls.block(healthAction(settings));
     }
 
     /// Replaces the fencing devices of a node.
@@ -181,6 +191,12 @@ public final class Nodes {
     /// @throws InvalidException if a name matches no check
     public ValidateClusterResponse validate(List<String> checks) {
         return calls.block(validateAction(checks));
+    }
+
+    Action<GetClusterHealthResponse> healthAction(Consumer<GetClusterHealthRequest.Builder> settings) {
+        var request = GetClusterHealthRequest.newBuilder();
+        settings.accept(request);
+        return calls.read(NodeServiceGrpc.getGetClusterHealthMethod(), request.build());
     }
 
     Action<ValidateClusterResponse> validateAction(List<String> checks) {

@@ -185,8 +185,10 @@ final class RetryingCall<Q extends Message, A extends Message> {
     }
 
     private UnavailableException budgetExhausted() {
-        // A node's own error explains more than a transport error.
+        // A node's own error explains more than a transport error, and a slow node may yet answer.
         var cause = failures.values().stream().filter(Failure::spoken).findFirst()
+                .or(() -> failures.values().stream().filter(each -> each.code() == Status.Code.DEADLINE_EXCEEDED)
+                        .findFirst())
                 .orElse(failures.values().iterator().next());
         return unanswered(cause.saying("no node could answer within " + Failure.describe(budget) + ": "
                 + failures.values().stream().map(Failure::message).collect(Collectors.joining("; "))));

@@ -19,6 +19,7 @@ import io.fci.api.service.ConfigCalls;
 import io.fci.api.service.DashboardCalls;
 import io.fci.api.service.GroupCalls;
 import io.fci.api.service.Health;
+import io.fci.api.service.HealthSource;
 import io.fci.api.service.HistoryCalls;
 import io.fci.api.service.HoldCalls;
 import io.fci.api.service.InstanceCalls;
@@ -85,6 +86,7 @@ public final class ApiServices implements AutoCloseable {
     private final CallStatistics statistics = new CallStatistics();
     private final DashboardCalls dashboard;
     private final StateFreshness freshness;
+    private final HealthSource clusterHealth;
     private final Feed feed;
     private final Health health;
     private final OutputCalls output;
@@ -123,6 +125,7 @@ public final class ApiServices implements AutoCloseable {
                 new SameCluster(clusterId), statistics);
         freshness = consensus.freshness();
         freshness.refresh();
+        clusterHealth = new HealthSource(consensus, config.node(), lease, new SystemClock());
         feed = new Feed(consensus);
         output = new OutputCalls(consensus, outputs);
         versions = new NodeVersions(config.peerId().toString(), config.node(), version, peers.channels(),
@@ -133,7 +136,7 @@ public final class ApiServices implements AutoCloseable {
                 new SiteChecks(new ServedZone(config.clusterName(), config.dns().zone(),
                         config.dns().update().map(NodeConfig.DnsUpdate::zone)),
                         new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe), lacks)),
-                new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing, versions),
+                new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing, versions, clusterHealth),
                 new InstanceCalls(answers, consensus, config.node(), lease), new OperationCalls(answers, consensus),
                 new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),
                 new HistoryCalls(answers, consensus),
@@ -192,6 +195,10 @@ public final class ApiServices implements AutoCloseable {
     /// What the gRPC health service reports.
     public boolean isServing() {
         return health.isServing();
+    }
+
+    public HealthSource clusterHealth() {
+        return clusterHealth;
     }
 
     public StateFreshness freshness() {

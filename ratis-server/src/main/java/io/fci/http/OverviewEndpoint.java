@@ -1,5 +1,6 @@
 package io.fci.http;
 
+import io.fci.api.codec.ClusterHealthWriter;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
@@ -30,7 +31,8 @@ final class OverviewEndpoint {
         var deadline = exchange.abortAfter(timeLimit);
         try {
             var state = backend.journal().state();
-            var writer = new OverviewWriter(state, backend.api().dashboard().header(state.revision()), session);
+            var writer = new OverviewWriter(state, backend.api().dashboard().header(state.revision()),
+                    ClusterHealthWriter.write(backend.api().clusterHealth().local(state)), session);
             exchange.startStream(HttpReply.JSON);
             while (!writer.isFinished() && exchange.isConnected() && !exchange.method().equals("HEAD")) {
                 exchange.stream(nextChunk(writer));

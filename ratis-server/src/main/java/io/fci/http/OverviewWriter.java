@@ -1,20 +1,25 @@
 package io.fci.http;
 
 import com.google.protobuf.Duration;
+import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
+import io.fci.api.access.Redaction;
 import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.EventWriter;
 import io.fci.api.codec.NodeWriter;
 import io.fci.api.watch.GroupSummary;
+import io.fci.core.state.Access.Role;
 import io.fci.core.state.Group;
 import io.fci.core.state.State;
+import io.fci.v1.ClusterHealth;
 import io.fci.v1.Event;
 import io.fci.v1.Failure;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Hold;
 import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
+import io.fci.v1.Problem;
 import io.fci.v1.ResponseHeader;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -33,17 +38,25 @@ final class OverviewWriter {
     private final State state;
     private final Iterator<io.fci.core.state.Node> nodes;
     private final Iterator<Group> groups;
+    private final Role role;
+    private final ClusterHealth health;
+    private final Iterator<Problem> problems;
     private boolean inGroups;
+    private boolean inProblems;
     private boolean finished;
 
-    OverviewWriter(State state, ResponseHeader header, LoginEndpoints.Session session) {
+    OverviewWriter(State state, ResponseHeader header, ClusterHealth health, LoginEndpoints.Session session) {
+        this.role = session.caller().role();
+        this.health = visible(health);
+        problems = this.health.getProblemsList().iterator();
         this.state = state;
         nodes = state.nodes().values().iterator();
         groups = state.groups().values().iterator();
         session.write(json.open('{').name("session"));
         writeHeader(header);
         json.objects("events",
-                state.events().reversed().values().stream().limit(MAX_EVENTS).map(EventWriter::write).toList(),
+                state.events().reversed().values().stream().limit(MAX_EVENTS).map(EventWriter::write).map(this::visible)
+                        .toList(),
                 this::writeEvent);
         json.name("nodes").open('[');
     }
@@ -52,31 +65,48 @@ final class OverviewWriter {
         return finished;
     }
 
-    /// The next part of the document. It exceeds the usual size by at most one node or group.
+    /// The next part of the document. It exceeds the usual size by at most one object.
     byte[] nextChunk() {
         while (!finished && json.length() < CHUNK_CHARACTERS) {
             if (nodes.hasNext()) {
-                writeNode(NodeWriter.write(state, nodes.next(), Optional.empty()));
+                writeNode(visible(NodeWriter.write(state, nodes.next(), Optional.empty())));
             } else if (!inGroups) {
                 json.close(']').name("groups").open('[');
                 inGroups = true;
             } else if (groups.hasNext()) {
                 writeGroup(groups.next());
+            } else if (!inProblems) {
+                json.close(']').name("health").open('{').field("verdict", health.getVerdict().name())
+                        .field("severity", health.getSeverityValue() == 0 ? "" : health.getSeverity().name())
+                        .name("omittedProblems").literal(health.getOmittedProblems()).name("problems").open('[');
+                inProblems = true;
+            } else if (problems.hasNext()) {
+                writeProblem(problems.next());
             } else {
-                json.close(']').close('}');
+                json.close(']').close('}').close('}');
                 finished = true;
             }
         }
         return json.take();
     }
 
+    @SuppressWarnings("unchecked")
+    private <M extends Message> M visible(M message) {
+        return (M) Redaction.forRole(role, message);
+    }
+
+    private void writeProblem(Problem problem) {
+        json.open('{').field("code", problem.getCode()).field("severity", problem.getSeverity().name())
+                .field("subject", problem.getSubject())
+                .field("startTime", problem.hasStartTime() ? text(problem.getStartTime()) : "")
+                .field("message", problem.getMessage()).field("remedy", problem.getRemedy()).close('}');
+    }
+
     private void writeHeader(ResponseHeader header) {
         json.name("header").open('{').field("node", header.getNode())
                 .field("revision", Long.toString(header.getRevision())).field("leader", header.getLeader())
                 .field("staleness", header.hasStaleness() ? text(header.getStaleness()) : "")
-                .name("failuresTolerated").literal(header.getFailuresTolerated())
-                .objects("notices", header.getNoticesList(), notice -> json.field("message", notice.getMessage()))
-                .close('}');
+                .name("failuresTolerated").literal(header.getFailuresTolerated()).close('}');
     }
 
     private void writeEvent(Event event) {
@@ -131,7 +161,7 @@ final class OverviewWriter {
         }
         json.name("spec").open('{').field("description", group.spec().description()).close('}');
         json.name("status").open('{');
-        var status = GroupSummary.of(state, group);
+        var status = visible(GroupSummary.of(state, group));
         writePlacement(status);
         writeProblems(status);
         json.close('}').close('}');

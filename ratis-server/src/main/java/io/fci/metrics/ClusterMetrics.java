@@ -1,7 +1,11 @@
 package io.fci.metrics;
 
 import static io.fci.metrics.MetricWriter.flag;
+import static io.fci.metrics.MetricWriter.labelValue;
 
+import io.fci.core.health.ClusterHealth;
+import io.fci.core.health.Problem;
+import io.fci.core.health.ProblemCode;
 import io.fci.core.placement.Majority;
 import io.fci.core.state.Node;
 import io.fci.core.state.NotificationTarget;
@@ -11,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// The voters, members, fencing devices, quota and notification targets in the replicated state.
 final class ClusterMetrics {
@@ -31,6 +36,16 @@ final class ClusterMetrics {
         writeNodes(out, state);
         writeFencing(out, List.copyOf(state.nodes().values()));
         writeNotifications(out, state);
+    }
+
+    /// Every verdict and code has a series, so that an alert sees a problem end.
+    static void write(MetricWriter out, ClusterHealth health) {
+        out.gauges("fci_health", "1 for this node's verdict on the cluster.", List.of(ClusterHealth.Verdict.values()),
+                verdict -> Labels.of("verdict", labelValue(verdict)), verdict -> flag(verdict == health.verdict()));
+        var counts = health.problems().stream().collect(Collectors.groupingBy(Problem::code, Collectors.counting()));
+        out.gauges("fci_health_problems", "Problems with this code.", List.of(ProblemCode.values()),
+                code -> Labels.of("code", code.name(), "severity", labelValue(code.severity())),
+                code -> counts.getOrDefault(code, 0L));
     }
 
     private static void writeNotifications(MetricWriter out, State state) {

@@ -54,6 +54,7 @@ public final class MetricsExporter implements AutoCloseable {
         LocalMetrics.writeCounters(out, counters, scrapedRevision == NEVER);
         SuspensionMetrics.write(out, sources.guard().suspensions(), scrapedRevision == NEVER);
         ClusterMetrics.write(out, state, stale);
+        ClusterMetrics.write(out, sources.health().apply(state));
         groups.write(out, state, counters, scrapedRevision);
         ProcessMetrics.write(out);
         scrapedRevision = state.revision();

@@ -120,7 +120,9 @@ final class NodeFacts {
         var concerns = Stream
                 .of(ofGuard, obstacle.stream().toList(), ofLease, paths.sentences(isUp), others.get(), exits)
                 .flatMap(List::stream).toList();
-        var typed = Optional.of(present).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
+        var warnings = Stream.concat(present.warnings().stream(), paths.failedPaths(isUp).stream())
+                .filter(_ -> Feature.TYPED_WARNINGS.isIn(state)).toList();
+        var typed = Optional.of(present.withWarnings(warnings)).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
         boolean recorded = Set.copyOf(concerns).equals(Set.copyOf(node.concerns()))
                 && typed.map(node.health().conditions()::equals).orElse(true);
         if (node.life().last() != incarnation || recorded || now < concernsNotBefore) {

@@ -1,11 +1,13 @@
 package io.fci.node;
 
+import io.fci.core.state.NodeWarning;
 import io.fci.guard.protocol.LeasePlaneStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Turns the guard's reports of failed network paths into warnings. A short failure causes none, and a path that comes and
 /// goes keeps its warning, because every change is an entry in the log.
@@ -16,6 +18,8 @@ final class PathConcerns {
     /// A concern has at most 500 characters.
     private static final int MAX_NAMES = 4;
     private static final List<String> PATHS = List.of("first", "second");
+    private static final List<NodeWarning.Kind> KINDS = List.of(NodeWarning.Kind.FIRST_PATH_FAILED,
+            NodeWarning.Kind.SECOND_PATH_FAILED);
 
     private record PeerPath(String peer, int index) {}
 
@@ -47,18 +51,23 @@ final class PathConcerns {
 
     /// @param isUp the paths to a node that is down say nothing about the network
     List<String> sentences(Predicate<String> isUp) {
-        var sentences = new ArrayList<>(problems);
+        return Stream.concat(problems.stream(), failedPaths(isUp).stream().map(NodeWarning::text)).toList();
+    }
+
+    List<NodeWarning> failedPaths(Predicate<String> isUp) {
+        var warnings = new ArrayList<NodeWarning>();
         for (int index = 0; index < PATHS.size(); index++) {
             var peers = peersBehind(index, isUp);
             if (!peers.isEmpty()) {
                 var names = String.join(", ", peers.subList(0, Math.min(peers.size(), MAX_NAMES)));
                 var more = peers.size() > MAX_NAMES ? " and " + (peers.size() - MAX_NAMES) + " more" : "";
-                // `fci status` recognises the beginning of this sentence.
-                sentences.add("the " + PATHS.get(index) + " network path to " + names + more + " has failed; only the "
-                        + PATHS.get(1 - index) + " path is in use");
+                // Release 0.2.0 recognises the beginning of this sentence.
+                warnings.add(new NodeWarning(KINDS.get(index),
+                        "the " + PATHS.get(index) + " network path to " + names + more + " has failed; only the "
+                                + PATHS.get(1 - index) + " path is in use"));
             }
         }
-        return sentences;
+        return warnings;
     }
 
     private List<String> peersBehind(int index, Predicate<String> isUp) {

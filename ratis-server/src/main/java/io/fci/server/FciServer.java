@@ -24,6 +24,7 @@ import io.fci.core.Cluster;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
 import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
@@ -194,7 +195,9 @@ public final class FciServer implements AutoCloseable {
                             shared.networks().concerns(), http.concerns(),
                             followers.concerns(), rivals.concerns(), shared.journal().concerns()).flatMap(List::stream)
                             .toList(),
-                    () -> new Conditions(monitor.overlooked(), shared.networks().isolated()));
+                    () -> new Conditions(monitor.overlooked(), shared.networks().isolated(),
+                            Stream.concat(NodeWarning.Kind.ADDRESS_CONFLICT.of(rivals.concerns()).stream(),
+                                    NodeWarning.Kind.DUPLICATE_NODE.of(duplicates.concerns()).stream()).toList()));
             var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, timers));
             shared.journal().onDiskStall(
                     new LivenessWiring(config.node(), news, shared.guard(), shared.journal(), life, losses, clock));
@@ -293,7 +296,7 @@ public final class FciServer implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(keep(new MetricsExporter(new MetricSources(config, journal, journal.commitLatency(),
                         journal.fsyncLatency(), news.statistics(), api.services().statistics(),
-                        shared.credentials()))));
+                        shared.credentials(), api.services().clusterHealth()::local))));
     }
 
     private HttpService serveHttp(Shared shared, GuardNews news, ApiServer api, Optional<MetricsExporter> metrics) {

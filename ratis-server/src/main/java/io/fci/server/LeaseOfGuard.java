@@ -7,6 +7,7 @@ import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,11 @@ record LeaseOfGuard(Hands hands, GuardNews news) implements OwnLease {
     @Override
     public Optional<ToDaemon.Suspended> suspension() {
         return news.statistics().suspensions().current();
+    }
+
+    @Override
+    public List<String> unreachable() {
+        return news.statistics().unreachable();
     }
 
     @Override

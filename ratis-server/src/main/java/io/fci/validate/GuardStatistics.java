@@ -16,6 +16,8 @@ import java.util.function.Predicate;
 /// Measures the lease paths from the statistics that the guard reports every second. It sends nothing, so it cannot
 /// cost a lease. Thread-safe; the methods that record never block.
 public final class GuardStatistics {
+    /// Longer than the renewal interval of the slowest profile.
+    private static final long MAX_UNHEARD_MILLIS = 1_500;
     private static final int RENEWALS = 15;
     private static final long MIN_WINDOW_MILLIS = 2_000;
     private static final long MAX_WINDOW_MILLIS = 5_000;
@@ -64,6 +66,14 @@ public final class GuardStatistics {
     /// @param peers those that do not answer the probes of a guard without a lease
     public void reach(List<String> peers) {
         unanswered = Optional.of(List.copyOf(peers));
+    }
+
+    /// The voters that answer neither the renewals nor, without a lease, the probes. Empty if that is not known.
+    public List<String> unreachable() {
+        return latest.map(Report::health).filter(health -> health.incarnation() != 0)
+                .map(health -> health.peers().stream().filter(peer -> peer.unheardMillis() > MAX_UNHEARD_MILLIS)
+                        .map(LeaseHealth.Peer::name).toList())
+                .or(() -> unanswered).orElse(List.of());
     }
 
     public void leaseLost() {

@@ -173,7 +173,7 @@ class AccessControlTest {
                 "ListEndpoints");
         assertThat(needing(Role.VIEWER)).containsExactlyInAnyOrder("ListGroups", "ExplainGroup", "GetNode", "ListNodes",
                 "GetOperation", "ListOperations", "WaitOperation", "ListEvents", "ListNotificationTargets",
-                "Simulate", "CreateLoginLink", "GetSettings");
+                "Simulate", "CreateLoginLink", "GetSettings", "GetClusterHealth");
         assertThat(needing(Role.OPERATOR)).containsExactlyInAnyOrder("BringGroupOnline", "TakeGroupOffline",
                 "MoveGroup", "ClearGroupFailures", "RestartResource", "FailResource", "TakeResourceOffline",
                 "BringResourceOnline", "DrainNode", "ResumeNode", "SetMaintenance", "SetLock", "ValidateCluster");

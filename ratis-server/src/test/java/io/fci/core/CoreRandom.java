@@ -44,6 +44,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Operation;
@@ -370,7 +371,8 @@ public final class CoreRandom {
     }
 
     private Conditions conditions() {
-        return new Conditions(some(() -> new Conditions.Exit(groupName(), resourceName(), text())), some(this::text));
+        return new Conditions(some(() -> new Conditions.Exit(groupName(), resourceName(), text())), some(this::text),
+                some(() -> new NodeWarning(of(NodeWarning.Kind.values()), text())));
     }
 
     private Teardown teardown() {

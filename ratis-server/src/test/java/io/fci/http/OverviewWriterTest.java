@@ -11,11 +11,13 @@ import com.google.protobuf.util.Values;
 import io.fci.api.TestNode;
 import io.fci.api.access.Redaction;
 import io.fci.api.call.Caller;
+import io.fci.api.codec.ClusterHealthWriter;
 import io.fci.api.codec.EventWriter;
 import io.fci.api.codec.GroupWriter;
 import io.fci.api.codec.NodeWriter;
 import io.fci.consensus.Change;
 import io.fci.core.ScenarioChanges;
+import io.fci.core.health.ObservedHealth;
 import io.fci.core.state.Access.Role;
 import io.fci.core.state.State;
 import io.fci.v1.ResponseHeader;
@@ -46,6 +48,8 @@ class OverviewWriterTest {
             "status.maintenance.by", "status.maintenance.until", "status.warnings.node", "status.warnings.resource",
             "status.warnings.message", "status.warnings.blocksStart", "status.resources.ended",
             "status.requirementWarning");
+    private static final List<String> HEALTH_FIELDS = List.of("verdict", "severity", "problems.code",
+            "problems.severity", "problems.subject", "problems.startTime", "problems.message", "problems.remedy");
     private static final List<String> EVENT_FIELDS = List.of("name", "time", "severity", "reason", "subject",
             "message", "cause");
 
@@ -61,6 +65,7 @@ class OverviewWriterTest {
                     state.nodes().values().stream().map(node -> NodeWriter.write(state, node, Optional.empty())));
             compare(overview, "groups", GROUP_FIELDS,
                     state.groups().values().stream().map(group -> GroupWriter.write(state, group)));
+            compare(overview, "health", HEALTH_FIELDS, Stream.of(ClusterHealthWriter.write(ObservedHealth.of(state))));
             compare(overview, "events", EVENT_FIELDS,
                     state.events().reversed().values().stream().limit(10).map(EventWriter::write));
         }
@@ -118,6 +123,7 @@ class OverviewWriterTest {
 
     private static Value overviewOf(State state) throws InvalidProtocolBufferException {
         var writer = new OverviewWriter(state, ResponseHeader.getDefaultInstance(),
+                ClusterHealthWriter.write(ObservedHealth.of(state)),
                 new LoginEndpoints.Session(Caller.ANONYMOUS, TestNode.config("127.0.0.1", 0, Optional.empty()), false));
         var bytes = new ByteArrayOutputStream();
         while (!writer.isFinished()) {

@@ -10,6 +10,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.health.ObservedHealth;
 import io.fci.core.state.Event;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -271,7 +272,7 @@ class MetricsExporterTest {
 
     private MetricsExporter exporterOf(FakeJournal source) {
         return new MetricsExporter(new MetricSources(TestNode.config("127.0.0.1", 0, Optional.empty()), source, commits,
-                new LatencyHistogram(), guard, new CallStatistics(), Optional.empty()));
+                new LatencyHistogram(), guard, new CallStatistics(), Optional.empty(), ObservedHealth::of));
     }
 
     private void createGroups(int total) {

@@ -96,7 +96,7 @@ class DashboardIT {
     void anOperatorPreviewsAndPerformsEachAction() {
         logIn("--tls-dir", addUser("olga", "operator"));
         lab.fci("create", "pinned", "--process", "/bin/sleep infinity", "--possible", "n3").orFail();
-        browser.await("#attention", "pinned has no standby");
+        browser.await("#attention", "pinned is online, but no other node may run it");
         browser.click("[data-node=n3] button", "Drain");
         browser.await("#preview", "pinned cannot move and would stay");
         browser.type("dialog [name=force]", " ");
@@ -259,6 +259,7 @@ class DashboardIT {
         lab.kill("n1");
         lab.kill("n2");
         isStale("No quorum");
+        browser.await("#attention", "no reply from n1 and n2", "start n1 or n2");
         browser.open(browser.url());
         isStale("No quorum");
 

@@ -1,7 +1,9 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.DurationConverter;
 import io.fci.cli.option.SelectorOption;
+import io.fci.cli.output.CheckCode;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.MembershipSummary;
 import io.fci.cli.output.Output;
@@ -10,17 +12,23 @@ import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.StatusScreen;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
+import io.fci.client.ServerException;
 import io.fci.client.UnavailableException;
 import io.fci.client.Watch;
 import io.fci.client.WatchEvent;
+import io.fci.v1.ClusterHealth.Verdict;
+import io.fci.v1.GetClusterHealthResponse;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.Group;
 import io.fci.v1.ObjectKind;
 import io.fci.v1.ReadOptions;
 import io.fci.v1.ReadOptions.Consistency;
+import io.fci.v1.ResponseHeader;
 import io.fci.v1.WatchRequest;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +38,8 @@ import picocli.CommandLine.Parameters;
 /// `fci status`: one screen. Answers from one node's memory when there is no majority, and says so.
 @Command(name = "status", mixinStandardHelpOptions = true, description = "Show nodes, groups and problems on one screen.", footer = {
         "  fci status",
-        "  fci status orders --watch"})
+        "  fci status orders --watch",
+        "  fci status --check"})
 public final class StatusCommand implements Callable<Integer> {
     /// Short, because the next best answer is at hand.
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -61,6 +70,14 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--local", description = "Read the contacted node's own state, which may be stale. Works without quorum.")
     private boolean local;
 
+    @Option(names = "--check", description = "Exit as a monitoring plug-in does: 0 without problems,"
+            + " 1 for a warning such as lost redundancy, 2 for a group that is down or no quorum, 3 if unknown.")
+    private boolean check;
+
+    @Option(names = "--timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "How long"
+            + " to wait for nodes that are slow to answer. Default: 10s.")
+    private Duration timeout = Duration.ofSeconds(10);
+
     public StatusCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -68,6 +85,12 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         selector.requireApplicable(true, names);
+        if (check && watch) {
+            throw new IllegalArgumentException("--check excludes --watch");
+        }
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("--timeout must be longer than 0");
+        }
         try {
             return run();
         } catch (UnavailableException e) {
@@ -79,44 +102,82 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    /// A refusal or a lost quorum shows within the short limit. Only a slow answer is worth the long one.
     private int run() {
-        try (var client = connection.open(PATIENCE)) {
-            return watch ? watch(client) : once(client).number();
+        if (timeout.compareTo(PATIENCE) <= 0) {
+            return run(timeout);
+        }
+        try {
+            return run(PATIENCE);
+        } catch (UnavailableException e) {
+            if (Status.fromThrowable(e).getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                throw e;
+            }
+            return run(timeout);
         }
     }
 
-    private ExitCode once(FciClient client) {
+    private int run(Duration budget) {
+        try (var client = connection.open(budget)) {
+            return watch ? watch(client) : once(client);
+        }
+    }
+
+    private int once(FciClient client) {
         if (local) {
-            show(read(client, Consistency.CONSISTENCY_LOCAL, true));
-            return ExitCode.OK;
+            return show(read(client, Consistency.CONSISTENCY_LOCAL, true), ExitCode.OK);
         }
         try {
-            show(read(client, Consistency.CONSISTENCY_LINEARIZABLE, true));
-            return ExitCode.OK;
+            return show(read(client, Consistency.CONSISTENCY_LINEARIZABLE, true), ExitCode.OK);
         } catch (UnavailableException e) {
             if (!e.reasonIsQuorum()) {
                 throw e;
             }
-            show(read(client, Consistency.CONSISTENCY_LOCAL, false));
+            int code = show(read(client, Consistency.CONSISTENCY_LOCAL, false), ExitCode.UNAVAILABLE);
             terminal.error(e.getMessage());
-            return ExitCode.UNAVAILABLE;
+            return code;
         }
     }
 
+    /// @param quorum false if a linearizable read has just failed
     private StatusScreen read(FciClient client, Consistency consistency, boolean quorum) {
-        var nodes = client.nodes().list(ReadOptions.newBuilder().setConsistency(consistency).build());
-        // Of the same moment or a later one, and without a second round through the cluster.
-        var after = ReadOptions.newBuilder()
-                .setConsistency(Consistency.CONSISTENCY_LOCAL)
-                .setMinRevision(nodes.getHeader().getRevision())
-                .build();
+        var first = ReadOptions.newBuilder().setConsistency(consistency).build();
+        var health = health(client, first);
+        var nodes = client.nodes().list(health.map(answer -> after(answer.getHeader())).orElse(first));
+        var after = after(nodes.getHeader());
         List<Group> groups = names.isEmpty()
                 ? groups(client, after)
                 : names.stream().map(name -> group(client, name, after)).toList();
+        var members = new MembershipSummary(nodes.getNodesList(), nodes.getMembership());
         // A local read succeeds on a partitioned node too, whose state is then out of date.
-        boolean isolated = consistency == Consistency.CONSISTENCY_LOCAL && nodes.getHeader().getLeader().isEmpty();
-        return new StatusScreen(nodes.getHeader(), new MembershipSummary(nodes.getNodesList(), nodes.getMembership()),
-                groups, quorum && !isolated);
+        boolean current = quorum
+                && (consistency != Consistency.CONSISTENCY_LOCAL || !nodes.getHeader().getLeader().isEmpty());
+        return health.map(GetClusterHealthResponse::getHealth)
+                .map(result -> new StatusScreen(nodes.getHeader(), members, groups,
+                        current && result.getVerdict() != Verdict.VERDICT_NO_QUORUM,
+                        current || result.getVerdict() == Verdict.VERDICT_NO_QUORUM
+                                ? result
+                                : result.toBuilder().setVerdict(Verdict.VERDICT_UNKNOWN).build()))
+                .orElseGet(() -> new StatusScreen(nodes.getHeader(), members, groups, current));
+    }
+
+    /// Of the same moment or a later one, and without a second round through the cluster.
+    private static ReadOptions after(ResponseHeader header) {
+        return ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_LOCAL)
+                .setMinRevision(header.getRevision()).build();
+    }
+
+    /// Empty if the nodes run an earlier release.
+    private Optional<GetClusterHealthResponse> health(FciClient client, ReadOptions read) {
+        try {
+            return Optional.of(client.nodes()
+                    .health(request -> request.setRead(read).addAllGroups(names).setLabelSelector(selector.text())));
+        } catch (ServerException e) {
+            if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /// Only JSON shows the specifications, which can be far larger than the status.
@@ -133,12 +194,14 @@ public final class StatusCommand implements Callable<Integer> {
                 .getGroup();
     }
 
-    private void show(StatusScreen screen) {
+    /// @return the exit code
+    private int show(StatusScreen screen, ExitCode code) {
         switch (output.format()) {
             case JSON -> terminal.line(screen.json());
             case NAME -> screen.groups().forEach(group -> terminal.line(ShortNames.of(group.getName())));
             case TABLE -> terminal.line(String.join("\n", screen.lines(!names.isEmpty())));
         }
+        return check ? CheckCode.of(screen.health()).number() : code.number();
     }
 
     private int watch(FciClient client) {

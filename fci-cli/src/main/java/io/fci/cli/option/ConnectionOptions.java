@@ -42,9 +42,11 @@ public final class ConnectionOptions {
     private CommandSpec command;
 
     private static final Path CONFIGURATION = Path.of("/etc/fci");
+    private static final Duration DEFAULT_BUDGET = Duration.ofSeconds(10);
+    private static final int ATTEMPTS = 5;
 
     public FciClient open() {
-        return open(Duration.ofSeconds(10));
+        return open(DEFAULT_BUDGET);
     }
 
     /// @param budget of one call with its retries
@@ -54,6 +56,10 @@ public final class ConnectionOptions {
                 ? OwnCluster.in(CONFIGURATION).map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400"))
                 : given;
         var builder = NettyChannels.clientBuilder().endpoints(asked.toArray(String[]::new)).budget(budget);
+        if (budget.compareTo(DEFAULT_BUDGET) > 0) {
+            // A longer budget is of no use against a slow node if each attempt stays short.
+            builder.attempt(budget.dividedBy(ATTEMPTS));
+        }
         var repeated = Optional.ofNullable(command).flatMap(RequestOptions::finalAnswerFor);
         var client = tls().map(builder::tls).orElseGet(builder::plaintext).build();
         repeated.ifPresent(client::requestFinalAnswer);

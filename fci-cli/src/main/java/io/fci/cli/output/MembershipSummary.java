@@ -4,6 +4,7 @@ import io.fci.v1.Membership;
 import io.fci.v1.Node;
 import io.fci.v1.NodeSpec;
 import io.fci.v1.NodeStatus;
+import io.fci.v1.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,20 +79,14 @@ public record MembershipSummary(List<Node> nodes, Membership membership) {
                 + ": " + change.getReason());
     }
 
-    /// One line for each network path that nodes report as failed, however many nodes do.
-    List<String> failedPaths() {
-        var lines = new ArrayList<String>();
-        for (var path : List.of("first", "second")) {
-            var subject = "the " + path + " network path ";
-            var reporters = nodes.stream().filter(MembershipSummary::isUp)
-                    .filter(node -> node.getStatus().getConcernsList().stream()
-                            .anyMatch(text -> text.startsWith(subject)))
-                    .map(node -> ShortNames.of(node.getName())).toList();
-            if (!reporters.isEmpty()) {
-                lines.add(subject + "has failed; see the note of " + Words.abbreviated(reporters, ", "));
-            }
-        }
-        return lines;
+    /// Negative if the voters that are up are no quorum.
+    long spareVoters() {
+        return voters().stream().filter(MembershipSummary::isUp).count() - voters().size() / 2 - 1;
+    }
+
+    /// For a node of release 0.1.0 this is an upper bound, because a node that is up may not be following the log.
+    long failuresTolerated(ResponseHeader header) {
+        return header.hasFailuresTolerated() ? header.getFailuresTolerated() : Math.max(0, spareVoters());
     }
 
     /// The output of `fci node list`.

@@ -1,27 +1,33 @@
 package io.fci.cli.output;
 
+import io.fci.v1.ClusterHealth;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Node;
-import io.fci.v1.NodeStatus;
 import io.fci.v1.ResourceStatus;
 import io.fci.v1.ResponseHeader;
 import io.fci.v1.SafetyPolicy;
 import io.fci.v1.Suspension;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The one screen of `fci status`: what needs attention, then what there is.
 ///
 /// @param quorum the answer reflects a majority; without, it is one node's memory
-public record StatusScreen(ResponseHeader header, MembershipSummary members, List<Group> groups, boolean quorum) {
+public record StatusScreen(ResponseHeader header, MembershipSummary members, List<Group> groups, boolean quorum,
+        ClusterHealth health) {
     /// A longer table of nodes leaves out the idle non-voters.
     private static final int MAX_NODE_ROWS = 12;
-    /// Nodes report a conflict only as text.
-    private static final Pattern ADDRESS_CONFLICT = Pattern.compile("^group \\S+ is online here, but ");
+    /// The problems of a group that may be waiting for a process to exit.
+    private static final Set<String> CHANGES = Set.of("GROUP_CHANGING", "GROUP_DOWN");
+
+    /// For a node that does not compute the health.
+    public StatusScreen(ResponseHeader header, MembershipSummary members, List<Group> groups, boolean quorum) {
+        this(header, members, groups, quorum, OlderNodeHealth.of(header, members, groups, quorum));
+    }
 
     /// @param detailed with the resources of the groups
     public List<String> lines(boolean detailed) {
@@ -32,7 +38,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         if (!attention.isEmpty()) {
             lines.add("");
             lines.add("  ATTENTION");
-            attention.forEach(a -> lines.add("  ! " + a));
+            lines.addAll(attention);
         }
         lines.add("");
         lines.addAll(nodeTable());
@@ -108,7 +114,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
 
     public String json() {
         var cluster = tolerated() == 0 ? header.toBuilder().setFailuresTolerated(0).build() : header;
-        return new Json().with("cluster", cluster).with("membership", members.membership())
+        return new Json().with("cluster", cluster).with("health", health).with("membership", members.membership())
                 .with("nodes", members.nodes()).with("groups", groups).toString();
     }
 
@@ -133,7 +139,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
     private String headline() {
         var leader = header.getLeader().isEmpty() ? "no leader" : "leader " + ShortNames.of(header.getLeader());
         return quorum
-                ? "%s  %d of %d nodes up, %s, revision %d".formatted(attention().isEmpty() ? "OK" : "DEGRADED",
+                ? "%s  %d of %d nodes up, %s, revision %d".formatted(verdict(),
                         up(members.nodes()),
                         members.nodes().size(), leader, header.getRevision())
                 // Who is up nobody knows.
@@ -141,6 +147,14 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                         header.getRevision(),
                         ShortNames.of(header.getNode()),
                         header.hasStaleness() ? " " + header.getStaleness().getSeconds() + "s ago" : "");
+    }
+
+    private String verdict() {
+        return switch (health.getVerdict()) {
+            case VERDICT_OK -> "OK";
+            case VERDICT_DEGRADED -> "DEGRADED";
+            case VERDICT_NO_QUORUM, VERDICT_UNKNOWN, VERDICT_UNSPECIFIED, UNRECOGNIZED -> "UNKNOWN";
+        };
     }
 
     private static long up(List<Node> among) {
@@ -151,16 +165,8 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         return members.voters();
     }
 
-    private long spareVoters() {
-        return up(voters()) - voters().size() / 2 - 1;
-    }
-
-    /// For a node of release 0.1.0 this is an upper bound, because a node that is up may not be following the log.
     private long tolerated() {
-        if (!quorum) {
-            return 0;
-        }
-        return header.hasFailuresTolerated() ? header.getFailuresTolerated() : Math.max(0, spareVoters());
+        return quorum ? members.failuresTolerated(header) : 0;
     }
 
     private String tolerance() {
@@ -196,122 +202,26 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
 
     private List<String> attention() {
         var lines = new ArrayList<String>();
-        for (var node : members.nodes()) {
-            var name = ShortNames.of(node.getName());
-            if (node.getStatus().getState() == NodeStatus.State.STATE_DOWN) {
-                lines.add(name + " is down: " + node.getStatus().getDownReason());
-            }
-            if (node.getStatus().getState() == NodeStatus.State.STATE_FENCING) {
-                lines.add(name + " is being fenced: " + node.getStatus().getFencingProgress());
-            }
-            if (node.getStatus().hasUnattended()) {
-                lines.add(name + " has no working daemon: " + node.getStatus().getUnattended().getMessage()
-                        + "; its groups run unmonitored until another node can take them");
-            }
-            if (node.getStatus().getLease().hasSuspended()) {
-                var suspended = node.getStatus().getLease().getSuspended();
-                lines.add("the lease of " + name + " has been suspended for "
-                        + DurationText.exact(suspended.getElapsed()) + ", so none of its groups runs: "
-                        + suspended.getMessage());
-            }
-            if (MembershipSummary.isUp(node)
-                    && node.getStatus().getConcernsList().stream().anyMatch(ADDRESS_CONFLICT.asPredicate())) {
-                lines.add(name + " has an address conflict; see its note");
-            }
-            for (var device : node.getStatus().getFencingDevicesList()) {
-                if (device.hasFailure()) {
-                    lines.add("fencing of " + name + ": device " + device.getId() + ": " + Tables.test(device));
-                }
+        var byName = groups.stream().collect(Collectors.toMap(Group::getName, Group::getStatus, (first, _) -> first));
+        for (var problem : health.getProblemsList()) {
+            var status = byName.getOrDefault(problem.getSubject(), GroupStatus.getDefaultInstance());
+            lines.add("  ! " + problem.getMessage() + (CHANGES.contains(problem.getCode()) ? awaited(status) : ""));
+            var details = Stream.of(problem.hasStartTime() ? "for " + Tables.since(problem.getStartTime()) : "",
+                    problem.getRemedy().isEmpty() ? "" : "next: " + problem.getRemedy()).filter(text -> !text.isEmpty())
+                    .collect(Collectors.joining("; "));
+            if (!details.isEmpty()) {
+                lines.add("      " + details);
             }
         }
-        lines.addAll(members.failedPaths());
-        members.change().ifPresent(lines::add);
-        header.getNoticesList().forEach(notice -> lines.add(notice.getMessage()));
-        if (noneToSpare()) {
-            lines.add("if another " + (voters().size() == members.nodes().size() ? "node" : "voter")
-                    + " is lost, everything stops, because the cluster loses quorum");
-        }
-        for (var group : groups) {
-            attention(group).ifPresent(lines::add);
-            if (!group.getStatus().getRequirementWarning().isEmpty()) {
-                lines.add(ShortNames.of(group.getName()) + ": " + group.getStatus().getRequirementWarning());
-            }
-            for (var warning : group.getStatus().getWarningsList()) {
-                // A blocked group has named the cause in its own line.
-                if (!group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait()
-                        || !warning.getBlocksStart()) {
-                    lines.add(warning(group, warning));
-                }
-            }
+        if (health.getOmittedProblems() > 0) {
+            lines.add("  ! and " + health.getOmittedProblems() + " more; name a group to see its problems");
         }
         return lines;
     }
 
-    private static String warning(Group group, GroupStatus.Warning warning) {
-        var resource = warning.getResource();
-        return ShortNames.of(group.getName()) + resource.substring(resource.lastIndexOf('/')) + ": "
-                + ShortNames.of(warning.getNode()) + " " + warning.getMessage()
-                + (warning.getBlocksStart() ? "; failover is blocked" : "");
-    }
-
-    /// Each node that is up is needed by everything.
-    private boolean noneToSpare() {
-        return quorum && voters().size() > 1 && spareVoters() >= 0 && tolerated() == 0;
-    }
-
-    private Optional<String> attention(Group group) {
-        var name = ShortNames.of(group.getName());
-        var status = group.getStatus();
-        return switch (status.getState()) {
-            case STATE_FAILED, STATE_BLOCKED -> Optional.of(
-                    name + " is " + Words.of(status.getState()) + ": " + status.getFailure().getMessage());
-            case STATE_RECOVERING -> Optional.of(name + " is recovering since "
-                    + Tables.since(status.getWait().getSince()) + ": " + status.getFailure().getMessage()
-                    + status.getFailure().getSuggestionsList().stream()
-                            .map(s -> "; " + s.getText() + ": " + s.getCommand())
-                            .collect(Collectors.joining()));
-            case STATE_STARTING, STATE_STOPPING -> Optional.of(name + " is " + Words.of(status.getState())
-                    + (status.getOwner().isEmpty() ? "" : " on " + ShortNames.of(status.getOwner()))
-                    + because(status) + awaited(status)
-                    + (status.getProbeWait().isEmpty() ? "" : "; " + status.getProbeWait()));
-            case STATE_ONLINE, STATE_PARTIALLY_ONLINE -> status.hasFailure()
-                    ? Optional.of(name + " is online, but " + status.getFailure().getMessage())
-                    : ended(status).isPresent()
-                            ? Optional.of(name + " is in maintenance, and " + ended(status).get())
-                            : status.getStandbyNodesCount() > 0 || noneToSpare()
-                                    || !status.getRequirementWarning().isEmpty()
-                                            ? Optional.empty()
-                                            : Optional.of(name + " is online, but " + whyNoStandby(status));
-            case STATE_OFFLINE, STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
-        };
-    }
-
-    /// Non-voters may run a group, but cannot take it over from the only voter.
-    private String whyNoStandby(GroupStatus status) {
-        return members.nodes().size() > 1 && members.membership().getVotersList().equals(List.of(status.getOwner()))
-                ? "cannot fail over: its owner " + ShortNames.of(status.getOwner()) + " is the only voter"
-                : "no other node may run it" + others(status);
-    }
-
-    private static String others(GroupStatus status) {
-        var why = status.getObstaclesList().stream().filter(each -> !each.getNode().equals(status.getOwner()))
-                .map(each -> ShortNames.of(each.getNode()) + " " + each.getMessage()).toList();
-        return why.isEmpty() ? "" : ": " + Words.abbreviated(why, "; ");
-    }
-
-    /// Nothing follows from it, so somebody has to know.
-    private static Optional<String> ended(GroupStatus status) {
-        return status.getResourcesList().stream().filter(resource -> !resource.getEnded().isEmpty()).findFirst()
-                .map(resource -> ShortNames.of(resource.getName()) + " has exited: " + resource.getEnded());
-    }
-
-    private static String awaited(GroupStatus status) {
+    static String awaited(GroupStatus status) {
         return status.getResourcesList().stream().filter(ResourceStatus::hasStop)
                 .map(resource -> "; " + ShortNames.of(resource.getName()) + ": " + Words.of(resource.getStop()))
                 .collect(Collectors.joining());
-    }
-
-    private static String because(GroupStatus status) {
-        return status.getOperation().isEmpty() ? "" : " (" + status.getLastChange().getMessage() + ")";
     }
 }

@@ -11,7 +11,6 @@ import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.RequirementStatus;
 import io.fci.v1.ResponseHeader;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -72,21 +71,6 @@ class StatusScreenTest {
 
         group.getStatusBuilder().getSuspensionBuilder().setObstacleValue(99).setMessage("a later reason");
         assertThat(lines(group.build(), true)).contains("  if the lease expires, the group is killed: a later reason");
-    }
-
-    @Test
-    void anUnattendedOrSuspendedNodeNeedsAttention() {
-        var nodes = new ArrayList<>(NODES.nodes());
-        var node = nodes.removeFirst().toBuilder();
-        node.getStatusBuilder().getUnattendedBuilder().setMessage("its disk is full");
-        node.getStatusBuilder().getLeaseBuilder().getSuspendedBuilder().setMessage("no quorum")
-                .setElapsed(Durations.fromSeconds(2));
-        nodes.addFirst(node.build());
-        var screen = new StatusScreen(ResponseHeader.getDefaultInstance(),
-                new MembershipSummary(nodes, Membership.getDefaultInstance()), List.of(), true);
-        assertThat(screen.lines(false)).anyMatch(line -> line.startsWith("DEGRADED"))
-                .anyMatch(line -> line.startsWith("  ! n1 has no working daemon: its disk is full"))
-                .contains("  ! the lease of n1 has been suspended for 2.00s, so none of its groups runs: no quorum");
     }
 
     @Test

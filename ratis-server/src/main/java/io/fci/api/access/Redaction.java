@@ -41,8 +41,8 @@ public final class Redaction {
     public static Message forRole(Role role, Message message) {
         return switch (role) {
             case ADMIN -> message;
-            case OPERATOR, VIEWER -> withoutSecrets(message);
-            case RESOLVER -> forResolver(message);
+            case OPERATOR, VIEWER -> QuotedText.masked(withoutSecrets(message));
+            case RESOLVER -> QuotedText.masked(forResolver(message));
         };
     }
 

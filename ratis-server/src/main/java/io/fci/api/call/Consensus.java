@@ -32,6 +32,7 @@ public final class Consensus {
     private static final Duration LONGEST = Duration.ofSeconds(30);
     /// After this, a caller is better served by another node.
     private static final Duration MAX_CATCH_UP = Duration.ofSeconds(1);
+    private static final Duration MAX_ELECTION = Duration.ofSeconds(2);
 
     private final Journal journal;
     private final String clusterId;
@@ -203,6 +204,12 @@ public final class Consensus {
     public boolean cutOff() {
         long heard = journal.leadership().heardMillisAgo();
         return heard < 0 || heard > lease.toMillis();
+    }
+
+    /// Whether this node has been cut off for longer than an election explains.
+    public boolean hasLostQuorum() {
+        long heard = journal.leadership().heardMillisAgo();
+        return heard < 0 || heard > lease.plus(MAX_ELECTION).toMillis();
     }
 
     public StatusRuntimeException noMajority(String why) {

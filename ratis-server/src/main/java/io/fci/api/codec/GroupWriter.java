@@ -9,14 +9,13 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Owned;
-import io.fci.core.state.Ownership.Unowned;
-import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.Receipt;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.NetworkName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.StopSignals;
+import io.fci.core.status.GroupFailure;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.GroupStates.ShownResource;
@@ -24,7 +23,6 @@ import io.fci.core.status.InstanceWarnings;
 import io.fci.core.status.NameAddresses;
 import io.fci.core.status.Overlooked;
 import io.fci.core.status.Stopping;
-import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Instance;
@@ -150,7 +148,7 @@ public final class GroupWriter {
                 message.setOperation(ApiNames.operation(operation.id()));
             }
         });
-        why(state, group, summary).or(() -> unattended(state, group)).ifPresent(message::setFailure);
+        why(state, group, summary).ifPresent(message::setFailure);
         group.waiting().ifPresent(waiting -> message.setWait(WaitWriter.write(waiting)));
         group.former().keySet().forEach(name -> message.addPendingRestart(ApiNames.of(group.name(), name)));
         group.holds().maintenance().map(HoldWriter::write).ifPresent(message::setMaintenance);
@@ -256,36 +254,9 @@ public final class GroupWriter {
 
     /// One sentence for a group that is not where it should be.
     private static Optional<io.fci.v1.Failure> why(State state, Group group, GroupState summary) {
-        return switch (summary) {
-            case RECOVERING -> group.waiting().map(waiting -> WaitWriter.failure(state, waiting));
-            case BLOCKED -> switch (group.ownership()) {
-                case Unowned(var reason) -> reason.map(why -> OperationWriter.failure("NO_ELIGIBLE_NODE", why));
-                case Waiting waiting -> Optional.<io.fci.v1.Failure>empty();
-                case Owned owned -> GroupStates.stuck(group)
-                        .map(name -> OperationWriter.failure("RESOURCE_NOT_STOPPED", "resource '" + name
-                                + "' cannot be stopped on " + owned.node() + ", and the group waits there: "
-                                + group.resource(name).failure().map(Wording::of).orElse("it does not exit")))
-                        .or(() -> GroupStates.unknown(state, group)
-                                .map(why -> OperationWriter.failure("OWNER_QUIET", why)));
-            };
-            case FAILED -> group.resources()
-                    .entrySet()
-                    .stream()
-                    .filter(e -> e.getValue().abandoned())
-                    .findFirst()
-                    .map(e -> OperationWriter.failure("RESOURCE_FAILED",
-                            "resource '" + e.getKey() + "' remains failed: "
-                                    + e.getValue().failure().map(Wording::of).orElse("it failed")));
-            case ONLINE -> group.owner().flatMap(owner -> state.node(owner.node()))
-                    .flatMap(node -> Foreign.cause(state, node, group.inEffect()).map(why -> node.name() + " "
-                            + Wording.of(why)))
-                    .map(why -> OperationWriter.failure("OWNER_CUT_OFF", "clients cannot reach it: " + why));
-            case OFFLINE, PARTIAL, STARTING, STOPPING -> Optional.empty();
-        };
-    }
-
-    private static Optional<io.fci.v1.Failure> unattended(State state, Group group) {
-        return UnattendedText.ofOwner(state, group).map(why -> OperationWriter.failure("OWNER_UNATTENDED", why));
+        return group.waiting().map(waiting -> WaitWriter.failure(state, waiting))
+                .or(() -> GroupFailure.of(state, group, summary)
+                        .map(failure -> OperationWriter.failure(failure.reason().name(), failure.message())));
     }
 
     /// As resolvers are told; before anybody can be told, all that it has.

@@ -8,9 +8,11 @@ import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
+import io.fci.api.codec.ClusterHealthWriter;
 import io.fci.api.codec.DrainReader;
 import io.fci.api.codec.Etag;
 import io.fci.api.codec.FencingReader;
+import io.fci.api.codec.LabelSelector;
 import io.fci.api.codec.MembershipWriter;
 import io.fci.api.codec.NodeWriter;
 import io.fci.api.codec.UnknownFields;
@@ -34,6 +36,8 @@ import io.fci.v1.DrainNodeResponse;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.FenceNodeRequest;
 import io.fci.v1.FenceNodeResponse;
+import io.fci.v1.GetClusterHealthRequest;
+import io.fci.v1.GetClusterHealthResponse;
 import io.fci.v1.GetNodeRequest;
 import io.fci.v1.GetNodeResponse;
 import io.fci.v1.ListEndpointsRequest;
@@ -43,6 +47,7 @@ import io.fci.v1.ListNodesResponse;
 import io.fci.v1.NodeServiceGrpc;
 import io.fci.v1.PromoteNodesRequest;
 import io.fci.v1.PromoteNodesResponse;
+import io.fci.v1.ReadOptions.Consistency;
 import io.fci.v1.RemoveNodeRequest;
 import io.fci.v1.RemoveNodeResponse;
 import io.fci.v1.ResumeNodeRequest;
@@ -55,6 +60,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /// NodeService.
 public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
@@ -66,10 +72,12 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final FencingCheck fencing;
     private final NodeVersions versions;
     private final MembershipCalls membership;
+    private final HealthSource health;
 
     /// @param self the node that answers
     public NodeCalls(UnaryCalls answers, Consensus consensus, NodeName self, OwnLease lease, Mutations mutations,
-            FencingCheck fencing, NodeVersions versions) {
+            FencingCheck fencing, NodeVersions versions, HealthSource health) {
+        this.health = health;
         this.answers = answers;
         this.consensus = consensus;
         this.self = self;
@@ -128,6 +136,23 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             var known = versions.of(page.items());
             page.items().forEach(node -> response.addNodes(write(state, node, leader, known.get(node.name()))));
             return response.build();
+        });
+    }
+
+    @Override
+    public void getClusterHealth(GetClusterHealthRequest request, StreamObserver<GetClusterHealthResponse> caller) {
+        answers.unary(caller, () -> {
+            var names = request.getGroupsList().stream().map(name -> ApiNames.group("groups", name))
+                    .collect(Collectors.toSet());
+            var selector = LabelSelector.parse("label_selector", request.getLabelSelector());
+            var state = consensus.read(request.getRead());
+            // A misspelt name would otherwise read as a healthy group.
+            names.forEach(name -> GroupCalls.find(state, name));
+            var result = health.of(state, request.getRead().getConsistency() != Consistency.CONSISTENCY_LOCAL,
+                    name -> (names.isEmpty() || names.contains(name))
+                            && selector.matches(state.groups().get(name).labels()));
+            return GetClusterHealthResponse.newBuilder().setHeader(consensus.header(state.revision()))
+                    .setHealth(ClusterHealthWriter.write(result)).build();
         });
     }
 

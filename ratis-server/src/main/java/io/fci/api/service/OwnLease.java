@@ -3,6 +3,7 @@ package io.fci.api.service;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.ToDaemon;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// What the guard of the answering node knows of its lease.
@@ -26,6 +27,11 @@ public interface OwnLease {
     /// Present while the lease is suspended.
     default Optional<ToDaemon.Suspended> suspension() {
         return Optional.empty();
+    }
+
+    /// The voters that have not answered the guard lately. Empty if that is not known.
+    default List<String> unreachable() {
+        return List.of();
     }
 
     /// How long what runs for this ownership may still act, counted from when this was called; empty: it may not, or nobody

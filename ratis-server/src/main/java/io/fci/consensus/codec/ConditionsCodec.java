@@ -1,6 +1,7 @@
 package io.fci.consensus.codec;
 
 import io.fci.core.state.Conditions;
+import io.fci.core.state.NodeWarning;
 import io.fci.proto.journal.SpecProto;
 
 /// Encodes a node's [Conditions] for entries and snapshots.
@@ -13,6 +14,8 @@ final class ConditionsCodec {
             out.addExits(SpecProto.Conditions.Exit.newBuilder().setGroup(exit.group().value())
                     .setResource(exit.resource().value()).setDetails(exit.details()));
         }
+        conditions.warnings()
+                .forEach(warning -> out.addWarningsBuilder().setKind(warning.kind().name()).setText(warning.text()));
         return out.build();
     }
 
@@ -22,6 +25,11 @@ final class ConditionsCodec {
             place.known(exit);
             return new Conditions.Exit(SpecCodec.GROUP.apply(exit.getGroup(), place.in("group")),
                     SpecCodec.RESOURCE.apply(exit.getResource(), place.in("resource")), exit.getDetails());
-        }), in.getIsolatedNetworksList());
+        }), in.getIsolatedNetworksList(), at.list("warnings", in.getWarningsList(), ConditionsCodec::decode));
+    }
+
+    private static NodeWarning decode(SpecProto.Conditions.Warning in, At at) {
+        at.known(in);
+        return new NodeWarning(at.in("kind").made(() -> NodeWarning.Kind.valueOf(in.getKind())), in.getText());
     }
 }

@@ -392,7 +392,8 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            return conditions.map(_ -> Feature.TYPED_NODE_STATUS);
+            return conditions
+                    .map(typed -> typed.warnings().isEmpty() ? Feature.TYPED_NODE_STATUS : Feature.TYPED_WARNINGS);
         }
     }
 

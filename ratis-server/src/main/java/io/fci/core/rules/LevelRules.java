@@ -36,9 +36,14 @@ public final class LevelRules {
             throw Refused.because(STALE, "the cluster's feature level is " + before + " already");
         }
         boolean typed = Feature.TYPED_NODE_STATUS.isIn(turn.state());
+        boolean typedWarnings = Feature.TYPED_WARNINGS.isIn(turn.state());
         turn.raise(c.level());
         if (!typed && Feature.TYPED_NODE_STATUS.isIn(turn.state())) {
             turn.state().nodes().values().forEach(node -> turn.put(withTypedStatus(node)));
+        }
+        if (!typedWarnings && Feature.TYPED_WARNINGS.isIn(turn.state())) {
+            turn.state().nodes().values().forEach(node -> turn.put(node
+                    .withConditions(node.health().conditions().withWarnings(LegacyText.warnings(node.concerns())))));
         }
         SettingsRules.introduce(turn, before);
         turn.event(Severity.INFO, "LEVEL_RAISED", "cluster", Optional.empty(),

@@ -119,6 +119,11 @@ public final class NodeReports {
             throw Refused.because(INVALID_FIELD, "node " + node + " reports more than " + MOST_CONCERNS
                     + " exits, or one of more than " + LONGEST_CONCERN + " characters");
         }
+        if (conditions.warnings().size() > MOST_CONCERNS
+                || conditions.warnings().stream().anyMatch(warning -> warning.text().length() > LONGEST_CONCERN)) {
+            throw Refused.because(INVALID_FIELD, "node " + node + " reports more than " + MOST_CONCERNS
+                    + " warnings, or one of more than " + LONGEST_CONCERN + " characters");
+        }
         requireNetworks(node, conditions.isolatedNetworks());
     }
 

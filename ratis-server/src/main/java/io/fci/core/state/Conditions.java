@@ -7,12 +7,22 @@ import java.util.Optional;
 ///
 /// @param exits resources that exited during maintenance and still count as online
 /// @param isolatedNetworks networks that the node cannot reach although their links are up
-public record Conditions(List<Exit> exits, List<String> isolatedNetworks) {
+/// @param warnings none below [Feature#TYPED_WARNINGS]; read them with [NodeWarning#of]
+public record Conditions(List<Exit> exits, List<String> isolatedNetworks, List<NodeWarning> warnings) {
     public static final Conditions NONE = new Conditions(List.of(), List.of());
 
     public Conditions {
         exits = List.copyOf(exits);
         isolatedNetworks = List.copyOf(isolatedNetworks);
+        warnings = List.copyOf(warnings);
+    }
+
+    public Conditions(List<Exit> exits, List<String> isolatedNetworks) {
+        this(exits, isolatedNetworks, List.of());
+    }
+
+    public Conditions withWarnings(List<NodeWarning> next) {
+        return new Conditions(exits, isolatedNetworks, next);
     }
 
     /// @param details from the resource agent, such as "process 4711 exited with status 0"

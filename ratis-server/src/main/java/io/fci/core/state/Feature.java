@@ -120,7 +120,9 @@ public enum Feature {
     /// After a node failure, every eligible preferred node comes before the other nodes.
     PREFERRED_NODES_FIRST(4),
     /// A group does not fail back to a node that an operator moved it from, or on which it failed.
-    FAILBACK_EXCLUSIONS(4);
+    FAILBACK_EXCLUSIONS(4),
+    /// Nodes report each [NodeWarning] with its kind.
+    TYPED_WARNINGS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

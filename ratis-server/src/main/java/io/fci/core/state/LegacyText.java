@@ -2,6 +2,7 @@ package io.fci.core.state;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Sentences that are protocol below [Feature#TYPED_NODE_STATUS]. Earlier releases write and parse them, so they must
@@ -11,6 +12,7 @@ public final class LegacyText {
     private static final String OF = " of ";
     private static final String ENDED_IN_MAINTENANCE = " ended in maintenance: ";
     private static final String CUT_OFF = "cut off from ";
+    private static final Pattern ADDRESS_CONFLICT = Pattern.compile("group \\S+ is online here, but ");
 
     private LegacyText() {}
 
@@ -36,6 +38,22 @@ public final class LegacyText {
         return new Conditions(concerns.stream().flatMap(concern -> exit(concern).stream()).toList(),
                 concerns.stream().filter(concern -> concern.startsWith(CUT_OFF))
                         .flatMap(concern -> Stream.of(concern.split("[, ]+"))).filter(Networks::isNetwork).toList());
+    }
+
+    /// The warnings among these concerns, below [Feature#TYPED_WARNINGS].
+    public static List<NodeWarning> warnings(List<String> concerns) {
+        return concerns.stream().flatMap(text -> kind(text).map(kind -> new NodeWarning(kind, text)).stream()).toList();
+    }
+
+    private static Optional<NodeWarning.Kind> kind(String concern) {
+        if (concern.startsWith("the first network path ")) {
+            return Optional.of(NodeWarning.Kind.FIRST_PATH_FAILED);
+        }
+        if (concern.startsWith("the second network path ")) {
+            return Optional.of(NodeWarning.Kind.SECOND_PATH_FAILED);
+        }
+        return Optional.of(NodeWarning.Kind.ADDRESS_CONFLICT)
+                .filter(_ -> ADDRESS_CONFLICT.matcher(concern).lookingAt());
     }
 
     private static Optional<Conditions.Exit> exit(String concern) {

@@ -2,6 +2,7 @@ package io.fci.core.wording;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +24,10 @@ public final class CredentialText {
             Pattern.compile("\\bfci1\\.([A-Za-z0-9._-]{16,})"),
             Pattern.compile("(?s)PRIVATE KEY-----(?<!END PRIVATE KEY-----)(.{1,8192}?)(?:-----END|\\z)"));
 
+    /// Every match contains one of these. Looking for them is far faster than the patterns.
+    private static final List<String> HINTS = List.of("pass", "pwd", "secret", "token", "key", "credential", "bearer",
+            "basic", "://", "fci1.");
+
     private CredentialText() {}
 
     public static Stream<String> find(String text) {
@@ -30,7 +35,8 @@ public final class CredentialText {
     }
 
     public static String redact(String text) {
-        return redact(text, new BitSet());
+        var folded = text.toLowerCase(Locale.ROOT);
+        return HINTS.stream().anyMatch(folded::contains) ? redact(text, new BitSet()) : text;
     }
 
     /// Marks all matches before it replaces any, so that overlapping secrets leave no remainder.

@@ -119,6 +119,7 @@ public final class Rivals implements AutoCloseable {
             }
             boolean first = doubted.putIfAbsent(each, "") == null;
             if (!first) {
+                // Release 0.2.0 recognises the beginning of this sentence.
                 doubted.put(each, "group " + each.group() + " is online here, but " + whoHas.apply(each.address(), e));
             }
             return first ? 0 : ANEW_NANOS;

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.fci.core.state.Access.Role;
+import io.fci.v1.ClusterHealth;
+import io.fci.v1.Event;
+import io.fci.v1.Group;
 import io.fci.v1.GroupSpec;
+import io.fci.v1.Node;
 import io.fci.v1.NodeSpec;
 import io.fci.v1.NotificationSpec;
+import io.fci.v1.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +54,28 @@ class RedactionTest {
                 }
             });
             assertThat(visible).containsExactlyInAnyOrder(VISIBLE.split("\\s+", -1));
+        }
+    }
+
+    @Test
+    void onlyAnAdministratorReadsAPasswordThatAProgramHasPrinted() {
+        var quoted = "it printed last: DSN=postgres://app:" + SECRET + "@db/x";
+        var group = Group.newBuilder();
+        group.getStatusBuilder().getFailureBuilder().setMessage(quoted).putMetadata("detail", quoted);
+        group.getStatusBuilder().addResourcesBuilder().setEnded(quoted).getHealthBuilder().setMessage(quoted);
+        group.getStatusBuilder().getLastChangeBuilder().setMessage(quoted).addStepsBuilder().getFailureBuilder()
+                .setMessage(quoted);
+        var node = Node.newBuilder();
+        node.getStatusBuilder().addConcerns("slow").addConcerns(quoted).getDrainBuilder().setFailure(quoted);
+        var health = ClusterHealth.newBuilder().addProblems(Problem.newBuilder().setMessage(quoted));
+        for (var builder : List.of(group, node, health, Event.newBuilder().setMessage(quoted))) {
+            Message message = builder.build();
+            assertThat(Redaction.forRole(Role.ADMIN, message)).isEqualTo(message);
+            for (var role : List.of(Role.OPERATOR, Role.VIEWER)) {
+                assertThat(Redaction.forRole(role, message).toString())
+                        .isEqualTo(message.toString().replace(SECRET, Redaction.MARK));
+            }
+            assertThat(Redaction.forRole(Role.RESOLVER, message).toString()).doesNotContain(SECRET);
         }
     }
 

@@ -1,0 +1,72 @@
+package io.fci.core.health;
+
+import io.fci.core.health.Observer.Contact;
+import io.fci.core.health.Problem.Subject;
+import io.fci.core.placement.Majority;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The one health result that the API, the command, the dashboard and the metrics show.
+///
+/// @param problems critical ones first; within a severity, those of nodes come before the groups that they affect
+public record ClusterHealth(Verdict verdict, List<Problem> problems) {
+    public enum Verdict {
+        OK, DEGRADED, NO_QUORUM, UNKNOWN
+    }
+
+    public ClusterHealth {
+        problems = List.copyOf(problems);
+    }
+
+    /// The problems that follow from one revision alone. Finding them places every group, so callers keep the result.
+    public record Survey(State state, List<Problem> problems) {
+        public static Survey of(State state) {
+            var problems = new ArrayList<>(NodeProblems.of(state));
+            boolean expectStandby = !NodeProblems.isQuorumAtRisk(state);
+            state.groups().values().forEach(group -> problems.addAll(GroupProblems.of(state, group, expectStandby)));
+            return new Survey(state, List.copyOf(problems));
+        }
+    }
+
+    /// @param groups selects the groups whose problems count
+    public static ClusterHealth of(Survey survey, Observer observer, Predicate<GroupName> groups) {
+        var all = new ArrayList<Problem>();
+        if (observer.contact() instanceof Contact.NoQuorum lost) {
+            all.add(noQuorum(survey.state(), observer, lost));
+        }
+        observer.suspension().ifPresent(suspension -> all.add(new Problem(ProblemCode.LEASE_SUSPENDED,
+                Subject.of(observer.node()), observer.wall() - suspension.elapsedMillis(),
+                "the lease of " + observer.node() + " is suspended, so none of its groups runs: " + suspension.reason(),
+                "restore the contact between " + observer.node() + " and the voters")));
+        all.addAll(survey.problems());
+        all.addAll(CrashLoops.of(survey.state(), observer.clusterTime()));
+        var problems = all.stream().filter(problem -> problem.subject().group().map(groups::test).orElse(true))
+                .sorted(Comparator.comparing(problem -> problem.code().severity())).toList();
+        return new ClusterHealth(switch (observer.contact()) {
+            case Contact.NoQuorum _ -> Verdict.NO_QUORUM;
+            case Contact.Behind _ -> Verdict.UNKNOWN;
+            case Contact.Current _ when survey.state().clusterId().isEmpty() -> Verdict.UNKNOWN;
+            case Contact.Current _ -> problems.isEmpty() ? Verdict.OK : Verdict.DEGRADED;
+        }, problems);
+    }
+
+    private static Problem noQuorum(State state, Observer observer, Contact.NoQuorum lost) {
+        var missing = lost.unreachable().stream().filter(state.voters()::contains).sorted().toList();
+        var votes = state.voters().isEmpty()
+                ? ""
+                : " (" + state.majority() + " of " + state.voters().size() + " voters)";
+        var cause = lost.obstacle().map(why -> ": " + why)
+                .orElse(missing.isEmpty() ? "" : ": no reply from " + Majority.list(missing, "and"));
+        var remedy = missing.isEmpty() || lost.obstacle().isPresent()
+                ? "check the fci service and its log on each voter, and the network between them"
+                : "start " + Majority.list(missing, "or") + ", or repair the network; only if too many voters are gone"
+                        + " for good, see 'fci help recover'";
+        return new Problem(ProblemCode.NO_QUORUM, Subject.CLUSTER,
+                lost.silentMillis() < 0 ? Problem.UNKNOWN : observer.wall() - lost.silentMillis(),
+                observer.node() + " cannot reach a quorum" + votes + cause, remedy);
+    }
+}

@@ -1,0 +1,184 @@
+package io.fci.core.health;
+
+import io.fci.core.explain.Waits;
+import io.fci.core.health.Problem.Subject;
+import io.fci.core.placement.Placement;
+import io.fci.core.placement.ProbeResults;
+import io.fci.core.placement.RequirementResults;
+import io.fci.core.placement.StartOrder;
+import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
+import io.fci.core.status.GroupFailure;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import io.fci.core.status.Overlooked;
+import io.fci.core.wording.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The problems of one group.
+final class GroupProblems {
+    private static final int MAX_LISTED = 6;
+
+    private final State state;
+    private final Group group;
+    private final GroupName name;
+    private final List<Problem> problems = new ArrayList<>();
+
+    private GroupProblems(State state, Group group) {
+        this.state = state;
+        this.group = group;
+        this.name = group.name();
+    }
+
+    /// @param expectStandby false if no group can have one, which is one problem of the cluster
+    static List<Problem> of(State state, Group group, boolean expectStandby) {
+        var found = new GroupProblems(state, group);
+        var requirement = RequirementResults.warning(state, group);
+        found.availability(expectStandby && requirement.isEmpty());
+        requirement.ifPresent(why -> found.problems.add(new Problem(ProblemCode.REQUIREMENT_FAILED,
+                Subject.of(group.name()), found.requirementFailedSince(), group.name() + ": " + Wording.of(why),
+                "repair what the requirement checks; 'fci status " + group.name() + "' shows each node's result")));
+        found.probeFindings();
+        return found.problems;
+    }
+
+    private void availability(boolean expectStandby) {
+        var summary = GroupStates.shown(state, group);
+        var failure = GroupFailure.of(state, group, summary);
+        switch (summary) {
+            case FAILED -> add(ProblemCode.GROUP_FAILED, downSince(), "is failed" + cause(failure),
+                    "find the cause in 'fci history " + name + "', correct it, and run 'fci clear " + name + "'");
+            case BLOCKED -> add(ProblemCode.GROUP_BLOCKED, downSince(), "is blocked" + cause(failure), explain());
+            case RECOVERING -> recovering(group.waiting().orElseThrow());
+            case STARTING -> changing("starting");
+            case STOPPING -> changing("stopping");
+            case ONLINE, PARTIAL -> failure.ifPresentOrElse(this::impaired, () -> online(expectStandby));
+            case OFFLINE -> {
+            }
+        }
+    }
+
+    private static String cause(Optional<GroupFailure> failure) {
+        return failure.map(each -> ": " + each.message()).orElse("");
+    }
+
+    private void recovering(Ownership.Waiting waiting) {
+        add(ProblemCode.GROUP_RECOVERING, waiting.sinceWall(), "is recovering: " + Waits.sentence(state, waiting),
+                "if you have verified that " + waiting.node() + " is off, run 'fci node confirm-down " + waiting.node()
+                        + "'");
+    }
+
+    /// A planned change that makes progress is no outage. Its timeouts turn it into one if it hangs.
+    private void changing(String verb) {
+        var operation = lastOperation().filter(Operation::isRunning);
+        var wait = group.deferredStart().isPresent()
+                ? Optional.of(StartOrder.awaited(state, group))
+                : ProbeResults.hold(state, group);
+        boolean held = group.owner().isEmpty() || (wait.isPresent() && ProbeResults.pending(state, group).isEmpty());
+        boolean planned = group.desired() == Group.Desired.OFFLINE
+                || (!held && operation.filter(each -> isPlanned(each.cause())).isPresent());
+        add(planned ? ProblemCode.GROUP_CHANGING : ProblemCode.GROUP_DOWN, downSince(),
+                "is " + verb + group.owner().map(owner -> " on " + owner.node()).orElse("")
+                        + operation.map(each -> " (" + Wording.of(each.message()) + ")").orElse("")
+                        + wait.map(why -> "; " + Wording.of(why)).orElse(""),
+                "if this lasts, " + explain());
+    }
+
+    private static boolean isPlanned(Operation.Cause cause) {
+        return switch (cause) {
+            case REQUESTED, INITIAL_PLACEMENT, CONFIG_CHANGED, NODE_DRAINED, FAILBACK -> true;
+            case RESOURCE_FAILED, NODE_LOST, REQUIREMENT_FAILED -> false;
+        };
+    }
+
+    private void impaired(GroupFailure failure) {
+        var owner = group.owner().orElseThrow().node();
+        boolean cutOff = failure.reason() == GroupFailure.Reason.OWNER_CUT_OFF;
+        add(cutOff ? ProblemCode.GROUP_UNREACHABLE : ProblemCode.GROUP_UNMONITORED, Problem.UNKNOWN,
+                "is online, but " + failure.message(),
+                "repair the " + (cutOff ? "network" : "daemon") + " of " + owner);
+    }
+
+    private void online(boolean expectStandby) {
+        for (var resource : group.resources().keySet()) {
+            Overlooked.of(state, group, resource).ifPresent(how -> problems.add(new Problem(ProblemCode.RESOURCE_EXITED,
+                    Subject.of(name, resource), Problem.UNKNOWN,
+                    name + " is in maintenance, and " + resource + " has exited: " + how,
+                    "end the maintenance, so that FCI restarts it")));
+        }
+        if (expectStandby && Placement.standby(state, group).isEmpty()) {
+            add(ProblemCode.NO_STANDBY, Problem.UNKNOWN, "is online, but " + whyNoStandby(), explain());
+        }
+    }
+
+    /// Non-voters may run a group, but cannot take it over from the only voter.
+    private String whyNoStandby() {
+        var owner = group.owner().orElseThrow().node();
+        if (state.nodes().size() > 1 && state.voters().size() == 1 && state.voters().contains(owner)) {
+            return "cannot fail over: its owner " + owner + " is the only voter";
+        }
+        var obstacles = Verdicts.of(state, name, group.spec()).stream()
+                .filter(each -> group.spec().mayRunOn(each.node()) && !each.node().equals(owner))
+                .flatMap(each -> each.obstacle().map(why -> each.node() + " " + Wording.of(why)).stream()).toList();
+        return "no other node may run it" + (obstacles.isEmpty() ? "" : ": " + abbreviated(obstacles, "; "));
+    }
+
+    private void probeFindings() {
+        for (var report : ProbeResults.all(state, group)) {
+            var finding = report.finding();
+            // A blocked group has named the cause in its own problem.
+            if (group.owner().isPresent() || group.waiting().isPresent() || !finding.blocksStart()) {
+                problems.add(new Problem(ProblemCode.PROBE_FINDING, Subject.of(name, finding.resource()),
+                        Problem.UNKNOWN, name + "/" + finding.resource() + ": " + report.node() + " "
+                                + finding.message() + (finding.blocksStart() ? "; failover is blocked" : ""),
+                        switch (finding.kind()) {
+                            case ACTIVE -> "stop that copy on " + report.node();
+                            case UNKNOWN, PROBE_FAILED -> "correct what makes the probe fail on " + report.node();
+                            case UNCONTAINED -> "change the resource so that FCI starts all of its processes";
+                        }));
+            }
+        }
+    }
+
+    private long requirementFailedSince() {
+        return group.requirements().resultsOf(group.owner().orElseThrow().node()).values().stream()
+                .filter(result -> !result.passing()).mapToLong(result -> result.since().wall()).min()
+                .orElse(Problem.UNKNOWN);
+    }
+
+    /// An outage continues through every attempt to end it.
+    private long downSince() {
+        return lastOperation().filter(each -> each.outage().millis().isEmpty()
+                && (each.isRunning() || each.outage().from().isPresent())).map(operation -> {
+                    var started = operation.course().started();
+                    return started.wall() - started.clusterTime()
+                            + operation.outage().from().orElse(started.clusterTime());
+                }).orElseGet(() -> group.resources().values().stream().mapToLong(ResourceState::sinceWall).max()
+                        .orElse(Problem.UNKNOWN));
+    }
+
+    private Optional<Operation> lastOperation() {
+        return group.operation().isEmpty() ? Optional.empty() : state.operation(group.operation().getAsLong());
+    }
+
+    private String explain() {
+        return "run 'fci explain " + name + "'";
+    }
+
+    static String abbreviated(List<String> items, String separator) {
+        int shown = items.size() <= MAX_LISTED ? items.size() : MAX_LISTED / 2;
+        return String.join(separator, items.subList(0, shown))
+                + (shown < items.size() ? separator + "+" + (items.size() - shown) : "");
+    }
+
+    private void add(ProblemCode code, long sinceWall, String predicate, String remedy) {
+        problems.add(new Problem(code, Subject.of(name), sinceWall, name + " " + predicate, remedy));
+    }
+}
