@@ -2,6 +2,7 @@ package io.fci.metrics;
 
 import io.fci.consensus.Change;
 import io.fci.consensus.Journal;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -67,12 +68,12 @@ public final class FailoverCounters implements Journal.Subscriber {
     private void countEvents(Change.Advanced change) {
         for (var event : change.events()) {
             if (self.equals(event.node().orElse(null))) {
-                switch (event.reason()) {
-                    case "RESOURCE_FAILED" -> resourceFailures.incrementAndGet();
-                    case "NODE_FENCED" -> fencingSuccesses.incrementAndGet();
-                    case "FENCING_FAILED" -> fencingFailures.incrementAndGet();
-                    default -> {
-                    }
+                if (event.is(EventCode.RESOURCE_FAILED)) {
+                    resourceFailures.incrementAndGet();
+                } else if (event.is(EventCode.NODE_FENCED)) {
+                    fencingSuccesses.incrementAndGet();
+                } else if (event.is(EventCode.FENCING_FAILED)) {
+                    fencingFailures.incrementAndGet();
                 }
             }
         }

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
-import io.fci.core.state.Interruption;
+import io.fci.core.state.EventCode;
 import io.fci.core.wording.Wording;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
@@ -56,23 +53,7 @@ class InvariantsPropertyTest {
     @Example
     void thePageAboutEventsNamesEachOfThem() throws IOException {
         var page = Files.readString(Path.of("../docs/events.md"));
-        try (var files = Files.walk(Path.of("src/main/java/io/fci/core/rules"))) {
-            var words = files.filter(Files::isRegularFile).flatMap(InvariantsPropertyTest::events).distinct().toList();
-            assertThat(Interruption.Kind.values()).allMatch(kind -> page.contains("`" + kind + "`"));
-            assertThat(words).contains("NODE_LOST", "FENCING_DEVICE_OK")
-                    .allMatch(word -> page.contains('`' + word + '`'));
-        }
-    }
-
-    private static Stream<String> events(Path source) {
-        try {
-            return Pattern
-                    .compile(
-                            "\"((?:NODE|GUARD|GROUP|RESOURCE|ADDRESS|FENCING|FAILURES|CLUSTER|SETTING|STARTS)_[A-Z_]+)\"")
-                    .matcher(Files.readString(source)).results().map(found -> found.group(1));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertThat(EventCode.values()).allMatch(code -> page.contains("`" + code + "`"));
     }
 
     /// The properties are worth only as much as the logs that they see.

@@ -4,6 +4,7 @@ import io.fci.api.call.Mutations.Done;
 import io.fci.api.codec.ApiNames;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -32,10 +33,11 @@ final class LegacyReceipts {
         if (untouched.isPresent()) {
             return untouched.map(Receipt::of);
         }
-        boolean replaced = events(done, ApiNames.of(name), "GROUP_RENAMED").anyMatch(e -> e.revision() > revision);
+        boolean replaced = events(done, ApiNames.of(name), EventCode.GROUP_RENAMED)
+                .anyMatch(e -> e.revision() > revision);
         var uid = present.filter(group -> !replaced && group.versions().createRevision() <= revision)
                 .map(group -> group.uid()).orElse("");
-        return events(done, ApiNames.of(name), "GROUP_UPDATED").filter(event -> event.revision() == revision)
+        return events(done, ApiNames.of(name), EventCode.GROUP_UPDATED).filter(event -> event.revision() == revision)
                 .flatMap(event -> GENERATION.matcher(event.message().legacyText()).results()).findFirst()
                 .map(found -> new Receipt(uid, Long.parseLong(found.group(1)), OptionalLong.empty()));
     }
@@ -43,7 +45,7 @@ final class LegacyReceipts {
     /// The present version, if the history reaches back to the write and has no later change of the devices.
     static Optional<Receipt> ofNode(Done done, NodeName name) {
         long revision = done.outcome().revision();
-        var changes = events(done, ApiNames.of(name), "FENCING_CONFIGURED").map(Event::revision).toList();
+        var changes = events(done, ApiNames.of(name), EventCode.FENCING_CONFIGURED).map(Event::revision).toList();
         boolean untouched = changes.isEmpty() ? done.command().isPresent() : changes.getLast() <= revision;
         return done.state().node(name).filter(_ -> untouched).map(node -> Receipt.of(node, OptionalLong.empty()));
     }
@@ -71,8 +73,8 @@ final class LegacyReceipts {
                 .orElse(OptionalLong.empty());
     }
 
-    private static Stream<Event> events(Done done, String subject, String reason) {
+    private static Stream<Event> events(Done done, String subject, EventCode reason) {
         return done.state().events().values().stream()
-                .filter(event -> event.subject().equals(subject) && event.reason().equals(reason));
+                .filter(event -> event.subject().equals(subject) && event.is(reason));
     }
 }

@@ -7,6 +7,7 @@ import io.fci.core.placement.Majority;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Life;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
@@ -41,7 +42,7 @@ final class NodeProblems {
         found.warnings();
         found.voters();
         Quota.warning(state.groups().footprint()).ifPresent(warning -> found.add(ProblemCode.QUOTA_NEARLY_FULL,
-                found.since(event -> event.reason().equals(Quota.NEARLY_FULL)), Wording.of(warning),
+                found.since(event -> event.is(EventCode.QUOTA_NEARLY_FULL)), Wording.of(warning),
                 "delete groups, or shorten their definitions"));
         return found.problems;
     }

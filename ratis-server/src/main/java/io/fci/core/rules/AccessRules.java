@@ -10,6 +10,7 @@ import io.fci.core.state.Access;
 import io.fci.core.state.Access.Grant;
 import io.fci.core.state.Access.User;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
@@ -39,7 +40,7 @@ public final class AccessRules {
                         + "' exists with another key; revoke it first, or choose another name", "name", grant.name());
             }
             turn.put(withRoom(access).with(new User(grant, author(turn), turn.wall(), OptionalLong.empty())));
-            record(turn, "USER_ADDED", grant, MessageCode.USER_ADDED.of(grant.name(), grant.role(), by(turn)));
+            record(turn, EventCode.USER_ADDED, grant, MessageCode.USER_ADDED.of(grant.name(), grant.role(), by(turn)));
             return;
         }
         var user = listed.get();
@@ -56,7 +57,7 @@ public final class AccessRules {
                 grant.selfSigned() && user.grant().selfSigned(), grant.expiresMillis());
         if (!next.equals(user.grant())) {
             turn.put(access.with(new User(next, user.addedBy(), user.addedMillis(), OptionalLong.empty())));
-            record(turn, "USER_CHANGED", next, MessageCode.USER_CHANGED.of(next.name(), next.role(), by(turn)));
+            record(turn, EventCode.USER_CHANGED, next, MessageCode.USER_CHANGED.of(next.name(), next.role(), by(turn)));
         }
     }
 
@@ -103,7 +104,7 @@ public final class AccessRules {
         named(access, name).ifPresent(user -> {
             turn.put(access.with(
                     new User(user.grant(), user.addedBy(), user.addedMillis(), OptionalLong.of(turn.revision()))));
-            record(turn, "USER_REVOKED", user.grant(), MessageCode.USER_REVOKED.of(name, by(turn)));
+            record(turn, EventCode.USER_REVOKED, user.grant(), MessageCode.USER_REVOKED.of(name, by(turn)));
         });
     }
 
@@ -111,7 +112,7 @@ public final class AccessRules {
         var access = turn.state().access();
         if (access.enforced() != on) {
             turn.put(new Access(on, access.users()));
-            turn.event(on ? Severity.INFO : Severity.WARNING, on ? "ROLES_ON" : "ROLES_OFF", "cluster",
+            turn.event(on ? Severity.INFO : Severity.WARNING, on ? EventCode.ROLES_ON : EventCode.ROLES_OFF, "cluster",
                     Optional.empty(), (on ? MessageCode.ROLES_ON : MessageCode.ROLES_OFF).of(by(turn)),
                     OptionalLong.empty(), "by", author(turn));
         }
@@ -121,7 +122,7 @@ public final class AccessRules {
         return access.users().values().stream().filter(user -> !user.revoked() && user.name().equals(name)).findAny();
     }
 
-    private static void record(Turn turn, String reason, Grant grant, Message message) {
+    private static void record(Turn turn, EventCode reason, Grant grant, Message message) {
         turn.event(Severity.INFO, reason, "users/" + grant.name(), Optional.empty(), message, OptionalLong.empty(),
                 "by", author(turn), "role", grant.role().name(), "fingerprint", grant.fingerprint());
     }

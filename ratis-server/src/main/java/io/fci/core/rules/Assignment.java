@@ -5,6 +5,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
@@ -56,7 +57,7 @@ final class Assignment {
             Operations.succeed(turn, next);
         }
         turn.put(next);
-        turn.event(Severity.INFO, "GROUP_ASSIGNED", next, Optional.of(node),
+        turn.event(Severity.INFO, EventCode.GROUP_ASSIGNED, next, Optional.of(node),
                 MessageCode.GROUP_ASSIGNED.of(group.name(), node, epoch), "epoch", Long.toString(epoch),
                 "node",
                 node.value());
@@ -127,7 +128,7 @@ final class Assignment {
         var blocked = fresh(turn, group).withOwnership(new Unowned(Optional.of(turn.stored(reason))));
         Operations.fail(turn, blocked, reason);
         turn.put(blocked);
-        turn.event(Severity.CRITICAL, "GROUP_BLOCKED", blocked, Optional.empty(),
+        turn.event(Severity.CRITICAL, EventCode.GROUP_BLOCKED, blocked, Optional.empty(),
                 MessageCode.GROUP_BLOCKED.of(group.name(), reason));
     }
 
@@ -141,7 +142,7 @@ final class Assignment {
                 .withProbes(ProbeRules.whileOffline(turn, group));
         turn.put(offline);
         Operations.succeed(turn, offline);
-        report(turn, "GROUP_OFFLINE", group, group.lastOwner(), MessageCode.GROUP_OFFLINE.of(group.name()));
+        report(turn, EventCode.GROUP_OFFLINE, group, group.lastOwner(), MessageCode.GROUP_OFFLINE.of(group.name()));
     }
 
     static void delete(Turn turn, Group group) {
@@ -150,11 +151,11 @@ final class Assignment {
         }
         Operations.succeed(turn, group);
         turn.remove(group.name());
-        report(turn, "GROUP_DELETED", group, Optional.empty(), MessageCode.GROUP_DELETED.of(group.name()));
+        report(turn, EventCode.GROUP_DELETED, group, Optional.empty(), MessageCode.GROUP_DELETED.of(group.name()));
     }
 
     /// The state forgets a service outside the lease here, so the event is its last trace.
-    private static void report(Turn turn, String reason, Group group, Optional<NodeName> node, Message message) {
+    private static void report(Turn turn, EventCode reason, Group group, Optional<NodeName> node, Message message) {
         var block = group.outsideServiceBlock();
         turn.event(block.isPresent() ? Severity.WARNING : Severity.INFO, reason, group, node,
                 block.map(why -> MessageCode.CLAUSES.of(message, why)).orElse(message));

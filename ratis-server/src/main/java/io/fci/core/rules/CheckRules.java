@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.HealthReport;
 import io.fci.core.state.MessageCode;
@@ -24,7 +25,7 @@ final class CheckRules {
             return;
         }
         turn.event(report.well() ? Severity.INFO : Severity.WARNING,
-                report.well() ? "CHECK_PASSED" : "CHECK_NOT_PASSED",
+                report.well() ? EventCode.CHECK_PASSED : EventCode.CHECK_NOT_PASSED,
                 group, Optional.of(c.node()), (report.well()
                         ? MessageCode.CHECK_PASSED
                         : MessageCode.CHECK_NOT_PASSED).of(c.resource(), c.group(), c.node(), report.words()),

@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
@@ -37,7 +38,7 @@ public final class ClusterRules {
             turn.put(Node.configured(new Node.Membership(member.name(), member.addresses(), member.voter()),
                     turn.moment()));
         }
-        turn.event(Severity.INFO, "CLUSTER_INITIALISED", "cluster", Optional.empty(),
+        turn.event(Severity.INFO, EventCode.CLUSTER_INITIALISED, "cluster", Optional.empty(),
                 MessageCode.CLUSTER_INITIALISED.of(c.clusterId(), NodeRules.names(turn.state())),
                 OptionalLong.empty());
     }

@@ -6,6 +6,7 @@ import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
@@ -69,7 +70,7 @@ final class DeferredStarts {
         var next = waiting(turn, Assignment.fresh(turn, group), start);
         var why = StartOrder.awaited(turn.state(), next);
         turn.put(next);
-        turn.event(Severity.INFO, "GROUP_START_DEFERRED", group, start.target(),
+        turn.event(Severity.INFO, EventCode.GROUP_START_DEFERRED, group, start.target(),
                 MessageCode.GROUP_START_DEFERRED.of(group.name(), why));
     }
 

@@ -12,6 +12,7 @@ import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Drain.Status;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -55,7 +56,7 @@ public final class DrainRules {
                         Optional.of(MessageCode.DRAIN_CANCELLED.of()));
             } else if (!node.pauseState().equals(paused)) {
                 turn.put(node.withPauseState(paused));
-                turn.event(Severity.INFO, "NODE_PAUSED", "nodes/" + node.name(), Optional.of(node.name()),
+                turn.event(Severity.INFO, EventCode.NODE_PAUSED, "nodes/" + node.name(), Optional.of(node.name()),
                         MessageCode.NODE_PAUSED.of(node.name(), paused.words()),
                         OptionalLong.empty());
                 sendElsewhere(turn, node.name(), c.force());
@@ -78,7 +79,7 @@ public final class DrainRules {
             return;
         }
         turn.put(next);
-        turn.event(Severity.INFO, "NODE_DRAINING", "nodes/" + node.name(), Optional.of(node.name()),
+        turn.event(Severity.INFO, EventCode.NODE_DRAINING, "nodes/" + node.name(), Optional.of(node.name()),
                 MessageCode.NODE_DRAINING.of(node.name(), c.target().map(t -> MessageCode.TO_NODE.of(t)).orElse(
                         Message.none()), paused.words()),
                 operation);
@@ -141,7 +142,7 @@ public final class DrainRules {
         paused.get().drain().filter(Drain::isRunning).ifPresent(drain -> Operations.end(turn, drain.operation(),
                 new Progress.Failed(MessageCode.WAS_RESUMED.of())));
         turn.put(node.withPauseState(new PauseState.Open(turn.revision(), turn.now())));
-        turn.event(Severity.INFO, "NODE_RESUMED", "nodes/" + node.name(), Optional.of(node.name()),
+        turn.event(Severity.INFO, EventCode.NODE_RESUMED, "nodes/" + node.name(), Optional.of(node.name()),
                 MessageCode.NODE_RESUMED.of(node.name()), OptionalLong.empty());
         WaitingGroups.place(turn);
         switch (c.back()) {
@@ -244,11 +245,11 @@ public final class DrainRules {
             Operations.step(turn, drain.operation(), Action.STOP, drain.moved().size() + " groups", Optional.of(node
                     .name()), Math.max(0, turn.now() - paused.since()), Optional.empty());
             Operations.end(turn, drain.operation(), new Progress.Succeeded());
-            turn.event(Severity.INFO, "NODE_DRAINED", "nodes/" + node.name(), Optional.of(node.name()),
+            turn.event(Severity.INFO, EventCode.NODE_DRAINED, "nodes/" + node.name(), Optional.of(node.name()),
                     MessageCode.NODE_DRAINED.of(node.name()), drain.operation());
         } else {
             Operations.end(turn, drain.operation(), new Progress.Failed(why.get()));
-            turn.event(Severity.WARNING, "NODE_DRAIN_FAILED", "nodes/" + node.name(), Optional.of(node.name()),
+            turn.event(Severity.WARNING, EventCode.NODE_DRAIN_FAILED, "nodes/" + node.name(), Optional.of(node.name()),
                     MessageCode.DRAIN_FAILED.of(node.name(), why.get()), drain.operation());
         }
     }

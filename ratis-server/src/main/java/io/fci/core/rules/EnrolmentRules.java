@@ -7,6 +7,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.MembershipProblem;
 import io.fci.core.state.Access;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
@@ -39,16 +40,16 @@ final class EnrolmentRules {
         }
         turn.put(node);
         if (!before.isEnrolled()) {
-            MembershipRules.event(turn, Severity.INFO, "NODE_ENROLLED", c.node(),
+            MembershipRules.event(turn, Severity.INFO, EventCode.NODE_ENROLLED, c.node(),
                     MessageCode.NODE_ENROLLED.of(c.node(), hosts(node)));
             return;
         }
         if (!before.keys().equals(node.keys())) {
-            MembershipRules.event(turn, Severity.INFO, "NODE_KEYS_CHANGED", c.node(),
+            MembershipRules.event(turn, Severity.INFO, EventCode.NODE_KEYS_CHANGED, c.node(),
                     MessageCode.NODE_KEYS_CHANGED.of(c.node()));
         }
         if (!before.allAddresses().equals(node.allAddresses())) {
-            MembershipRules.event(turn, Severity.INFO, "NODE_ADDRESS_CHANGED", c.node(),
+            MembershipRules.event(turn, Severity.INFO, EventCode.NODE_ADDRESS_CHANGED, c.node(),
                     MessageCode.NODE_ADDRESS_CHANGED.of(c.node(), hosts(before), hosts(node)));
         }
     }

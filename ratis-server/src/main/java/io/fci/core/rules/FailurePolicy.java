@@ -8,6 +8,7 @@ import io.fci.core.placement.FailoverBudget;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -54,7 +55,7 @@ public final class FailurePolicy {
             // Its next start is another attempt: the owner does not repeat one that failed.
             turn.put(group.withResource(c.resource(), failedState(turn, resource, resource.attempt() + 1, false,
                     resource.restarts(), why)));
-            turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()),
+            turn.event(Severity.WARNING, EventCode.RESOURCE_FAILED, group, Optional.of(c.node()),
                     MessageCode.KEPT_RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
             return;
         }
@@ -64,14 +65,14 @@ public final class FailurePolicy {
                     Optional.of(why));
             turn.put(group.withResource(c.resource(), failedState(turn, resource, resource.attempt(), false,
                     resource.restarts(), why)));
-            turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()),
+            turn.event(Severity.WARNING, EventCode.RESOURCE_FAILED, group, Optional.of(c.node()),
                     MessageCode.STOPPING_RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
             return;
         }
         Operations.step(turn, group, wasOnline ? Action.DETECT : Action.START, c.resource().value(),
                 Optional.of(c.node()),
                 c.elapsedMillis(), Optional.of(why));
-        turn.event(Severity.WARNING, "RESOURCE_FAILED", group, Optional.of(c.node()),
+        turn.event(Severity.WARNING, EventCode.RESOURCE_FAILED, group, Optional.of(c.node()),
                 MessageCode.RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
         var policy = policy(group, c);
         var restarts = within(resource.restarts(), turn.now(), policy.periodMillis());
@@ -126,7 +127,7 @@ public final class FailurePolicy {
                     MessageCode.FAILED_ON.of(c.resource(), c.node(), why), OptionalLong.of(turn.now()));
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_RESTARTING", next, Optional.of(c.node()),
+        turn.event(Severity.INFO, EventCode.RESOURCE_RESTARTING, next, Optional.of(c.node()),
                 MessageCode.RESOURCE_RESTARTING.of(c.resource(), c.group(), c.node(), more.size(), policy.maxRestarts(),
                         Times.period(policy.periodMillis())),
                 "resource", c.resource().value());
@@ -159,7 +160,7 @@ public final class FailurePolicy {
                     MessageCode.FAILED_ON.of(c.resource(), c.node(), why), OptionalLong.of(turn.now()));
             Operations.to(turn, next, target.get());
             turn.put(GroupRules.redirect(next, new Next.Assign(target, Optional.of(owned.node()))));
-            turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()),
+            turn.event(Severity.ERROR, EventCode.GROUP_FAILING_OVER, next, Optional.of(owned.node()),
                     MessageCode.GROUP_FAILING_OVER.of(c.group(), owned.node(), target.get(), c.resource(),
                             Feature.REASONS_TO_THE_END.isIn(turn.state())
                                     ? MessageCode.DETAIL.of(why)
@@ -176,7 +177,7 @@ public final class FailurePolicy {
         turn.put(next);
         Operations.fail(turn, next, MessageCode.FAILED.of(c.resource(), MessageCode.CLAUSES.of(why, budget)));
         var retry = Deadlines.retry(next, c.resource());
-        turn.event(Severity.CRITICAL, "GROUP_FAILED", next, Optional.of(c.node()),
+        turn.event(Severity.CRITICAL, EventCode.GROUP_FAILED, next, Optional.of(c.node()),
                 MessageCode.GROUP_FAILED.of(c.group(), c.node(), c.resource(), budget, retry.isPresent()
                         ? MessageCode.RETRY_IN.of(Times.period(retry.getAsLong() - turn.now()))
                         : MessageCode.RETRY_MANUALLY.of()),
@@ -210,7 +211,7 @@ public final class FailurePolicy {
             next = beginRetry(turn, next, c);
         }
         turn.put(next);
-        turn.event(Severity.INFO, "FAILURES_CLEARED", next, group.owner().map(Owned::node),
+        turn.event(Severity.INFO, EventCode.FAILURES_CLEARED, next, group.owner().map(Owned::node),
                 MessageCode.FAILURES_CLEARED.of(c.group(), c.resource().map(r -> "/" + r).orElse(""), again
                         ? MessageCode.AND_RETRIED.of()
                         : Message.none(),

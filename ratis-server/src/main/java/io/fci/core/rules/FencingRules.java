@@ -9,6 +9,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.fencing.FencingReach;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Fencing.Assigned;
 import io.fci.core.state.Fencing.Device;
@@ -55,9 +56,10 @@ public final class FencingRules {
         var tests = new TreeMap<>(before.tests());
         tests.keySet().removeIf(id -> !device(c.devices(), id).equals(device(before.devices(), id)));
         turn.put(node.withFencing(new Fencing(before.generation() + 1, c.devices(), tests, before.job())));
-        turn.event(Severity.INFO, "FENCING_CONFIGURED", "nodes/" + c.node(), Optional.empty(), c.devices().isEmpty()
-                ? MessageCode.FENCING_REMOVED.of(c.node())
-                : MessageCode.FENCING_CONFIGURED.of(c.node(), FencingReach.names(c.devices())),
+        turn.event(Severity.INFO, EventCode.FENCING_CONFIGURED, "nodes/" + c.node(), Optional.empty(),
+                c.devices().isEmpty()
+                        ? MessageCode.FENCING_REMOVED.of(c.node())
+                        : MessageCode.FENCING_CONFIGURED.of(c.node(), FencingReach.names(c.devices())),
                 OptionalLong.empty());
         // What the devices of before confirm may be another machine.
         before.job().ifPresent(job -> attempt(turn, c.node(), job, job.attempt() + 1, job.failure()));
@@ -92,7 +94,7 @@ public final class FencingRules {
                 ? Message.none()
                 : MessageCode.DETAIL.of(c.comment()));
         long operation = Operations.begin(turn, Kind.FENCE, c.node(), message);
-        turn.event(Severity.WARNING, "FENCING_REQUESTED", "nodes/" + c.node(), Optional.empty(), message,
+        turn.event(Severity.WARNING, EventCode.FENCING_REQUESTED, "nodes/" + c.node(), Optional.empty(), message,
                 OptionalLong.of(operation));
         if (running.isPresent()) {
             var job = running.get();
@@ -147,11 +149,11 @@ public final class FencingRules {
                 assigned.isEmpty() ? OptionalLong.empty() : job.operation(), turn.now(), turn.wall()));
         var fencing = node(turn, name).fencing();
         assigned.ifPresentOrElse(
-                a -> turn.event(Severity.INFO, "FENCING_STARTED", "nodes/" + name, Optional.of(a.executor()),
+                a -> turn.event(Severity.INFO, EventCode.FENCING_STARTED, "nodes/" + name, Optional.of(a.executor()),
                         MessageCode.FENCING_STARTED.of(a.executor(), name, FencingReach.names(fencing.level(a.level())),
                                 number),
                         job.operation()),
-                () -> turn.event(Severity.ERROR, "FENCING_UNAVAILABLE", "nodes/" + name, Optional.empty(),
+                () -> turn.event(Severity.ERROR, EventCode.FENCING_UNAVAILABLE, "nodes/" + name, Optional.empty(),
                         MessageCode.FENCING_UNAVAILABLE.of(name, FencingReach.obstacle(node(turn, name))),
                         job.operation()));
     }
@@ -180,7 +182,7 @@ public final class FencingRules {
         var by = fencing.level(job.assigned().orElseThrow().level());
         Operations.step(turn, job.operation(), Action.FENCE, FencingReach.names(by), Optional.of(c.by()), 0,
                 Optional.of(Message.text(c.why())));
-        turn.event(Severity.ERROR, "FENCING_FAILED", "nodes/" + c.node(), Optional.of(c.by()),
+        turn.event(Severity.ERROR, EventCode.FENCING_FAILED, "nodes/" + c.node(), Optional.of(c.by()),
                 MessageCode.FENCING_FAILED.of(c.by(), c.node(), job.attempt(), c.why()),
                 job.operation());
         boolean enough = job.operation().isPresent()
@@ -216,7 +218,7 @@ public final class FencingRules {
         }
         Operations.step(turn, job.operation(), Action.FENCE, String.join(" and ", level), Optional.of(fenced.by()),
                 fenced.elapsedMillis(), Optional.empty());
-        turn.event(Severity.WARNING, "NODE_FENCED", "nodes/" + node.name(), Optional.of(fenced.by()),
+        turn.event(Severity.WARNING, EventCode.NODE_FENCED, "nodes/" + node.name(), Optional.of(fenced.by()),
                 MessageCode.NODE_FENCED.of(node.name(), MessageCode.ALL_OF.join(level), fenced.elapsedMillis()),
                 job.operation());
         over(turn, node.name(), new Progress.Succeeded());
@@ -239,7 +241,8 @@ public final class FencingRules {
         var test = new Fencing.Test(c.by(), c.failure(), turn.now(), turn.wall());
         turn.put(node.withFencing(fencing.withTests(Sorted.with(fencing.tests(), c.device(), test))));
         turn.event(c.failure().isPresent() ? Severity.ERROR : Severity.INFO,
-                c.failure().isPresent() ? "FENCING_DEVICE_FAILED" : "FENCING_DEVICE_OK", "nodes/" + c.node(),
+                c.failure().isPresent() ? EventCode.FENCING_DEVICE_FAILED : EventCode.FENCING_DEVICE_OK,
+                "nodes/" + c.node(),
                 Optional.of(c.by()), MessageCode.DEVICE_TESTED.of(c.device(), c.node(),
                         c.failure().map(why -> MessageCode.DEVICE_FAILED.of(why)).orElse(
                                 MessageCode.DEVICE_WORKS.of())),

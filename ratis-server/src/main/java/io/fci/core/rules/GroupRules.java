@@ -17,6 +17,7 @@ import io.fci.core.placement.Finding;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
@@ -69,7 +70,8 @@ public final class GroupRules {
                 Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE, RequirementState.NONE);
         var group = Assignment.fresh(turn, bare);
         turn.put(group);
-        turn.event(Severity.INFO, "GROUP_CREATED", group, Optional.empty(), MessageCode.GROUP_CREATED.of(c.group()));
+        turn.event(Severity.INFO, EventCode.GROUP_CREATED, group, Optional.empty(),
+                MessageCode.GROUP_CREATED.of(c.group()));
         group = LackRules.foreseen(turn, group, c.lacks());
         if (c.desired() == Desired.ONLINE) {
             requireSomethingToRun(c.group(), c.spec());
@@ -112,8 +114,9 @@ public final class GroupRules {
                 ? change.words(group)
                 : MessageCode.SEQUENCE.of(change.words(group), MessageCode.TAKEOVER_DEFERRED.of());
         turn.put(next);
-        turn.event(Severity.INFO, "GROUP_UPDATED", next, Optional.empty(), MessageCode.GROUP_UPDATED.of(c.group(),
-                versions.generation(), words));
+        turn.event(Severity.INFO, EventCode.GROUP_UPDATED, next, Optional.empty(),
+                MessageCode.GROUP_UPDATED.of(c.group(),
+                        versions.generation(), words));
         LackRules.foreseen(turn, next, c.lacks());
         if (next.ownership() instanceof Unowned(var reason) && reason.isPresent()) {
             WaitingGroups.place(turn);
@@ -186,13 +189,13 @@ public final class GroupRules {
     private static void stop(Turn turn, Group group, Next next, Message then) {
         if (group.ownership() instanceof Waiting waiting) {
             turn.put(redirect(group, next));
-            turn.event(Severity.INFO, "GROUP_REDIRECTED", group, Optional.of(waiting.node()),
+            turn.event(Severity.INFO, EventCode.GROUP_REDIRECTED, group, Optional.of(waiting.node()),
                     MessageCode.GROUP_REDIRECTED.of(group.name(), waiting.node(), then));
             return;
         }
         var owned = group.owner().orElseThrow();
         turn.put(redirect(group, next));
-        turn.event(Severity.INFO, "GROUP_STOPPING", group, Optional.of(owned.node()),
+        turn.event(Severity.INFO, EventCode.GROUP_STOPPING, group, Optional.of(owned.node()),
                 MessageCode.GROUP_STOPPING.of(group.name(), owned.node(), then), "epoch",
                 Long.toString(owned.epoch()));
     }
@@ -269,7 +272,7 @@ public final class GroupRules {
                 Cause.REQUESTED, MessageCode.BROUGHT_ONLINE_AGAIN.of(c.group()), OptionalLong.empty());
         turn.put(begun);
         boolean failed = !resources.equals(group.resources()) || !Feature.WORDS_THAT_HOLD.isIn(turn.state());
-        turn.event(Severity.INFO, "GROUP_RETRIED", begun, Optional.of(owned.node()), failed
+        turn.event(Severity.INFO, EventCode.GROUP_RETRIED, begun, Optional.of(owned.node()), failed
                 ? MessageCode.GROUP_RETRIED.of(c.group(), owned.node())
                 : MessageCode.GROUP_FULLY_REQUESTED.of(c.group(), owned.node()));
     }
@@ -345,7 +348,7 @@ public final class GroupRules {
                 turn.put(moved);
                 Operations.to(turn, moved, target.get());
                 Operations.succeed(turn, moved);
-                turn.event(Severity.INFO, "GROUP_MOVED", moved, target,
+                turn.event(Severity.INFO, EventCode.GROUP_MOVED, moved, target,
                         MessageCode.OFFLINE_GROUP_MOVED.of(c.group(), target.get()));
             }
             case Owned owned -> {
@@ -353,7 +356,7 @@ public final class GroupRules {
                         OptionalLong.of(turn.now()));
                 Operations.to(turn, begun, target.get());
                 turn.put(redirect(begun, new Next.Assign(target, Optional.empty())));
-                turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()),
+                turn.event(Severity.INFO, EventCode.GROUP_MOVING, begun, Optional.of(owned.node()),
                         MessageCode.GROUP_MOVING.of(c.group(), owned.node(), target.get()), "epoch",
                         Long.toString(owned.epoch()));
             }

@@ -8,6 +8,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Command.Maintain.Subject;
 import io.fci.core.command.Command.Terms;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Hold;
@@ -57,7 +58,8 @@ public final class HoldRules {
 
     private static void maintain(Turn turn, Node node, Optional<Hold> hold, Message why) {
         turn.put(node.withMaintenance(hold));
-        turn.event(Severity.INFO, hold.isPresent() ? "MAINTENANCE_BEGUN" : "MAINTENANCE_OVER", "nodes/" + node.name(),
+        turn.event(Severity.INFO, hold.isPresent() ? EventCode.MAINTENANCE_BEGUN : EventCode.MAINTENANCE_OVER,
+                "nodes/" + node.name(),
                 Optional.of(node.name()), MessageCode.SEQUENCE.of(MessageCode.NODE.of(node.name()), words(turn, hold),
                         why),
                 OptionalLong.empty());
@@ -71,7 +73,8 @@ public final class HoldRules {
         turn.put(next);
         var ended = hold.isPresent() ? Message.none() : ended(turn, next, resource);
         turn.event(ended.equals(Message.none()) ? Severity.INFO : Severity.WARNING,
-                hold.isPresent() ? "MAINTENANCE_BEGUN" : "MAINTENANCE_OVER", next, next.owner().map(Owned::node),
+                hold.isPresent() ? EventCode.MAINTENANCE_BEGUN : EventCode.MAINTENANCE_OVER, next,
+                next.owner().map(Owned::node),
                 MessageCode.SEQUENCE.of(resource.map(r -> MessageCode.RESOURCE_OF.of(r, group.name())).orElse(
                         MessageCode.GROUP.of(group.name())), words(turn, hold), why, ended));
     }
@@ -111,7 +114,7 @@ public final class HoldRules {
     private static void lock(Turn turn, Group group, ResourceName resource, Optional<Hold> hold, Message why) {
         var next = group.withHolds(group.holds().withLock(resource, hold));
         turn.put(next);
-        turn.event(Severity.INFO, hold.isPresent() ? "RESOURCE_LOCKED" : "RESOURCE_UNLOCKED", next,
+        turn.event(Severity.INFO, hold.isPresent() ? EventCode.RESOURCE_LOCKED : EventCode.RESOURCE_UNLOCKED, next,
                 next.owner().map(Owned::node),
                 MessageCode.LOCK_CHANGED.of(resource, group.name(), hold.map(h -> MessageCode.LOCKED.of(h.words(),
                         ends(turn, h))).orElse(MessageCode.UNLOCKED.of()), why),

@@ -2,6 +2,7 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Interruption;
 import io.fci.core.state.Interruption.Kind;
 import io.fci.core.state.LossReason;
@@ -58,7 +59,7 @@ final class InterruptionEvents {
         var what = MessageCode.CLAUSES.join(kinds.stream()
                 .map(kind -> describe(kind, all.stream().filter(each -> each.kind() == kind).toList())).toList());
         var only = Optional.of(all.getFirst().node()).filter(_ -> all.size() == 1);
-        turn.event(kinds.getFirst() == Kind.LEASE_ENDED ? Severity.ERROR : Severity.WARNING, kinds.getFirst().name(),
+        turn.event(kinds.getFirst() == Kind.LEASE_ENDED ? Severity.ERROR : Severity.WARNING, code(kinds.getFirst()),
                 only.map(node -> "nodes/" + node).orElse("cluster"), only, MessageCode.SEQUENCE.of(what, causes(all)),
                 OptionalLong.empty(), "nodes", Verdicts.join(nodes(all)), "cause",
                 String.join(", ", all.stream().map(each -> each.reason().name()).distinct().sorted().toList()),
@@ -111,5 +112,13 @@ final class InterruptionEvents {
 
     private static long frozen(List<Interruption> all) {
         return all.stream().mapToLong(Interruption::frozenGroups).sum();
+    }
+
+    private static EventCode code(Kind kind) {
+        return switch (kind) {
+            case LEASE_SUSPENDED -> EventCode.LEASE_SUSPENDED;
+            case LEASE_ENDED -> EventCode.LEASE_ENDED;
+            case LOG_DISK_STALLED -> EventCode.LOG_DISK_STALLED;
+        };
     }
 }

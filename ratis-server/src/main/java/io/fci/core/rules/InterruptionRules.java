@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import io.fci.core.command.Command;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Interruption;
@@ -74,7 +75,7 @@ public final class InterruptionRules {
         }
         var detail = bounded(c.detail());
         turn.put(node.withUnattended(Optional.of(new Node.Unattended(c.reason(), detail))));
-        turn.event(Severity.ERROR, "NODE_UNATTENDED", "nodes/" + c.node(), Optional.of(c.node()),
+        turn.event(Severity.ERROR, EventCode.NODE_UNATTENDED, "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UNATTENDED.of(c.node(), c.reason().message(detail)), OptionalLong.empty(), "cause",
                 c.reason().name());
         // Its groups count as online again, if its silence had made them unknown.
@@ -85,7 +86,7 @@ public final class InterruptionRules {
         requireUp(node, c.incarnation());
         if (node.unattended().isPresent()) {
             turn.put(node.withUnattended(Optional.empty()));
-            turn.event(Severity.INFO, "NODE_ATTENDED", "nodes/" + c.node(), Optional.of(c.node()),
+            turn.event(Severity.INFO, EventCode.NODE_ATTENDED, "nodes/" + c.node(), Optional.of(c.node()),
                     MessageCode.NODE_ATTENDED.of(c.node()), OptionalLong.empty());
             Severed.leave(turn);
             WaitingGroups.place(turn);

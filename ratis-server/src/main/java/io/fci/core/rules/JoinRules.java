@@ -8,6 +8,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.MembershipProblem;
 import io.fci.core.state.Access;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.JoinToken;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.MessageCode;
@@ -56,7 +57,7 @@ final class JoinRules {
                 replaced.map(Node::witness).orElse(c.witness()), c.replace(), voter,
                 new Moment(turn.now() + c.ttlMillis(), turn.wall() + c.ttlMillis()), turn.revision(),
                 OptionalLong.empty())));
-        tokenEvent(turn, "TOKEN_CREATED", c.node(),
+        tokenEvent(turn, EventCode.TOKEN_CREATED, c.node(),
                 c.replace() ? MessageCode.REPLACE_TOKEN_CREATED : MessageCode.TOKEN_CREATED);
     }
 
@@ -78,11 +79,11 @@ final class JoinRules {
         var next = turn.state().membership().withoutTokens(token -> token.node().equals(node) && !token.isUsed());
         if (!next.equals(turn.state().membership())) {
             turn.put(next);
-            tokenEvent(turn, "TOKENS_REVOKED", node, MessageCode.TOKENS_REVOKED);
+            tokenEvent(turn, EventCode.TOKENS_REVOKED, node, MessageCode.TOKENS_REVOKED);
         }
     }
 
-    private static void tokenEvent(Turn turn, String reason, NodeName node, MessageCode code) {
+    private static void tokenEvent(Turn turn, EventCode reason, NodeName node, MessageCode code) {
         turn.event(Severity.INFO, reason, "cluster", Optional.empty(), code.of(node, AccessRules.by(turn)),
                 OptionalLong.empty(), "node", node.value());
     }
@@ -140,7 +141,7 @@ final class JoinRules {
             replace(turn, replaced.get(), node);
         } else {
             turn.put(node);
-            MembershipRules.event(turn, Severity.INFO, "NODE_JOINED", node.name(),
+            MembershipRules.event(turn, Severity.INFO, EventCode.NODE_JOINED, node.name(),
                     (node.witness() ? MessageCode.WITNESS_JOINED : MessageCode.NODE_JOINED).of(node.name(),
                             EnrolmentRules.hosts(node)));
         }
@@ -184,7 +185,7 @@ final class JoinRules {
                 turn.put(next);
             }
         }
-        MembershipRules.event(turn, Severity.INFO, "NODE_REPLACED", name,
+        MembershipRules.event(turn, Severity.INFO, EventCode.NODE_REPLACED, name,
                 MessageCode.NODE_REPLACED.of(name, EnrolmentRules.hosts(node)));
     }
 

@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
@@ -74,12 +75,12 @@ public final class LackRules {
 
     private static void told(Turn turn, Group group, NodeName node, List<Lack> lacks) {
         if (lacks.isEmpty()) {
-            turn.event(Severity.INFO, "NODE_LACKS_NOTHING", group, Optional.of(node),
+            turn.event(Severity.INFO, EventCode.NODE_LACKS_NOTHING, group, Optional.of(node),
                     MessageCode.PREREQUISITES_MET.of(node, group.name()));
         } else {
             boolean again = GroupStates.of(group) == GroupState.ONLINE
                     && group.owner().filter(owned -> owned.node().equals(node)).isPresent();
-            turn.event(Severity.WARNING, "NODE_LACKS", group, Optional.of(node),
+            turn.event(Severity.WARNING, EventCode.NODE_LACKS, group, Optional.of(node),
                     (again ? MessageCode.PREREQUISITES_MISSING_FOR_RESTART : MessageCode.PREREQUISITES_MISSING).of(node,
                             group.name(), Lack.message(lacks)));
         }

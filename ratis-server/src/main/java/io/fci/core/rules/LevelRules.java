@@ -7,6 +7,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.LegacyText;
 import io.fci.core.state.MessageCode;
@@ -46,7 +47,7 @@ public final class LevelRules {
                     .withConditions(node.health().conditions().withWarnings(LegacyText.warnings(node.concerns())))));
         }
         SettingsRules.introduce(turn, before);
-        turn.event(Severity.INFO, "LEVEL_RAISED", "cluster", Optional.empty(),
+        turn.event(Severity.INFO, EventCode.LEVEL_RAISED, "cluster", Optional.empty(),
                 MessageCode.LEVEL_RAISED.of(c.level()),
                 OptionalLong.empty(), "level", Integer.toString(c.level()));
     }

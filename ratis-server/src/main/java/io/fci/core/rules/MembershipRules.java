@@ -9,6 +9,7 @@ import io.fci.core.command.MembershipProblem;
 import io.fci.core.command.Refusal;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
@@ -78,7 +79,7 @@ public final class MembershipRules {
         return Refused.because(reason, message, "node", node.value(), MembershipProblem.FACT, problem.value());
     }
 
-    static void event(Turn turn, Severity severity, String reason, NodeName node, Message message) {
+    static void event(Turn turn, Severity severity, EventCode reason, NodeName node, Message message) {
         turn.event(severity, reason, "nodes/" + node, Optional.of(node), message, OptionalLong.empty());
     }
 }

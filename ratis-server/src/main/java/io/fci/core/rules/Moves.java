@@ -2,6 +2,7 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -26,7 +27,7 @@ final class Moves {
         var waits = RequirementResults.awaitsOperator(turn.state(), turn.group(group.name()))
                 ? MessageCode.AND_AWAITS_OPERATOR
                 : MessageCode.AND_WAITS;
-        turn.event(Severity.INFO, "GROUP_MOVING", begun, Optional.of(owned.node()),
+        turn.event(Severity.INFO, EventCode.GROUP_MOVING, begun, Optional.of(owned.node()),
                 MessageCode.GROUP_LEAVING.of(group.name(), owned.node(),
                         target.map(to -> MessageCode.AND_MOVES_TO.of(to)).orElse(waits.of()), why),
                 "epoch",

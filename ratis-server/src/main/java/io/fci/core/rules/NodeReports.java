@@ -6,6 +6,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import io.fci.core.command.Command;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Life;
 import io.fci.core.state.MessageCode;
@@ -41,14 +42,14 @@ public final class NodeReports {
             return;
         }
         turn.put(node.withNetworks(List.copyOf(now)));
-        told(turn, c.node(), Severity.INFO, "NODE_NETWORK_JOINED", MessageCode.NETWORK_JOINED, now, before);
-        told(turn, c.node(), Severity.WARNING, "NODE_NETWORK_LOST", MessageCode.NETWORK_LOST, before, now);
+        told(turn, c.node(), Severity.INFO, EventCode.NODE_NETWORK_JOINED, MessageCode.NETWORK_JOINED, now, before);
+        told(turn, c.node(), Severity.WARNING, EventCode.NODE_NETWORK_LOST, MessageCode.NETWORK_LOST, before, now);
         Severed.back(turn, node);
         Severed.leave(turn);
         WaitingGroups.place(turn);
     }
 
-    private static void told(Turn turn, NodeName node, Severity severity, String reason, MessageCode code,
+    private static void told(Turn turn, NodeName node, Severity severity, EventCode reason, MessageCode code,
             SortedSet<String> of, SortedSet<String> without) {
         var networks = of.stream().filter(network -> !without.contains(network)).toList();
         if (!networks.isEmpty()) {
@@ -70,10 +71,10 @@ public final class NodeReports {
         }
         turn.put(node.withQuiet(quiet));
         if (quiet.isPresent()) {
-            turn.event(Severity.WARNING, "GUARD_QUIET", "nodes/" + c.node(), Optional.of(c.node()),
+            turn.event(Severity.WARNING, EventCode.GUARD_QUIET, "nodes/" + c.node(), Optional.of(c.node()),
                     MessageCode.NODE_WARNING.of(c.node(), quiet.get()), OptionalLong.empty());
         } else {
-            turn.event(Severity.INFO, "GUARD_SPEAKS", "nodes/" + c.node(), Optional.of(c.node()),
+            turn.event(Severity.INFO, EventCode.GUARD_SPEAKS, "nodes/" + c.node(), Optional.of(c.node()),
                     Feature.REPORTS_AGAIN.isIn(turn.state())
                             ? MessageCode.REPORTS_AGAIN.of(c.node())
                             : MessageCode.GUARD_RESPONDS.of(c.node()),
@@ -105,10 +106,10 @@ public final class NodeReports {
         }
         turn.put(turn.state().nodes().get(c.node()).withConcerns(c.concerns()));
         now.stream().filter(concern -> !before.contains(concern))
-                .forEach(concern -> turn.event(Severity.WARNING, "NODE_CONCERN", "nodes/" + c.node(),
+                .forEach(concern -> turn.event(Severity.WARNING, EventCode.NODE_CONCERN, "nodes/" + c.node(),
                         Optional.of(c.node()), MessageCode.NODE_WARNING.of(c.node(), concern), OptionalLong.empty()));
         before.stream().filter(concern -> !now.contains(concern))
-                .forEach(concern -> turn.event(Severity.INFO, "NODE_CONCERN_OVER", "nodes/" + c.node(),
+                .forEach(concern -> turn.event(Severity.INFO, EventCode.NODE_CONCERN_OVER, "nodes/" + c.node(),
                         Optional.of(c.node()), MessageCode.WARNING_CLEARED.of(c.node(), concern),
                         OptionalLong.empty()));
     }

@@ -11,6 +11,7 @@ import io.fci.core.explain.Waits;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.rules.TakeoverRules.Loss;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Interruption;
@@ -65,7 +66,7 @@ public final class NodeRules {
                 .map(Teardown::reason).filter(LossReason::isExpiry);
         expiry.ifPresent(reason -> InterruptionEvents.leaseEnded(turn, c.node(), reason));
         c.teardown().ifPresent(teardown -> toreDown(turn, node, teardown));
-        turn.event(Severity.INFO, "NODE_UP", "nodes/" + c.node(), Optional.of(c.node()),
+        turn.event(Severity.INFO, EventCode.NODE_UP, "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UP.of(c.node(), turn.revision(), node.isUp()
                         ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last())
                         : Message.none()),
@@ -104,7 +105,8 @@ public final class NodeRules {
         for (var step : teardown.steps()) {
             facts.addAll(List.of(step.what() + "_us", Long.toString(step.micros())));
         }
-        turn.event(reported ? Severity.INFO : Severity.WARNING, "NODE_TORN_DOWN", "nodes/" + node, Optional.of(node),
+        turn.event(reported ? Severity.INFO : Severity.WARNING, EventCode.NODE_TORN_DOWN, "nodes/" + node,
+                Optional.of(node),
                 MessageCode.NODE_TORN_DOWN.of(node, teardown.incarnation(), Teardown.millis(teardown.micros()),
                         teardown.why(), teardown.shown()),
                 OptionalLong.empty(), facts.toArray(String[]::new));
@@ -177,7 +179,7 @@ public final class NodeRules {
         if (node.life() instanceof Life.Down(var last, var why)) {
             var reasons = withReason(turn, why, loss.why());
             turn.put(node.withLife(new Life.Down(last, reasons), node.lease().since()));
-            turn.event(Severity.INFO, "NODE_PROVED_DOWN", "nodes/" + loss.node(), Optional.of(loss.node()),
+            turn.event(Severity.INFO, EventCode.NODE_PROVED_DOWN, "nodes/" + loss.node(), Optional.of(loss.node()),
                     MessageCode.NODE_PROVED_DOWN.of(loss.node(), loss.why()), OptionalLong.empty(), "incarnation",
                     Long.toString(loss.incarnation()));
         } else {
@@ -188,7 +190,7 @@ public final class NodeRules {
                 return;
             }
             boolean planned = isPlanned(turn.state(), node, loss);
-            turn.event(planned ? Severity.INFO : Severity.ERROR, "NODE_LOST", "nodes/" + loss.node(),
+            turn.event(planned ? Severity.INFO : Severity.ERROR, EventCode.NODE_LOST, "nodes/" + loss.node(),
                     Optional.of(loss.node()),
                     (planned ? MessageCode.NODE_LEFT : MessageCode.NODE_LOST).of(loss.node(), loss.why()),
                     OptionalLong.empty(), "incarnation", Long.toString(loss.incarnation()));

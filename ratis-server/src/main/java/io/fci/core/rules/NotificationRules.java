@@ -6,6 +6,7 @@ import static io.fci.core.command.Refusal.Reason.NOTIFICATION_TARGET_NOT_FOUND;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
@@ -45,7 +46,7 @@ public final class NotificationRules {
             var added = new NotificationTarget(spec, turn.revision(),
                     new Progress(lastEvent(state), Optional.empty(), 0, 0));
             put(turn, added);
-            event(turn, Severity.INFO, "NOTIFICATION_TARGET_ADDED", added,
+            event(turn, Severity.INFO, EventCode.NOTIFICATION_TARGET_ADDED, added,
                     MessageCode.NOTIFICATION_TARGET_ADDED.of(spec.name(), AccessRules.by(turn)));
         } else if (!before.spec().equals(spec)) {
             // The cursor rests while no event matches, so a lower severity would otherwise send old events.
@@ -53,7 +54,7 @@ public final class NotificationRules {
                     .orElse(lastEvent(state));
             put(turn, new NotificationTarget(spec, turn.revision(), new Progress(cursor, Optional.empty(),
                     before.progress().dropped(), before.progress().droppedAnnounced())));
-            event(turn, Severity.INFO, "NOTIFICATION_TARGET_CHANGED", before,
+            event(turn, Severity.INFO, EventCode.NOTIFICATION_TARGET_CHANGED, before,
                     MessageCode.NOTIFICATION_TARGET_CHANGED.of(spec.name(), AccessRules.by(turn)));
         }
     }
@@ -93,7 +94,7 @@ public final class NotificationRules {
                     "there is no notification target '" + Names.abbreviate(name) + "'", "name", Names.abbreviate(name));
         }
         turn.putNotifications(Sorted.without(turn.state().notifications(), name));
-        event(turn, Severity.INFO, "NOTIFICATION_TARGET_REMOVED", target,
+        event(turn, Severity.INFO, EventCode.NOTIFICATION_TARGET_REMOVED, target,
                 MessageCode.NOTIFICATION_TARGET_REMOVED.of(name, AccessRules.by(turn)));
     }
 
@@ -119,14 +120,14 @@ public final class NotificationRules {
         }
         put(turn, target.with(next));
         if (failure.isPresent() && before.failure().isEmpty()) {
-            event(turn, Severity.WARNING, "NOTIFICATIONS_FAILING", target,
+            event(turn, Severity.WARNING, EventCode.NOTIFICATIONS_FAILING, target,
                     MessageCode.NOTIFICATIONS_FAILING.of(target.name(), failure.get()));
         } else if (failure.isEmpty() && before.failure().isPresent()) {
-            event(turn, Severity.INFO, "NOTIFICATIONS_RESTORED", target,
+            event(turn, Severity.INFO, EventCode.NOTIFICATIONS_RESTORED, target,
                     MessageCode.NOTIFICATIONS_RESTORED.of(target.name()));
         }
         if (next.droppedAnnounced() > before.droppedAnnounced()) {
-            event(turn, Severity.WARNING, NotificationTarget.DROPPED, target, MessageCode.NOTIFICATIONS_DROPPED
+            event(turn, Severity.WARNING, EventCode.NOTIFICATIONS_DROPPED, target, MessageCode.NOTIFICATIONS_DROPPED
                     .of(target.name(), next.droppedAnnounced() - before.droppedAnnounced()));
         }
     }
@@ -139,7 +140,8 @@ public final class NotificationRules {
         turn.putNotifications(Sorted.with(turn.state().notifications(), target.name(), target));
     }
 
-    private static void event(Turn turn, Severity severity, String reason, NotificationTarget target, Message message) {
+    private static void event(Turn turn, Severity severity, EventCode reason, NotificationTarget target,
+            Message message) {
         turn.event(severity, reason, target.subject(), Optional.empty(), message, OptionalLong.empty());
     }
 }

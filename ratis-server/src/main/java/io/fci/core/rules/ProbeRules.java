@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import io.fci.core.command.Command;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
@@ -71,13 +72,13 @@ public final class ProbeRules {
         }
         turn.put(group.withProbes(probes));
         for (var finding : added) {
-            turn.event(finding.blocksStart() ? Severity.ERROR : Severity.WARNING, "PROBE_FINDING", group,
+            turn.event(finding.blocksStart() ? Severity.ERROR : Severity.WARNING, EventCode.PROBE_FINDING, group,
                     Optional.of(node),
                     MessageCode.PROBE_FINDING.of(finding.resource(), group.name(), node, finding.message()),
                     "resource", finding.resource().value(), "kind", finding.kind().name());
         }
         if (after.isEmpty() && !before.isEmpty()) {
-            turn.event(Severity.INFO, "PROBE_CLEAR", group, Optional.of(node),
+            turn.event(Severity.INFO, EventCode.PROBE_CLEAR, group, Optional.of(node),
                     MessageCode.PROBE_CLEAR.of(group.name(), node));
         }
         resume(turn, turn.group(group.name()));

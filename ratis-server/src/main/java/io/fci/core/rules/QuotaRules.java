@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import io.fci.core.command.Command;
 import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.GroupName;
@@ -39,7 +40,7 @@ public final class QuotaRules {
             throw Refused.of(refusal.get());
         }
         if (Quota.warning(used).isEmpty()) {
-            Quota.warning(next).ifPresent(warning -> turn.event(Severity.WARNING, Quota.NEARLY_FULL,
+            Quota.warning(next).ifPresent(warning -> turn.event(Severity.WARNING, EventCode.QUOTA_NEARLY_FULL,
                     "groups/" + turn.state().groups().changedSince(before.groups()).getFirst(), Optional.empty(),
                     warning, OptionalLong.empty()));
         }

@@ -5,6 +5,7 @@ import io.fci.core.command.RecoveryDecision;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
@@ -43,7 +44,7 @@ public final class RecoveryRules {
         if (before.featureLevel() < Feature.NEWEST) {
             LevelRules.raise(turn, new Command.RaiseLevel(Feature.NEWEST));
         }
-        turn.event(Severity.CRITICAL, "CLUSTER_RECOVERED", "cluster", Optional.of(recovery.node()),
+        turn.event(Severity.CRITICAL, EventCode.CLUSTER_RECOVERED, "cluster", Optional.of(recovery.node()),
                 MessageCode.CLUSTER_RECOVERED.of(recovery.node(),
                         (recovery.fromBackup() ? MessageCode.FROM_BACKUP : MessageCode.FROM_LOG).of(),
                         before.revision(),
@@ -81,7 +82,8 @@ public final class RecoveryRules {
                 before.suspensions().startsFrom() - turn.now());
         if (millis > 0) {
             turn.put(turn.state().suspensions().withStartsFrom(turn.now() + millis));
-            turn.event(Severity.WARNING, "STARTS_HELD", "cluster", Optional.empty(), MessageCode.STARTS_HELD.of(millis),
+            turn.event(Severity.WARNING, EventCode.STARTS_HELD, "cluster", Optional.empty(),
+                    MessageCode.STARTS_HELD.of(millis),
                     OptionalLong.empty(), "duration_ms", Long.toString(millis));
         }
     }
@@ -173,7 +175,7 @@ public final class RecoveryRules {
                     ? Operations.begin(turn, waiting, Operation.Kind.ONLINE, Operation.Cause.INITIAL_PLACEMENT,
                             MessageCode.STARTS_AFTER_RECOVERY.of(group.name()), OptionalLong.empty())
                     : waiting);
-            turn.event(Severity.WARNING, "GROUP_WAITING", turn.group(group.name()), Optional.empty(),
+            turn.event(Severity.WARNING, EventCode.GROUP_WAITING, turn.group(group.name()), Optional.empty(),
                     MessageCode.WAITS_AFTER_RECOVERY.of(group.name(), MessageCode.ITEMS.join(hosts)));
         } else if (next instanceof Next.Delete) {
             Assignment.delete(turn, group);

@@ -7,6 +7,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Message;
@@ -53,7 +54,7 @@ public final class ReleaseRules {
         var free = untracked && !mayRestartInPlace(turn.state(), stopped, owned.node(), next)
                 ? OutsideServices.free(stopped)
                 : stopped.withOwnership(new Unowned(Optional.empty()));
-        turn.event(Severity.INFO, "GROUP_RELEASED", free, Optional.of(c.node()),
+        turn.event(Severity.INFO, EventCode.GROUP_RELEASED, free, Optional.of(c.node()),
                 MessageCode.GROUP_RELEASED.of(c.group(), c.node(), c.epoch()), "epoch",
                 Long.toString(c.epoch()));
         TakeoverRules.settle(turn, stopped, free, next, Assignment::handOver);
@@ -81,7 +82,7 @@ public final class ReleaseRules {
         Operations.step(turn, begun, Action.STOP, "epoch " + owned.epoch(), Optional.of(owned.node()),
                 stop.stoppedMillis(), Optional.empty());
         var free = OutsideServices.free(begun);
-        turn.event(Severity.WARNING, "GROUP_STOPPED_BY_GUARD", free, Optional.of(owned.node()),
+        turn.event(Severity.WARNING, EventCode.GROUP_STOPPED_BY_GUARD, free, Optional.of(owned.node()),
                 MessageCode.GROUP_STOPPED_BY_GUARD.of(group.name(), owned.node(), owned.epoch(), why), "epoch",
                 Long.toString(owned.epoch()), "stop_reason", stop.reason().name(), "cause", stop.lease().name());
         if (owned.intent() instanceof Intent.Stop(var next)) {

@@ -9,6 +9,7 @@ import io.fci.core.command.Command;
 import io.fci.core.explain.Waits;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
@@ -65,7 +66,7 @@ public final class RemovalRules {
                             0,
                             Optional.of(MessageCode.NOT_A_MEMBER.of(node.name())));
                 }
-                turn.event(Severity.WARNING, "GROUP_DIVERTED", next, Optional.of(node.name()),
+                turn.event(Severity.WARNING, EventCode.GROUP_DIVERTED, next, Optional.of(node.name()),
                         MessageCode.TARGET_REMOVED.of(group.name(), node.name()));
             }
         }
@@ -75,7 +76,7 @@ public final class RemovalRules {
                 turn.put(next);
             }
         }
-        turn.event(Severity.INFO, "NODE_REMOVED", "nodes/" + node.name(), Optional.of(node.name()),
+        turn.event(Severity.INFO, EventCode.NODE_REMOVED, "nodes/" + node.name(), Optional.of(node.name()),
                 MessageCode.NODE_REMOVED.of(node.name()), OptionalLong.empty());
     }
 

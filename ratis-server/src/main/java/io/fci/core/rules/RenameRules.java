@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.GROUP_ONLINE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership.Owned;
@@ -42,8 +43,10 @@ public final class RenameRules {
         turn.put(renamed);
         comesBackAs(turn, group, renamed);
         RequirementSpecRules.renamed(turn, c.group(), renamed);
-        turn.event(Severity.INFO, "GROUP_RENAMED", renamed, Optional.empty(), MessageCode.GROUP_RENAMED.of(c.group(),
-                c.to()), "former", c.group().value());
+        turn.event(Severity.INFO, EventCode.GROUP_RENAMED, renamed, Optional.empty(),
+                MessageCode.GROUP_RENAMED.of(c.group(),
+                        c.to()),
+                "former", c.group().value());
     }
 
     /// A node that is drained remembers what it gave away.

@@ -6,6 +6,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -89,7 +90,7 @@ public final class ReportRules {
                 resource.abandoned(), resource.restarts(), Optional.of(Message.text(why)), turn.now(), turn.wall(),
                 false,
                 resource.past())));
-        turn.event(Severity.CRITICAL, "RESOURCE_NOT_STOPPED", group, Optional.of(c.node()),
+        turn.event(Severity.CRITICAL, EventCode.RESOURCE_NOT_STOPPED, group, Optional.of(c.node()),
                 MessageCode.RESOURCE_NOT_STOPPED.of(c.resource(), c.group(), c.node(), why), "resource",
                 c.resource().value());
     }
@@ -116,14 +117,14 @@ public final class ReportRules {
         var next = group.withResource(c.resource(), resource.in(Phase.ONLINE, turn.now(), turn.wall())
                 .checked(resource.health()));
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_ONLINE", next, Optional.of(c.node()),
+        turn.event(Severity.INFO, EventCode.RESOURCE_ONLINE, next, Optional.of(c.node()),
                 MessageCode.RESOURCE_ONLINE.of(c.resource(), c.group(), c.node(), c.elapsedMillis()));
         var summary = GroupStates.of(next);
         if (summary == GroupState.ONLINE || summary == GroupState.PARTIAL) {
             boolean news = Operations.running(turn, next).isPresent();
             Operations.succeed(turn, next);
             if (news) {
-                turn.event(Severity.INFO, "GROUP_ONLINE", next, Optional.of(c.node()),
+                turn.event(Severity.INFO, EventCode.GROUP_ONLINE, next, Optional.of(c.node()),
                         (summary == GroupState.PARTIAL ? MessageCode.GROUP_PARTIAL : MessageCode.GROUP_ONLINE).of(
                                 c.group(), c.node(), outage(turn, next), cause(turn, next)));
             }
@@ -161,7 +162,7 @@ public final class ReportRules {
         turn.put(group.withResource(c.resource(), leaves
                 ? resource.left(turn.now(), turn.wall())
                 : resource.in(stays ? Phase.FAILED : Phase.OFFLINE, turn.now(), turn.wall())));
-        turn.event(force.isPresent() ? Severity.WARNING : Severity.INFO, "RESOURCE_OFFLINE", group,
+        turn.event(force.isPresent() ? Severity.WARNING : Severity.INFO, EventCode.RESOURCE_OFFLINE, group,
                 Optional.of(c.node()), MessageCode.RESOURCE_OFFLINE.of(c.resource(), c.group(), c.node(),
                         c.elapsedMillis(), force.map(how -> MessageCode.AND_IT.of(how)).orElse(Message.none())));
     }
@@ -183,7 +184,7 @@ public final class ReportRules {
             // The report that it is online did not arrive before this one took its place.
             online(turn, group, resource, c);
         }
-        turn.event(Severity.WARNING, "RESOURCE_MENDED", group, Optional.of(c.node()),
+        turn.event(Severity.WARNING, EventCode.RESOURCE_MENDED, group, Optional.of(c.node()),
                 MessageCode.RESOURCE_REPAIRED.of(c.resource(), c.group(), c.node(), c.elapsedMillis(), what),
                 "resource",
                 c.resource().value());
@@ -195,14 +196,14 @@ public final class ReportRules {
         var by = Verdicts.join(seen.by());
         var here = MessageCode.ADDRESS_AT.of(c.resource(), c.group(), c.node(), Names.abbreviate(seen.hardware()));
         if (seen.otherwise().isEmpty()) {
-            turn.event(Severity.INFO, "ADDRESS_SEEN", group, Optional.of(c.node()), (seen.by().size() == 1
+            turn.event(Severity.INFO, EventCode.ADDRESS_SEEN, group, Optional.of(c.node()), (seen.by().size() == 1
                     ? MessageCode.ADDRESS_SEEN_BY_ONE
                     : MessageCode.ADDRESS_SEEN_BY_SEVERAL).of(by, here,
                             c.elapsedMillis()),
                     "resource",
                     c.resource().value(), "seen_by", by);
         } else {
-            turn.event(Severity.WARNING, "ADDRESS_SEEN_ELSEWHERE", group, Optional.of(c.node()),
+            turn.event(Severity.WARNING, EventCode.ADDRESS_SEEN_ELSEWHERE, group, Optional.of(c.node()),
                     MessageCode.ADDRESS_SEEN_ELSEWHERE.of(here, c.elapsedMillis(),
                             MessageCode.ITEMS.join(seen.otherwise().entrySet().stream().map(e -> MessageCode.NODE_IS.of(
                                     e.getKey(), Names.abbreviate(e.getValue()))).toList()),

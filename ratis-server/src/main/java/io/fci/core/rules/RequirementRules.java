@@ -9,6 +9,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
@@ -62,11 +63,11 @@ public final class RequirementRules {
                 new RequirementResult(failure, turn.revision(), turn.moment(), recovered))));
         var description = requirement.description();
         if (failure.isPresent()) {
-            turn.event(Severity.WARNING, "REQUIREMENT_FAILED", "groups/" + group.name(), Optional.of(node),
+            turn.event(Severity.WARNING, EventCode.REQUIREMENT_FAILED, "groups/" + group.name(), Optional.of(node),
                     MessageCode.REQUIREMENT_FAILED.of(node, description, group.name(), failure.get().reason()),
                     OptionalLong.empty(), "requirement", description);
         } else if (hadFailed) {
-            turn.event(Severity.INFO, "REQUIREMENT_PASSED", "groups/" + group.name(), Optional.of(node),
+            turn.event(Severity.INFO, EventCode.REQUIREMENT_PASSED, "groups/" + group.name(), Optional.of(node),
                     MessageCode.REQUIREMENT_PASSED.of(node, description, group.name()), OptionalLong.empty(),
                     "requirement", description);
         }

@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import io.fci.core.command.Refusal;
 import io.fci.core.state.Claims;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
@@ -67,7 +68,7 @@ final class ReservationRules {
             turn.store(group.withReservations(left));
             var node = group.owner().orElseThrow().node();
             group.reservations().stream().filter(each -> !left.contains(each) && Claims.isAddress(each.claim()))
-                    .forEach(each -> turn.event(Severity.INFO, "ADDRESS_REMOVED", group, Optional.of(node),
+                    .forEach(each -> turn.event(Severity.INFO, EventCode.ADDRESS_REMOVED, group, Optional.of(node),
                             MessageCode.ADDRESS_REMOVED.of(each.claim(), resource, group.name(), node), "resource",
                             resource.value()));
         }

@@ -8,6 +8,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Remedy;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
@@ -101,7 +102,7 @@ public final class ResourceRules {
             next = next.withResource(name, resource.mended(turn.now(), turn.wall()));
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_KEPT_OFFLINE", next, next.owner().map(Owned::node),
+        turn.event(Severity.INFO, EventCode.RESOURCE_KEPT_OFFLINE, next, next.owner().map(Owned::node),
                 MessageCode.RESOURCE_KEPT_OFFLINE.of(name, group.name(), needing(turn, next, name)), "resource",
                 name.value());
     }
@@ -139,7 +140,7 @@ public final class ResourceRules {
                     MessageCode.RESOURCE_BROUGHT_ONLINE.of(name, group.name()), OptionalLong.empty());
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_WANTED", next, next.owner().map(Owned::node),
+        turn.event(Severity.INFO, EventCode.RESOURCE_WANTED, next, next.owner().map(Owned::node),
                 MessageCode.RESOURCE_REQUESTED.of(name, group.name()), "resource", name.value());
     }
 
@@ -162,7 +163,7 @@ public final class ResourceRules {
                 MessageCode.RESTART_REQUESTED.of(name, group.name()), OptionalLong.of(turn
                         .now()));
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_RESTARTING", next, next.owner().map(Owned::node),
+        turn.event(Severity.INFO, EventCode.RESOURCE_RESTARTING, next, next.owner().map(Owned::node),
                 MessageCode.RESOURCE_RESTARTING_ON_REQUEST.of(name, group.name(), next.owner().orElseThrow().node()),
                 "resource",
                 name.value());

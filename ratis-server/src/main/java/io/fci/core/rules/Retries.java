@@ -5,6 +5,7 @@ import io.fci.core.placement.FailoverBudget;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RetryTarget;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -63,7 +64,7 @@ final class Retries {
                 OptionalLong.empty());
         Operations.to(turn, next, target);
         turn.put(GroupRules.redirect(next, new Next.Assign(Optional.of(target), Optional.of(owned.node()))));
-        turn.event(Severity.ERROR, "GROUP_FAILING_OVER", next, Optional.of(owned.node()),
+        turn.event(Severity.ERROR, EventCode.GROUP_FAILING_OVER, next, Optional.of(owned.node()),
                 MessageCode.GROUP_RETRIED_ELSEWHERE.of(group.name(), owned.node(), target, cause), "epoch",
                 Long.toString(owned.epoch()));
     }
@@ -115,8 +116,10 @@ final class Retries {
                     OptionalLong.empty());
         }
         turn.put(next);
-        turn.event(Severity.INFO, "RESOURCE_RETRIED", next, Optional.of(node), MessageCode.RESOURCE_RETRIED.of(name,
-                group.name(), node, why), "resource", name.value());
+        turn.event(Severity.INFO, EventCode.RESOURCE_RETRIED, next, Optional.of(node),
+                MessageCode.RESOURCE_RETRIED.of(name,
+                        group.name(), node, why),
+                "resource", name.value());
     }
 
     /// It is left alone from now on, longer than the last time.

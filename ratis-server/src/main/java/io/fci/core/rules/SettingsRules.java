@@ -6,6 +6,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.MessageCode;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,7 +34,7 @@ public final class SettingsRules {
             long before = turn.state().settings().millis(setting);
             if (millis != before) {
                 turn.put(turn.state().settings().with(setting, millis));
-                turn.event(Severity.INFO, "SETTING_CHANGED", "cluster", Optional.empty(),
+                turn.event(Severity.INFO, EventCode.SETTING_CHANGED, "cluster", Optional.empty(),
                         MessageCode.SETTING_CHANGED.of(setting.key(), before, millis), OptionalLong.empty(), "setting",
                         setting.key(), "previous_ms", Long.toString(before), "value_ms", Long.toString(millis), "by",
                         turn.principal());

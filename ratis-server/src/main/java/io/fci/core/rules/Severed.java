@@ -2,6 +2,7 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.Placement;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
@@ -72,7 +73,7 @@ final class Severed {
     private static void await(Turn turn, Group group, Node from, WayOut out) {
         var name = Foreign.on(from, group.inEffect()).first();
         turn.put(group.withResource(name, group.resource(name).cutOff(OptionalLong.of(turn.now()))));
-        turn.event(Severity.WARNING, "GROUP_CUT_OFF", group, Optional.of(from.name()),
+        turn.event(Severity.WARNING, EventCode.GROUP_CUT_OFF, group, Optional.of(from.name()),
                 MessageCode.GROUP_CUT_OFF.of(group.name(), out.to(), out.why()));
     }
 
@@ -83,7 +84,7 @@ final class Severed {
         var owned = known.owner().orElseThrow();
         wayOut(turn, known, turn.state().nodes().get(owned.node())).ifPresentOrElse(
                 out -> out.take(turn, known, owned),
-                () -> turn.event(Severity.INFO, "GROUP_STAYS", known, Optional.of(owned.node()),
+                () -> turn.event(Severity.INFO, EventCode.GROUP_STAYS, known, Optional.of(owned.node()),
                         MessageCode.GROUP_STAYS.of(known.name(), owned.node())));
     }
 

@@ -4,6 +4,7 @@ import io.fci.core.command.Command;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -61,7 +62,7 @@ final class Spares {
             Operations.fail(turn, next, MessageCode.FAILED.of(c.resource(), why));
         }
         var retry = Deadlines.retry(turn.state(), next, c.resource());
-        turn.event(Severity.WARNING, "RESOURCE_LEFT_OUT", next, Optional.of(c.node()),
+        turn.event(Severity.WARNING, EventCode.RESOURCE_LEFT_OUT, next, Optional.of(c.node()),
                 MessageCode.RESOURCE_LEFT_OUT.of(c.group(), c.resource(), retry.isPresent()
                         ? MessageCode.WHICH_IS_RETRIED_IN.of(Times.period(retry.getAsLong() - turn.now()))
                         : Message.none()),

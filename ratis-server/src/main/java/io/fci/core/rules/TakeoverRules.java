@@ -9,6 +9,7 @@ import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Life;
@@ -142,7 +143,7 @@ public final class TakeoverRules {
         var waiting = OutsideServices.await(withProof(Assignment.fresh(turn, group), loss),
                 new Waiting(loss.node(), loss.incarnation(), takeover, next, turn.now(), turn.wall()));
         turn.put(waiting);
-        turn.event(Severity.CRITICAL, "GROUP_WAITING", waiting, Optional.of(loss.node()),
+        turn.event(Severity.CRITICAL, EventCode.GROUP_WAITING, waiting, Optional.of(loss.node()),
                 MessageCode.GROUP_WAITING.of(group.name(), loss.node(), switch (takeover) {
                     case LEASE_AND_FENCE -> MessageCode.UNTIL_FENCED.of();
                     case MANUAL -> MessageCode.UNTIL_CONFIRMED.of();
@@ -246,7 +247,7 @@ public final class TakeoverRules {
                 .orElse(MessageCode.NO_LONGER_EXISTS.of());
         Operations.step(turn, group, Action.ASSIGN, missed.value(), Optional.of(missed), 0,
                 Optional.of(MessageCode.NODE_IS.of(missed, why)));
-        turn.event(Severity.WARNING, "GROUP_DIVERTED", group, Optional.of(missed),
+        turn.event(Severity.WARNING, EventCode.GROUP_DIVERTED, group, Optional.of(missed),
                 MessageCode.GROUP_DIVERTED.of(group.name(), missed, why,
                         choice.map(n -> MessageCode.MOVES_TO_INSTEAD.of(n)).orElse(Message.none())));
     }

@@ -4,6 +4,7 @@ import io.fci.core.state.Access;
 import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -225,18 +226,19 @@ public final class Turn {
     }
 
     /// @param facts name, value, name, value, ...
-    void event(Severity severity, String reason, Group group, Optional<NodeName> node, Message message,
+    void event(Severity severity, EventCode reason, Group group, Optional<NodeName> node, Message message,
             String... facts) {
         event(severity, reason, "groups/" + group.name(), node, message, group.operation(), facts);
     }
 
-    void event(Severity severity, String reason, String subject, Optional<NodeName> node, Message message,
+    void event(Severity severity, EventCode reason, String subject, Optional<NodeName> node, Message message,
             OptionalLong operation, String... facts) {
         var map = new TreeMap<String, String>();
         for (int i = 0; i < facts.length; i += 2) {
             map.put(facts[i], bounded(facts[i + 1]));
         }
-        events.add(new Event(revision, events.size(), wall, severity, reason, subject, node, bounded(stored(message)),
+        events.add(new Event(revision, events.size(), wall, severity, reason.name(), subject, node,
+                bounded(stored(message)),
                 operation, map));
     }
 

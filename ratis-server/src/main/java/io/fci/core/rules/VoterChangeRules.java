@@ -9,6 +9,7 @@ import io.fci.core.command.Command;
 import io.fci.core.membership.VoterChangePlanner;
 import io.fci.core.membership.VoterReadiness;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
@@ -97,7 +98,7 @@ final class VoterChangeRules {
                 Operation.Course.begun(turn.moment(), OptionalLong.empty())));
         turn.put(
                 state.membership().withWanted(Optional.of(new VoterChange(target, id, turn.now() + timeoutMillis, 0))));
-        event(turn, Severity.INFO, "VOTER_CHANGE_STARTED", message);
+        event(turn, Severity.INFO, EventCode.VOTER_CHANGE_STARTED, message);
     }
 
     static void cancel(Turn turn) {
@@ -128,7 +129,7 @@ final class VoterChangeRules {
     /// Does nothing if no change is wanted.
     static void fail(Turn turn, Message why) {
         turn.state().membership().wanted().ifPresent(wanted -> {
-            event(turn, Severity.WARNING, "VOTER_CHANGE_FAILED", MessageCode.VOTER_CHANGE_FAILED
+            event(turn, Severity.WARNING, EventCode.VOTER_CHANGE_FAILED, MessageCode.VOTER_CHANGE_FAILED
                     .of(MessageCode.ITEMS.join(wanted.target()), why, MessageCode.ITEMS.join(turn.state().voters())));
             end(turn, new Operation.Progress.Failed(why));
         });
@@ -150,7 +151,7 @@ final class VoterChangeRules {
         return state.membership().wanted().stream().mapToLong(VoterChange::operation).findFirst();
     }
 
-    static void event(Turn turn, Severity severity, String reason, Message message) {
+    static void event(Turn turn, Severity severity, EventCode reason, Message message) {
         turn.event(severity, reason, "cluster", Optional.empty(), message, operation(turn.state()));
     }
 }

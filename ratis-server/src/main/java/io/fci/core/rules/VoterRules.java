@@ -10,6 +10,7 @@ import io.fci.core.command.Command;
 import io.fci.core.membership.VoterReadiness;
 import io.fci.core.placement.Majority;
 import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Life;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
@@ -64,7 +65,8 @@ final class VoterRules {
         var code = back
                 ? MessageCode.VOTERS_RESTORED
                 : node.voter() ? MessageCode.VOTER_DROPPED : MessageCode.VOTER_ADDED;
-        turn.event(back ? Severity.WARNING : Severity.INFO, code.name(), "nodes/" + node.name(),
+        var reason = back ? EventCode.VOTERS_RESTORED : node.voter() ? EventCode.VOTER_DROPPED : EventCode.VOTER_ADDED;
+        turn.event(back ? Severity.WARNING : Severity.INFO, reason, "nodes/" + node.name(),
                 Optional.of(node.name()),
                 code.of(node.name(), MessageCode.ITEMS.join(c.voters())), VoterChangeRules.operation(state), "version",
                 Long.toString(turn.revision()));
@@ -123,7 +125,7 @@ final class VoterRules {
             recordStep(turn, state, Optional.empty());
             turn.put(state.membership().withVoters(new VoterConfiguration(configuration.version(), Sorted.emptySet(),
                     configuration.raftVersion(), configuration.changedAt())));
-            VoterChangeRules.event(turn, Severity.INFO, "VOTERS_SETTLED",
+            VoterChangeRules.event(turn, Severity.INFO, EventCode.VOTERS_SETTLED,
                     MessageCode.VOTERS_SETTLED.of(MessageCode.ITEMS.join(state.voters())));
         }
     }
@@ -155,7 +157,7 @@ final class VoterRules {
                     "node", c.node().value());
         }
         turn.put(node.withLease(node.lease().asRevoked()));
-        MembershipRules.event(turn, Severity.WARNING, "LEASE_REVOKED", c.node(),
+        MembershipRules.event(turn, Severity.WARNING, EventCode.LEASE_REVOKED, c.node(),
                 MessageCode.LEASE_REVOKED.of(c.node(), c.incarnation(), AccessRules.by(turn)));
     }
 }

@@ -8,13 +8,17 @@ import java.util.SortedMap;
 ///
 /// @param revision at which it entered the state
 /// @param index among the events of its revision; the first one is what caused the others
-/// @param reason stable, UPPER_SNAKE_CASE
+/// @param reason the name of an [EventCode]
 /// @param subject what it is about: "groups/orders", "nodes/n1", "groups/orders/resources/ip"
 /// @param node where it was seen
 public record Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
         Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts) {
     public Event {
         facts = Sorted.copyOf(facts);
+    }
+
+    public boolean is(EventCode code) {
+        return reason.equals(code.name());
     }
 
     /// Whose story it belongs to: "groups/orders" of "groups/orders/resources/ip".

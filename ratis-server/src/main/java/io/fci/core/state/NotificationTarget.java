@@ -12,8 +12,6 @@ public record NotificationTarget(Spec spec, long revision, Progress progress) {
     public static final int MAX_DESTINATION_CHARACTERS = 4_096;
     public static final int MAX_COMMAND_WORDS = 64;
     public static final int MAX_FAILURE_CHARACTERS = 200;
-    /// The reason of the event that tells a target what it missed.
-    public static final String DROPPED = "NOTIFICATIONS_DROPPED";
 
     private static final String SUBJECT_PREFIX = "notifications/";
 
@@ -61,7 +59,7 @@ public record NotificationTarget(Spec spec, long revision, Progress progress) {
 
     public boolean wants(Event event) {
         return event.severity().compareTo(spec.minSeverity()) >= 0
-                || (event.reason().equals(DROPPED) && event.subject().equals(subject()));
+                || (event.is(EventCode.NOTIFICATIONS_DROPPED) && event.subject().equals(subject()));
     }
 
     /// The events that await delivery, oldest first, with their numbers.

@@ -11,7 +11,7 @@ public final class Quota {
     public static final long MAX_OPERATION_BYTES = 3 << 20;
     /// For the message of an event, and for each of its facts.
     public static final int MAX_EVENT_CHARACTERS = 3_000;
-    /// The reason of the event and of the API notice.
+    /// The reason of the API notice.
     public static final String NEARLY_FULL = "QUOTA_NEARLY_FULL";
     private static final int WARNING_PERCENT = 80;
 

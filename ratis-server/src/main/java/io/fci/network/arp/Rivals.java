@@ -5,6 +5,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -180,7 +181,7 @@ public final class Rivals implements AutoCloseable {
     private static boolean wasInUse(State state, GroupName group, ResourceName resource) {
         var causes = new TreeMap<Long, String>();
         for (Event event : state.events().values()) {
-            if (event.reason().equals("RESOURCE_FAILED") && event.subject().equals("groups/" + group)
+            if (event.is(EventCode.RESOURCE_FAILED) && event.subject().equals("groups/" + group)
                     && resource.value().equals(event.facts().get("resource"))) {
                 causes.put(event.revision(), event.facts().getOrDefault("cause", ""));
             }

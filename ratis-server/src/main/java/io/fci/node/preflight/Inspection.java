@@ -6,6 +6,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.preflight.Candidacy;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Need;
 import io.fci.core.state.NodeName;
 import io.fci.time.Clock;
@@ -31,8 +32,9 @@ public final class Inspection implements AutoCloseable {
     private static final long QUIET_MILLIS = 20;
     private static final long DECISION_SECONDS = 10;
     /// After these there may be something else to look for.
-    private static final Set<String> NEWS = Set.of("GROUP_CREATED", "GROUP_UPDATED", "GROUP_RENAMED", "NODE_UP",
-            "LEVEL_RAISED");
+    private static final Set<EventCode> NEWS = Set.of(EventCode.GROUP_CREATED, EventCode.GROUP_UPDATED,
+            EventCode.GROUP_RENAMED, EventCode.NODE_UP,
+            EventCode.LEVEL_RAISED);
 
     private final Journal journal;
     private final Stock stock;
@@ -51,7 +53,7 @@ public final class Inspection implements AutoCloseable {
         this.candidacy = new Candidacy(self);
         this.subscription = journal.follow(change -> {
             if (!(change instanceof Change.Advanced advanced)
-                    || advanced.events().stream().anyMatch(event -> NEWS.contains(event.reason()))) {
+                    || advanced.events().stream().anyMatch(event -> NEWS.stream().anyMatch(event::is))) {
                 changed.release();
             }
         });

@@ -7,6 +7,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.preflight.ProbeSchedule;
 import io.fci.core.preflight.ProbeSchedule.Round;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.NodeName;
 import io.fci.resource.systemd.UnitStates;
 import io.fci.time.PausableClock;
@@ -29,8 +30,9 @@ public final class ProbeLoop implements AutoCloseable {
     private static final long RETRY_MILLIS = 200;
     private static final long COMMIT_SECONDS = 10;
     /// Events that may come with a probe request.
-    private static final Set<String> TRIGGERS = Set.of("GROUP_ASSIGNED", "GROUP_UPDATED", "GROUP_RENAMED", "NODE_UP",
-            "LEVEL_RAISED", "PROBE_FINDING");
+    private static final Set<EventCode> TRIGGERS = Set.of(EventCode.GROUP_ASSIGNED, EventCode.GROUP_UPDATED,
+            EventCode.GROUP_RENAMED, EventCode.NODE_UP,
+            EventCode.LEVEL_RAISED, EventCode.PROBE_FINDING);
 
     private final Journal journal;
     private final PausableClock clock;
@@ -52,7 +54,7 @@ public final class ProbeLoop implements AutoCloseable {
         this.schedule = new ProbeSchedule(self);
         this.subscription = journal.follow(change -> {
             if (!(change instanceof Change.Advanced advanced)
-                    || advanced.events().stream().anyMatch(event -> TRIGGERS.contains(event.reason()))) {
+                    || advanced.events().stream().anyMatch(event -> TRIGGERS.stream().anyMatch(event::is))) {
                 wakeUp.release();
             }
         });
