@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Checks the groups against each other as they will be, and orders the changes so that the server accepts each.
@@ -64,8 +65,33 @@ final class ChangeOrder {
     private ApplyPlan.Step step(String name, Set<String> later) {
         var takesFrom = new TreeMap<>(handovers.holdersFor(name));
         var stopsFirst = takesFrom.keySet().stream().filter(later::contains).map(groups::get)
-                .filter(holder -> holder.isChange() && (holder.stops() || TemporaryStop.isNeeded(holder))).toList();
-        return new ApplyPlan.Step(groups.get(name), takesFrom, stopsFirst, edges(shouldFollow, name));
+                .filter(PlannedChange::isChange).toList();
+        var change = groups.get(name);
+        for (var holder : stopsFirst.stream().filter(TemporaryStop::isNeeded).toList()) {
+            if (!TemporaryStop.isPossible(holder)) {
+                problem(holder.name(), ExitCode.PRECONDITION, "it must stop to exchange resources with group '" + name
+                        + "', and would then start those that are kept offline; take it offline first");
+            }
+            // Even a holder that is not online now may be by then.
+            change = change.withDisruption((change.disrupts() ? change.disruption() + ", and" : "the change would")
+                    + " stop group '" + holder.name() + "' until its own change");
+        }
+        return new ApplyPlan.Step(change, takesFrom, stopsFirst, edges(shouldFollow, name));
+    }
+
+    /// Chooses the member of a cycle that goes ahead of its holder, which then stops until its own change.
+    ///
+    /// @param cycle each group follows the next one, and the last is the first again
+    private String firstOf(List<String> cycle) {
+        var required = cycle.stream().flatMap(name -> GroupRelations.required(groups.get(name).after()).stream())
+                .collect(Collectors.toSet());
+        // A group that requires the stopped one could not restart.
+        var cost = Comparator.comparing(TemporaryStop::isNeeded)
+                .thenComparing(holder -> required.contains(holder.name()))
+                .thenComparing(holder -> !TemporaryStop.isPossible(holder));
+        return cycle.get(IntStream.range(0, cycle.size() - 1).boxed()
+                .filter(i -> !edges(mustFollow, cycle.get(i)).contains(cycle.get(i + 1)))
+                .min(Comparator.comparing(i -> groups.get(cycle.get(i + 1)), cost)).orElse(0));
     }
 
     private void requirements(PlannedChange change) {
@@ -117,8 +143,10 @@ final class ChangeOrder {
                 var kept = preferences.subList(0, count);
                 if (count == 0 && !preferences.isEmpty()) {
                     // One member of the cycle is offline until the others have changed, so they all go next.
-                    cycle(name -> Stream.concat(edges(must, name).stream(),
-                            preferences.getFirst().apply(name).stream()), remaining).forEach(remaining::addFirst);
+                    var cycle = cycle(name -> Stream.concat(edges(must, name).stream(),
+                            preferences.getFirst().apply(name).stream()), remaining);
+                    cycle.forEach(remaining::addFirst);
+                    remaining.addFirst(firstOf(cycle));
                 }
                 next = remaining.stream().filter(name -> done.containsAll(edges(must, name))
                         && kept.stream().allMatch(before -> done.containsAll(before.apply(name)))).findFirst();

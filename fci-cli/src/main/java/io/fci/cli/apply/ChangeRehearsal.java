@@ -110,7 +110,7 @@ final class ChangeRehearsal {
             throw new ConflictException("it is being deleted; apply again when it is gone");
         }
         var current = before.getSpec().getDesiredState();
-        var desired = TemporaryStop.isMarked(before)
+        var desired = TemporaryStop.awaitsStart(before)
                 && wanted.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_UNSPECIFIED
                         ? DesiredState.DESIRED_STATE_ONLINE
                         : wanted.getSpec().getDesiredState();

@@ -45,7 +45,7 @@ public final class GroupApplier {
     }
 
     public ExitCode apply(Settings settings) {
-        if (settings.waits() && !settings.dryRun() && awaitStops(settings.timeout())) {
+        if (settings.waits() && !settings.dryRun() && awaitDeletions(settings.timeout())) {
             plan = ApplyPlan.of(client.groups(), files, prune);
         }
         if (!plan.problems().isEmpty()) {
@@ -72,24 +72,22 @@ public final class GroupApplier {
         return failure.map(ApplyPlan.Problem::code).orElse(ExitCode.OK);
     }
 
-    /// A group cannot be created again before it is gone, and a second deletion would supersede the first. A group
-    /// that is still stopping for an exchange would make the plan stop its partner too.
+    /// A group cannot be created again before it is gone, and a second deletion would supersede the first.
     ///
     /// @return whether there were any
-    private boolean awaitStops(Duration timeout) {
-        var stops = plan.stored().stream()
-                .filter(group -> UnfinishedChanges.isBeingDeleted(group) || TemporaryStop.isInProgress(group))
+    private boolean awaitDeletions(Duration timeout) {
+        var deletions = plan.stored().stream().filter(UnfinishedChanges::isBeingDeleted)
                 .map(group -> new UnfinishedChanges.Change(group, group.getStatus().getLastChange())).toList();
-        for (var stop : stops) {
-            printer.takenOver(stop);
+        for (var deletion : deletions) {
+            printer.takenOver(deletion);
             try {
-                client.operations().handle(stop.operation().getName()).await(timeout);
+                client.operations().handle(deletion.operation().getName()).await(timeout);
             } catch (OperationFailedException | WaitTimedOutException e) {
-                // The new plan stops the group again, or reports that it is still there.
-                printer.warn(stop.name() + ": " + e.getMessage());
+                // The new plan deletes the group again, or reports that it is still there.
+                printer.warn(deletion.name() + ": " + e.getMessage());
             }
         }
-        return !stops.isEmpty();
+        return !deletions.isEmpty();
     }
 
     /// A failed change ends the run, unless a step before the first disruption repairs it.

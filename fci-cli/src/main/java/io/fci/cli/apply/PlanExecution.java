@@ -13,8 +13,11 @@ import io.fci.client.Operations;
 import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
+import io.fci.v1.GroupStatus;
 import io.fci.v1.Operation;
+import io.fci.v1.ResourceStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,6 +48,8 @@ final class PlanExecution {
     private final Set<String> released = new HashSet<>();
     /// Operations whose failure a later step may repair.
     private final Set<OperationHandle> mayRecover = new HashSet<>();
+    /// The groups that have been started again after a [TemporaryStop].
+    private final List<Group> resumed = new ArrayList<>();
     private String current = "";
 
     private record Postponed(Group group, OperationHandle operation) {}
@@ -80,7 +85,11 @@ final class PlanExecution {
                     return failure;
                 }
             }
-            return settle();
+            var failure = settle();
+            if (failure.isEmpty()) {
+                resumed.forEach(group -> TemporaryStop.end(groups, group));
+            }
+            return failure;
         } catch (FciException e) {
             return Optional.of(new ApplyPlan.Problem(current, ExitCode.of(e), e.getMessage()));
         }
@@ -155,7 +164,7 @@ final class PlanExecution {
 
     private void stopAhead(PlannedChange holder) {
         current = holder.name();
-        var rest = holder.stops() || holder.effect() == Effect.START ? holder : TemporaryStop.begin(groups, holder);
+        var rest = TemporaryStop.isNeeded(holder) ? TemporaryStop.begin(groups, holder) : holder;
         remaining.put(current, rest);
         running.put(current,
                 groups.offline(current, request -> request.setEtag(rest.before().getMeta().getEtag())));
@@ -163,7 +172,7 @@ final class PlanExecution {
 
     List<String> leftStopped() {
         return remaining.values().stream()
-                .filter(change -> change.effect() == Effect.START && TemporaryStop.isMarked(change.before()))
+                .filter(change -> change.effect() == Effect.START && TemporaryStop.awaitsStart(change.before()))
                 .map(PlannedChange::name).sorted().toList();
     }
 
@@ -173,17 +182,34 @@ final class PlanExecution {
     }
 
     private void awaitRelease(String holder, Group taker) {
-        await(holder);
+        var operation = running.get(holder);
+        try {
+            await(holder);
+        } catch (OperationFailedException e) {
+            if (!settings.waits() || !hasGivenUp(groups.get(holder).getStatus())) {
+                throw e;
+            }
+            // A repeated run would go on too. The failure ends this one before its next disruption.
+            running.put(holder, operation);
+            released.add(holder);
+        }
         current = holder;
         if (released.add(holder)) {
             // An operator or an earlier run may have begun to stop it.
-            runningOperation(holder).ifPresent(operation -> operation.await(settings.timeout()));
+            runningOperation(holder).ifPresent(stop -> stop.await(settings.timeout()));
         }
         // The removal of a resource from a running group is no operation.
         if (!poll(() -> !GroupClaims.isStillReleasing(groups, holder, taker))) {
             throw new WaitTimedOutException("a resource that was removed from it has not stopped yet",
                     Operation.getDefaultInstance());
         }
+    }
+
+    /// Whether the failure was that of a start, so that the earlier resources have stopped.
+    private static boolean hasGivenUp(GroupStatus status) {
+        return status.getState() == GroupStatus.State.STATE_FAILED && status.getResourcesList().stream()
+                .noneMatch(resource -> resource.getState() == ResourceStatus.State.STATE_STARTING
+                        || resource.getState() == ResourceStatus.State.STATE_STOPPING);
     }
 
     /// @return whether the condition became true before the timeout
@@ -224,15 +250,17 @@ final class PlanExecution {
         }
         var group = ChangeRehearsal.withState(change.after(), DesiredState.DESIRED_STATE_UNSPECIFIED).toBuilder()
                 .clearStatus().setMeta(change.before().getMeta()).build();
-        boolean resumes = change.effect() == Effect.START && TemporaryStop.isMarked(change.before());
-        var result = groups.update(resumes ? TemporaryStop.marked(group) : group, request -> request
-                .setUpdateMask(ChangeRehearsal.SPEC_AND_LABELS).setAllowDisruption(change.disrupts()));
-        if (change.effect() == Effect.START) {
-            var start = startOrStop(change, result.group());
-            if (resumes) {
-                TemporaryStop.end(groups, result.group(), change);
-            }
-            return Optional.of(start);
+        boolean marked = change.endsOnline() && TemporaryStop.isMarked(change.before());
+        var result = groups.update(marked ? TemporaryStop.keepingMark(group, change.before()) : group,
+                request -> request.setUpdateMask(ChangeRehearsal.SPEC_AND_LABELS)
+                        .setAllowDisruption(change.disrupts()));
+        var start = Optional.of(change).filter(_ -> change.effect() == Effect.START)
+                .map(_ -> startOrStop(change, result.group()));
+        if (marked) {
+            resumed.add(TemporaryStop.started(groups, result.group(), change));
+        }
+        if (start.isPresent()) {
+            return start;
         }
         // A move or restart that is already in progress starts the new resources.
         boolean redefines = !change.before().getSpec().getResourcesList()

@@ -89,8 +89,6 @@ public final class PlanPrinter {
         if (step.takesFrom().size() > MAX_HOLDERS) {
             terminal.line("    after " + (step.takesFrom().size() - MAX_HOLDERS) + " more groups");
         }
-        step.stopsFirst().stream().filter(holder -> !holder.stops()).forEach(holder -> terminal
-                .line("    " + holder.name() + " goes offline for this exchange, until its own change"));
         if (change.disrupts() && !change.stops()) {
             terminal.line("    " + change.disruption());
         }

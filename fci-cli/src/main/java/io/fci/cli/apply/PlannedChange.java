@@ -24,6 +24,10 @@ record PlannedChange(String name, Action action, Effect effect, String disruptio
         return new PlannedChange(ShortNames.of(stored.getName()), Action.NONE, Effect.NONE, "", stored, stored);
     }
 
+    PlannedChange withDisruption(String text) {
+        return new PlannedChange(name, action, effect, text, before, after);
+    }
+
     boolean isChange() {
         return action != Action.NONE || effect != Effect.NONE;
     }

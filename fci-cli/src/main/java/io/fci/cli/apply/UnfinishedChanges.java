@@ -96,7 +96,7 @@ final class UnfinishedChanges {
         return switch (operation.getCause()) {
             case CAUSE_INITIAL_PLACEMENT, CAUSE_CONFIG_CHANGED -> true;
             case CAUSE_REQUESTED -> operation.getKind() == Operation.Kind.KIND_ONLINE
-                    ? desired == DesiredState.DESIRED_STATE_ONLINE
+                    ? desired == DesiredState.DESIRED_STATE_ONLINE || TemporaryStop.isMarked(group)
                     : operation.getKind() == Operation.Kind.KIND_OFFLINE
                             && desired == DesiredState.DESIRED_STATE_OFFLINE;
             default -> false;

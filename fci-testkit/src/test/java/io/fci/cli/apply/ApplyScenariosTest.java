@@ -154,8 +154,8 @@ class ApplyScenariosTest {
     void groupsMayShareAndExchangeCommands() {
         apply(holding("a", command("x")) + holding("b", command("x")) + holding("c", command("y")));
         assertThat(apply(holding("a", command("y")) + holding("b", command("x")) + holding("c", command("x"))
-                + holding("d", command("y")))).containsOnlyOnce("goes offline for this exchange")
-                .containsSubsequence("a goes offline", "c applied", "a applied", "d applied");
+                + holding("d", command("y")))).containsOnlyOnce("until its own change")
+                .containsSubsequence("stop group 'a'", "c applied", "a applied", "d applied");
         assertThat(fci.groups.list()).allSatisfy(group -> {
             assertThat(group.getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
             assertThat(group.getLabelsMap()).containsOnlyKeys("managed");
@@ -163,7 +163,7 @@ class ApplyScenariosTest {
     }
 
     @Test
-    void theNextRunStartsAGroupThatAFailedExchangeLeftOffline() {
+    void theFailureOfOneSideOfAnExchangeDoesNotKeepTheOtherOffline() {
         var version = "policy: {on_failure: ON_FAILURE_IGNORE}, process: {command: [/bin/y], environment: {V: @}}";
         fci.cluster.register("a", context -> {
             assertThat(context.environment().get("V")).isNotEqualTo("bad");
@@ -171,9 +171,70 @@ class ApplyScenariosTest {
         });
         apply(holding("a", command("x")) + holding("b", command("y")));
         assertThat(fci.apply(holding("a", version.replace("@", "bad")) + holding("b", command("x")), true,
-                ExitCode.OPERATION_FAILED)).contains("b was stopped for an exchange");
-        apply(holding("a", command("x")) + holding("b", command("y")));
+                ExitCode.OPERATION_FAILED)).containsSubsequence("a applied", "b applied");
+        apply(holding("a", version.replace("@", "good")) + holding("b", command("x")));
         assertThat(fci.groups.get("b").getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
+    }
+
+    @Test
+    void theDependantStopsInAnExchangeWithTheGroupThatItRequires() {
+        for (var names : List.of(List.of("a", "b"), List.of("d", "c"))) {
+            var dependant = names.getFirst();
+            var required = names.getLast();
+            apply(holding(dependant, command("x"), requires(required)) + holding(required, command("y")));
+            assertThat(apply(holding(dependant, command("y"), requires(required)) + holding(required, command("x"))))
+                    .contains("stop group '" + dependant + "' until its own change");
+        }
+    }
+
+    @Test
+    void anExchangeIsADisruptionEvenIfNoGroupRunsYet() {
+        var waiting = holding("db", command("db"), OFFLINE) + holding("a", command("x"), requires("db"))
+                + holding("b", command("y"), requires("db"));
+        fci.applier(waiting, Format.TABLE)
+                .apply(new GroupApplier.Settings(true, false, false, ApplyFixture.TIMEOUT, Duration.ZERO));
+        assertThat(fci.changesNothing(holding("db", command("db"), "desired_state: DESIRED_STATE_ONLINE")
+                + holding("a", command("y"), requires("db")) + holding("b", command("x"), requires("db")), false,
+                ExitCode.PRECONDITION)).contains("until its own change");
+    }
+
+    @Test
+    void aRepeatedExchangeWaitsForTheGroupThatIsAlreadyStopping() {
+        var stop = new CountDownLatch(1);
+        fci.cluster.register("b", _ -> stop::await);
+        apply(holding("a", command("x")) + holding("b", command("y")));
+        var exchanged = holding("a", command("y")) + holding("b", command("x"));
+        var impatient = new GroupApplier.Settings(true, false, true, Duration.ofMillis(500), Duration.ZERO);
+        var untouched = fci.groups.get("a");
+        try {
+            for (var run : List.of("first", "repeated")) {
+                assertThat(fci.applier(exchanged, Format.TABLE).apply(impatient)).as(run)
+                        .isEqualTo(ExitCode.WAIT_TIMED_OUT);
+                assertThat(fci.groups.get("a").getSpec()).as(run).isEqualTo(untouched.getSpec());
+                assertThat(fci.output()).as(run).contains("b was stopped for an exchange");
+            }
+        } finally {
+            stop.countDown();
+        }
+        apply(exchanged);
+        assertThat(fci.groups.get("b").getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
+    }
+
+    @Test
+    void everyRunFailsWhileTheGroupThatWasStoppedCannotStart() {
+        fci.cluster.register("b", context -> {
+            assertThat(context.environment()).doesNotContainKey("BAD");
+            return () -> {};
+        });
+        apply(holding("a", command("x")) + holding("b", command("y")));
+        var exchanged = holding("a", command("y")) + holding("b",
+                "policy: {on_failure: ON_FAILURE_IGNORE}, process: {command: [/bin/x], environment: {BAD: v}}");
+        for (int run = 0; run < 3; run++) {
+            fci.apply(exchanged, true, ExitCode.OPERATION_FAILED);
+        }
+        fci.groups.offline("b").await(ApplyFixture.TIMEOUT);
+        apply(exchanged);
+        assertThat(fci.groups.get("b").getLabelsMap()).containsOnlyKeys("managed");
     }
 
     @Test

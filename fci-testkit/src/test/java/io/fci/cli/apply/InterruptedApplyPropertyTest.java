@@ -122,7 +122,7 @@ class InterruptedApplyPropertyTest {
     @AddLifecycleHook(Seeded.class)
     @Property(tries = 15, shrinking = ShrinkingMode.OFF)
     void anInterruptedRunEndsAsAWholeOne(@ForAll("healthy") List<Service> before,
-            @ForAll("anyVersion") List<Service> after, @ForAll @IntRange(min = 1, max = 9) int writes)
+            @ForAll("anyVersion") List<Service> after, @ForAll @IntRange(min = 1, max = 10) int writes)
             throws IOException {
         var whole = deploy(before, after, Optional.empty());
         assertThat(deploy(before, after, Optional.of(writes))).as("%s", output).isEqualTo(whole);
