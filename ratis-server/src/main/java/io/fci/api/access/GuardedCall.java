@@ -3,6 +3,7 @@ package io.fci.api.access;
 import com.google.protobuf.Message;
 import io.fci.api.call.Caller;
 import io.fci.api.call.Statuses;
+import io.fci.core.state.Access.Role;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -10,6 +11,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /// A call after its admission: ends when the caller loses its role, and redacts what is sent. Synchronised,
@@ -69,7 +71,12 @@ final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     public synchronized void close(Status status, Metadata trailers) {
         if (!closed) {
             closed = true;
-            super.close(status, trailers);
+            if (admitted.kind() != Caller.Kind.NODE && admitted.role() != Role.ADMIN && QuotedText.isIn(status)) {
+                var masked = QuotedText.masked(status, trailers);
+                super.close(masked.getStatus(), Objects.requireNonNullElseGet(masked.getTrailers(), Metadata::new));
+            } else {
+                super.close(status, trailers);
+            }
         }
     }
 

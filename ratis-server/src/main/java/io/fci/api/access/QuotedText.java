@@ -1,12 +1,20 @@
 package io.fci.api.access;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.rpc.ErrorInfo;
 import io.fci.core.wording.CredentialText;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -39,6 +47,29 @@ final class QuotedText {
             }
         }
         return result;
+    }
+
+    /// Whether a refusal has something to mask.
+    static boolean isIn(Status status) {
+        var text = Objects.requireNonNullElse(status.getDescription(), "");
+        return !CredentialText.redact(text).equals(text);
+    }
+
+    /// Keeps only the detail with the reason, because the others repeat the description.
+    static StatusRuntimeException masked(Status status, Metadata trailers) {
+        var original = StatusProto.fromStatusAndTrailers(status, trailers);
+        var masked = original.toBuilder().clearDetails()
+                .setMessage(CredentialText.redact(Objects.requireNonNullElse(status.getDescription(), "")));
+        for (var detail : original.getDetailsList()) {
+            try {
+                if (detail.is(ErrorInfo.class)) {
+                    masked.addDetails(Any.pack(masked(detail.unpack(ErrorInfo.class))));
+                }
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("this node has just encoded the detail", e);
+            }
+        }
+        return StatusProto.toStatusRuntimeException(masked.build());
     }
 
     private static Object maskedValue(Object value) {

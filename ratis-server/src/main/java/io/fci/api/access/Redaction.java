@@ -56,7 +56,8 @@ public final class Redaction {
         };
     }
 
-    private static Message withoutSecrets(Message message) {
+    /// Hides the secrets of definitions, but not those that explanations quote.
+    public static Message withoutSecrets(Message message) {
         return switch (message) {
             case Process process -> process.toBuilder().putAllEnvironment(hidden(process.getEnvironmentMap()))
                     .clearCommand().addAllCommand(program(process.getCommandList()))

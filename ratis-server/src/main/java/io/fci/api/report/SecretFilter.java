@@ -3,7 +3,6 @@ package io.fci.api.report;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.fci.api.access.Redaction;
-import io.fci.core.state.Access.Role;
 import io.fci.core.wording.CredentialText;
 import io.fci.guard.protocol.SecretNames;
 import java.util.BitSet;
@@ -35,7 +34,7 @@ final class SecretFilter {
         var candidates = new HashSet<String>();
         for (Message message : configuration) {
             var shown = new HashSet<String>();
-            visit(Redaction.forRole(Role.VIEWER, message), (_, value) -> shown.add(value));
+            visit(Redaction.withoutSecrets(message), (_, value) -> shown.add(value));
             visit(message, (name, value) -> {
                 if (SecretNames.isSecret(name)) {
                     value.lines().map(String::strip).forEach(this::add);
@@ -85,7 +84,7 @@ final class SecretFilter {
     }
 
     Message clean(Message message) {
-        return cleanFields(Redaction.forRole(Role.VIEWER, message));
+        return cleanFields(Redaction.withoutSecrets(message));
     }
 
     private Message cleanFields(Message message) {

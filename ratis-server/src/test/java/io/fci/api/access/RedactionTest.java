@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.fci.api.call.Statuses;
 import io.fci.core.state.Access.Role;
 import io.fci.v1.ClusterHealth;
+import io.fci.v1.ErrorReason;
 import io.fci.v1.Event;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec;
@@ -13,6 +15,7 @@ import io.fci.v1.Node;
 import io.fci.v1.NodeSpec;
 import io.fci.v1.NotificationSpec;
 import io.fci.v1.Problem;
+import io.grpc.protobuf.StatusProto;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,6 +80,17 @@ class RedactionTest {
             }
             assertThat(Redaction.forRole(Role.RESOLVER, message).toString()).doesNotContain(SECRET);
         }
+    }
+
+    @Test
+    void aRefusalThatQuotesAPasswordKeepsItsReason() {
+        var refusal = Statuses.of(ErrorReason.ERROR_REASON_OPERATION_IN_PROGRESS, "app failed: --password=" + SECRET,
+                "operation", "7", "detail", "token=" + SECRET);
+        assertThat(QuotedText.isIn(refusal.getStatus())).isTrue();
+        var masked = QuotedText.masked(refusal.getStatus(), refusal.getTrailers());
+        assertThat(masked.getStatus().getCode()).isEqualTo(refusal.getStatus().getCode());
+        assertThat(masked.getMessage() + StatusProto.fromThrowable(masked)).contains("OPERATION_IN_PROGRESS")
+                .doesNotContain(SECRET);
     }
 
     /// For each text field below the type, a message with the secret in that field only.
