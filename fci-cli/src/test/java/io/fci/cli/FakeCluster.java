@@ -597,6 +597,7 @@ public final class FakeCluster implements AutoCloseable {
         public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> caller) {
             answer(request, local(request.getRead()), caller, ListNodesResponse.newBuilder()
                     .setHeader(nodesHeader)
+                    .setComputesHealth(health.isPresent())
                     .addNodes(node("n1", NodeStatus.State.STATE_UP))
                     .addNodes(node("n2", NodeStatus.State.STATE_DOWN))
                     .build());

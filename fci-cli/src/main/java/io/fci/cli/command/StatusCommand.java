@@ -16,14 +16,13 @@ import io.fci.client.ServerException;
 import io.fci.client.UnavailableException;
 import io.fci.client.Watch;
 import io.fci.client.WatchEvent;
+import io.fci.v1.ClusterHealth;
 import io.fci.v1.ClusterHealth.Verdict;
-import io.fci.v1.GetClusterHealthResponse;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.Group;
 import io.fci.v1.ObjectKind;
 import io.fci.v1.ReadOptions;
 import io.fci.v1.ReadOptions.Consistency;
-import io.fci.v1.ResponseHeader;
 import io.fci.v1.WatchRequest;
 import io.grpc.Status;
 import java.time.Duration;
@@ -142,9 +141,15 @@ public final class StatusCommand implements Callable<Integer> {
     /// @param quorum false if a linearizable read has just failed
     private StatusScreen read(FciClient client, Consistency consistency, boolean quorum) {
         var first = ReadOptions.newBuilder().setConsistency(consistency).build();
-        var health = health(client, first);
-        var nodes = client.nodes().list(health.map(answer -> after(answer.getHeader())).orElse(first));
-        var after = after(nodes.getHeader());
+        var nodes = client.nodes().list(first);
+        // Of the same moment or a later one, and without a second round through the cluster.
+        var after = ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_LOCAL)
+                .setMinRevision(nodes.getHeader().getRevision()).build();
+        var health = nodes.getComputesHealth() ? health(client, after) : Optional.<ClusterHealth>empty();
+        if (consistency != Consistency.CONSISTENCY_LOCAL && health.filter(StatusCommand::isOutdated).isPresent()) {
+            // A slow node may no longer trust the quorum that has just confirmed its state.
+            health = health(client, first);
+        }
         List<Group> groups = names.isEmpty()
                 ? groups(client, after)
                 : names.stream().map(name -> group(client, name, after)).toList();
@@ -152,7 +157,7 @@ public final class StatusCommand implements Callable<Integer> {
         // A local read succeeds on a partitioned node too, whose state is then out of date.
         boolean current = quorum
                 && (consistency != Consistency.CONSISTENCY_LOCAL || !nodes.getHeader().getLeader().isEmpty());
-        return health.map(GetClusterHealthResponse::getHealth)
+        return health
                 .map(result -> new StatusScreen(nodes.getHeader(), members, groups,
                         current && result.getVerdict() != Verdict.VERDICT_NO_QUORUM,
                         current || result.getVerdict() == Verdict.VERDICT_NO_QUORUM
@@ -161,17 +166,16 @@ public final class StatusCommand implements Callable<Integer> {
                 .orElseGet(() -> new StatusScreen(nodes.getHeader(), members, groups, current));
     }
 
-    /// Of the same moment or a later one, and without a second round through the cluster.
-    private static ReadOptions after(ResponseHeader header) {
-        return ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_LOCAL)
-                .setMinRevision(header.getRevision()).build();
+    private static boolean isOutdated(ClusterHealth health) {
+        return health.getVerdict() == Verdict.VERDICT_UNKNOWN || health.getVerdict() == Verdict.VERDICT_NO_QUORUM;
     }
 
-    /// Empty if the nodes run an earlier release.
-    private Optional<GetClusterHealthResponse> health(FciClient client, ReadOptions read) {
+    /// Empty if only nodes of an earlier release are left to ask.
+    private Optional<ClusterHealth> health(FciClient client, ReadOptions read) {
         try {
             return Optional.of(client.nodes()
-                    .health(request -> request.setRead(read).addAllGroups(names).setLabelSelector(selector.text())));
+                    .health(request -> request.setRead(read).addAllGroups(names).setLabelSelector(selector.text()))
+                    .getHealth());
         } catch (ServerException e) {
             if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
                 throw e;

@@ -130,6 +130,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             var page = Pages.of(request.getPage(), left, n -> n.name().value());
             var response = ListNodesResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
+                    .setComputesHealth(true)
                     .setMembership(MembershipWriter.write(state))
                     .setNextPageToken(page.nextToken());
             var leader = consensus.leader();
