@@ -83,7 +83,7 @@ final class QuorumAlarm implements AutoCloseable {
                         notification.id(), attempt, failure.get().summary());
                 return;
             }
-            Thread.sleep(timing.backoffAfter(attempt));
+            Thread.sleep(timing.backoffAfter(attempt, failure.get()));
         }
     }
 
