@@ -185,14 +185,22 @@ public final class Mutations {
                 .orElseGet(() -> Operation.newBuilder().setName(ApiNames.operation(id)).build());
     }
 
-    /// For calls that always answer with one: nothing had to be done.
+    /// For calls that always answer with one. A repeated command gets the operation that the first one began, as long
+    /// as that runs: a group that is still stopping must not be reported as offline.
     public static Operation operationOrNothing(Done done, Operation.Kind kind, GroupName group) {
-        return operation(done).orElseGet(() -> Operation.newBuilder()
-                .setKind(kind)
-                .addTargets(ApiNames.of(group))
-                .setState(Operation.State.STATE_SUCCEEDED)
-                .setMessage(group + " is already in that state")
-                .build());
+        return operation(done).or(() -> running(done.state(), kind, group).filter(_ -> !done.dryRun()))
+                .orElseGet(() -> Operation.newBuilder()
+                        .setKind(kind)
+                        .addTargets(ApiNames.of(group))
+                        .setState(Operation.State.STATE_SUCCEEDED)
+                        .setMessage(group + " is already in that state")
+                        .build());
+    }
+
+    private static Optional<Operation> running(State state, Operation.Kind kind, GroupName name) {
+        return state.group(name).filter(group -> group.operation().isPresent())
+                .map(group -> operation(state, group.operation().getAsLong()))
+                .filter(last -> last.getKind() == kind && !last.hasEndTime());
     }
 
     private static Optional<Proposal.Request> identity(Message request, String id) {
