@@ -11,6 +11,7 @@ import java.util.Map;
 /// records that. Without it, a repeated run would take the stop and the start for an operator's, if the group's file
 /// has no desired state.
 final class TemporaryStop {
+    /// The cluster's health reads this label too.
     private static final String LABEL = "fci.io/apply-exchange";
     private static final String STOPPED = "stopped";
     private static final String STARTED = "started";

@@ -44,6 +44,8 @@ public final class ConnectionOptions {
     private static final Path CONFIGURATION = Path.of("/etc/fci");
     private static final Duration DEFAULT_BUDGET = Duration.ofSeconds(10);
     private static final int ATTEMPTS = 5;
+    private static final Duration SHORT_BUDGET = Duration.ofSeconds(3);
+    private static final int SHORT_ATTEMPTS = 3;
 
     public FciClient open() {
         return open(DEFAULT_BUDGET);
@@ -59,6 +61,9 @@ public final class ConnectionOptions {
         if (budget.compareTo(DEFAULT_BUDGET) > 0) {
             // A longer budget is of no use against a slow node if each attempt stays short.
             builder.attempt(budget.dividedBy(ATTEMPTS));
+        } else if (budget.compareTo(SHORT_BUDGET) < 0) {
+            // One silent node would otherwise use it up.
+            builder.attempt(budget.dividedBy(SHORT_ATTEMPTS));
         }
         var repeated = Optional.ofNullable(command).flatMap(RequestOptions::finalAnswerFor);
         var client = tls().map(builder::tls).orElseGet(builder::plaintext).build();

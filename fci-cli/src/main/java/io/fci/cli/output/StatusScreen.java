@@ -61,7 +61,8 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                 group.getStatus().getNotRecognisedByProbeList()
                         .forEach(name -> lines.add("  probes cannot recognise a second copy of " + ShortNames.of(name)
                                 + ": give it an exec check and probe: PROBE_CHECKS"));
-                lines.add("  if its node is lost, another one takes over " + takeover(group));
+                lines.add("  if its node is lost, another one takes over " + takeover(group)
+                        + (group.getStatus().getStandbyNodesCount() == 0 ? "; at present, no node could" : ""));
                 if (group.getStatus().hasSuspension()) {
                     lines.addAll(suspension(group.getStatus().getSuspension()));
                     if (group.getStatus().getFailure().getReason().equals("OWNER_UNATTENDED")) {

@@ -9,6 +9,8 @@ import io.fci.cli.output.Output.Format;
 import io.fci.core.state.Access.Role;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
+import io.fci.v1.Operation;
+import io.fci.v1.Problem;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -213,9 +215,14 @@ class ApplyScenariosTest {
                 assertThat(fci.groups.get("a").getSpec()).as(run).isEqualTo(untouched.getSpec());
                 assertThat(fci.output()).as(run).contains("b was stopped for an exchange");
             }
+            assertThat(fci.groups.offline("b").operation().getState()).as("a repeated stop follows the first")
+                    .isEqualTo(Operation.State.STATE_RUNNING);
         } finally {
             stop.countDown();
         }
+        fci.groups.offline("b").await(ApplyFixture.TIMEOUT);
+        assertThat(fci.client.nodes().health(_ -> {}).getHealth().getProblemsList()).extracting(Problem::getCode)
+                .containsExactly("GROUP_STOPPED_BY_APPLY");
         apply(exchanged);
         assertThat(fci.groups.get("b").getStatus().getState()).isEqualTo(GroupStatus.State.STATE_ONLINE);
     }

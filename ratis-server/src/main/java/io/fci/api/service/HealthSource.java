@@ -11,6 +11,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.Clock;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +19,10 @@ import java.util.function.Predicate;
 
 /// Gives the API, the dashboard and the metrics the cluster's health as this node sees it. Thread-safe.
 public final class HealthSource {
+    /// A node that has just started needs some seconds to hear a leader, which is no sign of a lost quorum.
+    private static final Duration MAX_FIRST_CONTACT = Duration.ofSeconds(10);
+
+    private final long startedNanos;
     private final Consensus consensus;
     private final NodeName self;
     private final OwnLease lease;
@@ -33,6 +38,7 @@ public final class HealthSource {
         this.self = self;
         this.lease = lease;
         this.clock = clock;
+        this.startedNanos = clock.monotonicNanos();
     }
 
     /// Of all groups, and from a state that no quorum has confirmed.
@@ -50,7 +56,9 @@ public final class HealthSource {
 
     private Contact contact() {
         var journal = consensus.journal();
-        if (consensus.hasLostQuorum()) {
+        boolean booting = journal.leadership().heardMillisAgo() < 0
+                && clock.monotonicNanos() - startedNanos < MAX_FIRST_CONTACT.toNanos();
+        if (consensus.hasLostQuorum() && !booting) {
             return new Contact.NoQuorum(journal.leadership().heardMillisAgo(),
                     lease.unreachable().stream().map(NodeName::new).toList(), journal.obstacle());
         }

@@ -6,6 +6,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.State;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -34,15 +35,23 @@ final class CrashLoops {
         }
         var problems = new ArrayList<Problem>();
         series.forEach((name, failures) -> {
-            if (failures.size() >= MIN_FAILURES && !isStable(failures, now)
-                    && state.group(name).filter(CrashLoops::remembersFailures).isPresent()) {
+            var group = state.group(name).filter(CrashLoops::remembersFailures);
+            if (failures.size() >= MIN_FAILURES && !isStable(failures, now) && group.isPresent()) {
                 problems.add(new Problem(ProblemCode.CRASH_LOOP, Problem.Subject.of(name),
                         failures.getFirst().course().started().wall(),
-                        name + " keeps failing; last: " + Wording.of(failures.getLast().message()),
+                        name + " keeps failing; last: " + lastFailure(group.get(), failures.getLast()),
                         "find the cause in 'fci history " + name + "', correct it, and run 'fci clear " + name + "'"));
             }
         });
         return problems;
+    }
+
+    /// The operation of a retry does not say what had failed, and a new owner knows of no failure.
+    private static String lastFailure(Group group, Operation last) {
+        return group.resources().entrySet().stream().filter(each -> each.getValue().failure().isPresent())
+                .max(Comparator.comparingLong(each -> each.getValue().since()))
+                .map(each -> each.getKey() + " failed: " + Wording.of(each.getValue().failure().orElseThrow()))
+                .orElseGet(() -> Wording.of(last.message()));
     }
 
     /// A slow loop must survive two of its own rounds.

@@ -25,6 +25,8 @@ import java.util.Optional;
 /// The problems of one group.
 final class GroupProblems {
     private static final int MAX_LISTED = 6;
+    /// Set by the command; see `docs/group-files.md`.
+    private static final String EXCHANGE_LABEL = "fci.io/apply-exchange";
 
     private final State state;
     private final Group group;
@@ -60,8 +62,15 @@ final class GroupProblems {
             case STARTING -> changing("starting");
             case STOPPING -> changing("stopping");
             case ONLINE, PARTIAL -> failure.ifPresentOrElse(this::impaired, () -> online(expectStandby));
-            case OFFLINE -> {
-            }
+            case OFFLINE -> stoppedByApply();
+        }
+    }
+
+    /// Nobody asked for this group to be offline, and an interrupted run leaves it so.
+    private void stoppedByApply() {
+        if (group.desired() == Group.Desired.OFFLINE && "stopped".equals(group.labels().get(EXCHANGE_LABEL))) {
+            add(ProblemCode.GROUP_STOPPED_BY_APPLY, downSince(), "was stopped by 'fci apply' to exchange resources",
+                    "if that run has ended, repeat it");
         }
     }
 

@@ -86,7 +86,8 @@ final class NodeProblems {
         node.pauseState().paused().ifPresent(paused -> paused.drain()
                 .filter(drain -> drain.status() == Drain.Status.FAILED)
                 .ifPresent(drain -> add(ProblemCode.DRAIN_FAILED, name, paused.sinceWall(),
-                        "was not fully drained" + drain.failure().map(why -> ": " + Wording.of(why)).orElse(""),
+                        "was not fully drained"
+                                + drain.failure().map(why -> "; at that time: " + Wording.of(why)).orElse(""),
                         "correct the cause and repeat 'fci drain " + name + "', or run 'fci resume " + name + "'")));
         node.fencing().tests().forEach((device, test) -> test.failure().ifPresent(why -> problems.add(new Problem(
                 ProblemCode.FENCING_DEVICE_FAILED, Subject.of(name), test.sinceWall(),

@@ -40,6 +40,8 @@ public enum ProblemCode {
     GROUP_RECOVERING(Severity.CRITICAL),
     /// The group restarts after a failure, or its start is held back.
     GROUP_DOWN(Severity.CRITICAL),
+    /// `fci apply` has stopped the group for an exchange of resources, and not started it yet.
+    GROUP_STOPPED_BY_APPLY(Severity.CRITICAL),
     /// The owner is cut off from the clients' network.
     GROUP_UNREACHABLE(Severity.CRITICAL),
     /// A planned start, stop or move is under way.
