@@ -88,7 +88,9 @@ class InheritanceTest {
         station.move(N2);
         back();
         station.await("n2 owns", () -> station.group().owner().filter(o -> o.node().equals(N2)).isPresent());
-        assertThat(station.hands.done()).endsWith("signal 15 " + owned + " web", "kill " + owned + " web",
+        // The new daemon gives the guard the group's terms concurrently with the stop.
+        var stops = station.hands.done().stream().filter(step -> !step.equals("open " + owned)).toList();
+        assertThat(stops).endsWith("signal 15 " + owned + " web", "kill " + owned + " web",
                 "end connections to 10.77.0.50 " + owned + " ip", "remove 10.77.0.50 " + owned + " ip",
                 "close " + owned);
     }
