@@ -9,6 +9,8 @@ import java.util.List;
 
 /// Judges the TCP path from one node to another, and the clocks of the two. Needs no cluster state.
 public final class PathChecks {
+    static final String ARROW = " -> ";
+
     private static final String MTU_REMEDY = "Set the same MTU on the nodes and on all switches and tunnels between"
             + " them, and let ICMP 'packet too big' messages pass.";
 
@@ -40,7 +42,7 @@ public final class PathChecks {
     }
 
     public static String subject(NodeName from, NodeName to) {
-        return from + " -> " + to;
+        return from + ARROW + to;
     }
 
     private static boolean is(PathReading path, Call.Status status) {

@@ -46,8 +46,8 @@ public final class ValidationReport {
                         : CheckId.STANDBY.skipped(group.name(), cluster.outOfDate()));
             }
         }
-        results.sort(ORDER);
-        return selected.stream().flatMap(check -> limited(check, results).stream()).sorted(ORDER).toList();
+        var sorted = DeadNodes.folded(cluster, reports, results).stream().sorted(ORDER).toList();
+        return selected.stream().flatMap(check -> limited(check, sorted).stream()).sorted(ORDER).toList();
     }
 
     public static String olderRelease(NodeName node) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.fci.consensus.FakeJournal;
+import io.fci.core.ScenarioChanges;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
@@ -27,6 +28,7 @@ import io.fci.core.validate.CheckResult.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,6 +120,26 @@ class ValidationReportTest {
                 .mapToObj(i -> i < 300 ? CheckId.MTU.pass(i, "good") : CheckId.MTU.failure(i, "bad", "fix")).toList(),
                 Sorted.empty()));
         assertThat(verdicts("network.mtu")).hasSize(ValidationReport.MAX_RESULTS_PER_CHECK + 1).containsOnly(FAILURE);
+    }
+
+    @Test
+    void aDeadNodeIsOneFailureUnlessItAnswersOnSomePort() {
+        var state = ScenarioChanges
+                .of(List.of("nodes a b c", "up a b c", "group sql preferred a resources app", "online-all sql",
+                        "lost c"))
+                .getLast().after();
+        var dead = new NodeName("c");
+        reports.put(dead, new NodeReport.Unreachable("refused"));
+        var api = CheckId.API_PORT.failure(PathChecks.subject(A, dead), "does not answer", "Open the port.");
+        var raft = PathChecks.subject(A, dead);
+        Function<CheckResult, List<CheckId>> failures = other -> {
+            reports.put(A, new NodeReport.Measured(List.of(api, other), Sorted.empty()));
+            return ValidationReport.of(CheckId.select(List.of()), new StateChecks(A, state, true), versions, reports)
+                    .stream().filter(result -> result.verdict() == FAILURE).map(CheckResult::check).toList();
+        };
+        assertThat(failures.apply(CheckId.RAFT_PORT.failure(raft, "does not answer", "Open the port.")))
+                .containsExactly(CheckId.REACHABLE);
+        assertThat(failures.apply(CheckId.RAFT_PORT.pass(raft, "answers"))).contains(CheckId.API_PORT, CheckId.HEALTH);
     }
 
     private static NodeReport measured(Map<String, String> settings) {
