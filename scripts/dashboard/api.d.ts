@@ -23,6 +23,7 @@ declare namespace Api {
       state: string;
       since?: string;
       profile?: string;
+      version?: string;
       concerns?: string[];
       downReason?: string;
       networks?: string[];
@@ -74,8 +75,15 @@ declare namespace Api {
     summaryAt?: string;
     /** Only in a summary. */
     addresses?: string[];
+    /** Only in a summary. */
+    requiredGroups?: string[];
     labels?: Record<string, string>;
-    spec: { desiredState?: string; description?: string; resources?: Resource[] };
+    spec: {
+      desiredState?: string;
+      description?: string;
+      resources?: Resource[];
+      placement?: { requires?: { group?: { name: string } }[] };
+    };
     status: {
       state: string;
       suspension?: Suspension;

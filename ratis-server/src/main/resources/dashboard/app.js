@@ -12,6 +12,7 @@ import { render } from "./vendor/preact.js";
 import { GroupView } from "./views/group.js";
 import { GroupListView } from "./views/groups.js";
 import { NodeView } from "./views/node.js";
+import { NodeListView } from "./views/nodes.js";
 import { Overview } from "./views/overview.js";
 import { TimelineView } from "./views/timeline.js";
 import { WhatIfView } from "./views/what-if.js";
@@ -26,7 +27,10 @@ import { WhatIfView } from "./views/what-if.js";
 /** Rendering "Loading" first would delay an answer that is about to arrive. */
 const MAX_BLANK_MS = 400;
 
-const VIEWS = new Map([["", Overview], ["groups", GroupListView], ["timeline", TimelineView], ["what-if", WhatIfView]]);
+const VIEWS = new Map([
+  ["", Overview], ["groups", GroupListView], ["nodes", NodeListView], ["timeline", TimelineView],
+  ["what-if", WhatIfView],
+]);
 
 /** @param {string} path @param {ViewProps} props */
 function view(path, props) {

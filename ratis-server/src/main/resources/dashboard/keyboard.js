@@ -1,7 +1,7 @@
 import { href } from "./router.js";
 
 /** @type {Record<string, string>} */
-const VIEW_KEYS = { o: "", g: "groups", t: "timeline", w: "what-if" };
+const VIEW_KEYS = { o: "", g: "groups", n: "nodes", t: "timeline", w: "what-if" };
 
 /** "/" focuses the search field; "g" and then a letter opens a view. */
 export function enableShortcuts() {

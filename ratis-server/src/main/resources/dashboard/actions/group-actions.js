@@ -3,6 +3,8 @@ import { maintenance } from "./action.js";
 
 /** @typedef {import("./action.js").Action} Action */
 
+const MAX_NAMED = 6;
+
 /** The standbys in the cluster's order, then the other hosts, for which the preview gives the obstacle. @param {Api.Group} group @param {Api.Node[]} nodes */
 function targets({ status }, nodes) {
   const hosts = nodes.filter(({ spec }) => !spec.witness).sort((a, b) => Number(b.status.state === "STATE_UP") - Number(a.status.state === "STATE_UP"));
@@ -36,18 +38,31 @@ function online({ name, status }, options) {
   };
 }
 
-/** @param {Api.Group} group @returns {Action} */
-function offline({ name }) {
+/** @param {Api.Group} group */
+function requiredGroups({ requiredGroups: summary, spec }) {
+  return summary ?? spec.placement?.requires?.flatMap(({ group }) => group?.name ?? []) ?? [];
+}
+
+/** @param {Api.Group} group @param {Api.Group[]} groups @returns {Action} */
+function offline({ name }, groups) {
+  const dependants = groups.filter((each) => requiredGroups(each).includes(name)).map((each) => shortName(each.name));
+  const more = dependants.length > MAX_NAMED ? ` and ${dependants.length - MAX_NAMED} more` : "";
+  const warning = dependants.length
+    ? ` Until then, the groups that require it cannot start or fail over: ${dependants.slice(0, MAX_NAMED).join(", ")}`
+      + `${more}.`
+    : "";
   return {
     label: "Take offline", title: `Take ${shortName(name)} offline`, disruptive: true, method: "GroupService/TakeGroupOffline", fields: [],
     request: () => ({ name }),
     command: () => fciCommand(["offline", shortName(name)]),
-    effect: (_, operation) => `${shortName(name)} ${operation?.fromNode ? `stops on ${shortName(operation.fromNode)} and ` : ""}stays offline until someone brings it online.`,
+    effect: (_, operation) => `${shortName(name)} `
+      + (operation?.fromNode ? `stops on ${shortName(operation.fromNode)} and ` : "")
+      + `stays offline until someone brings it online.${warning}`,
   };
 }
 
-/** The actions that fit the group's state. @param {Api.Group} group @param {Api.Node[]} nodes */
-export function groupActions(group, nodes) {
+/** The actions that fit the group's state. @param {Api.Group} group @param {import("../data/store.js").Cluster} all */
+export function groupActions(group, { nodes, groups }) {
   const { spec, status } = group;
   const wanted = spec.desiredState !== "DESIRED_STATE_OFFLINE";
   const options = targets(group, nodes);
@@ -56,6 +71,6 @@ export function groupActions(group, nodes) {
     ...(wanted && status.owner && options.length ? [move(group, options)] : []),
     ...(canStart ? [online(group, options)] : []),
     maintenance(group.name, status.maintenance, [group]),
-    ...(wanted ? [offline(group)] : []),
+    ...(wanted ? [offline(group, groups)] : []),
   ];
 }

@@ -9,7 +9,9 @@ import { Icon } from "./basics.js";
 
 /** @typedef {import("../data/store.js").Cluster} Cluster @typedef {import("../data/health.js").Verdict} Verdict */
 
-const TABS = [["", "Overview"], ["groups", "Groups"], ["timeline", "Timeline"], ["what-if", "What if"]];
+const TABS = [
+  ["", "Overview"], ["groups", "Groups"], ["nodes", "Nodes"], ["timeline", "Timeline"], ["what-if", "What if"],
+];
 const THEMES = ["auto", "light", "dark"];
 
 function ThemeButton() {
@@ -30,7 +32,7 @@ function endSession() {
 
 /** @param {{cluster: Cluster, verdict: Verdict, path: string}} props */
 export function TopBar({ cluster: { session, connection }, verdict, path }) {
-  const section = path.startsWith("nodes/") ? "" : path.split("/")[0];
+  const section = path.split("/")[0];
   return html`<header class="top">
     <a class="brand" href=${href("")}><img src="icon.svg" alt="FCI" width="24" height="24" /><span>${session?.cluster}</span></a>
     <span id="health" class="badge ${verdict.tone}" role="status"><${Icon} tone=${verdict.tone} />${verdict.title}</span>

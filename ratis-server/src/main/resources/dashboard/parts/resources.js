@@ -1,3 +1,5 @@
+import { ActionButton } from "../actions/dialog.js";
+import { resourceActions } from "../actions/resource-actions.js";
 import { durationText, holdText, shortName, toMillis } from "../format.js";
 import { html } from "../html.js";
 import { StateBadge } from "./basics.js";
@@ -53,6 +55,10 @@ export function ResourceTable({ group }) {
           <td>
             ${resource.checks?.map((check) => html`<div>${checkText(check)}</div>`) ?? html`<span class="muted">Built-in monitoring</span>`}
             ${remarks(status).map((text) => html`<small>${text}</small>`)}
+            <div class="actions">
+              ${resourceActions(group, status).map((action) => html`
+                <${ActionButton} key=${action.label} action=${action} />`)}
+            </div>
           </td>
         </tr>`;
       })}

@@ -87,6 +87,17 @@ function LastChange({ group, cluster, query }) {
   <//>`;
 }
 
+/** Hidden at first, because an administrator reads secrets in it. @param {Pick<Props, "group" | "query">} props */
+function Definition({ group: { name, labels, spec }, query }) {
+  const shown = query.has("definition");
+  const link = href(name, { ...Object.fromEntries(query), definition: shown ? "" : "1" });
+  return html`<${Card} id="definition" title="Definition" aside=${html`<a href=${link}>${shown ? "Hide" : "Show"}</a>`}>
+    ${shown
+      ? html`<pre class="definition" tabindex="0">${JSON.stringify({ name, labels, spec }, null, 2)}</pre>`
+      : html`<p class="empty">With the admin role, the definition includes secrets.</p>`}
+  <//>`;
+}
+
 /** The store has only a summary of a group until the watch reports a change to it. @param {Props} props */
 function useWholeGroup({ group, cluster }) {
   const { name, summaryAt } = group;
@@ -109,7 +120,10 @@ export function GroupView(props) {
   return html`
     <div class="heading">
       <h1>${shortName(name)}</h1><${StateBadge} state=${status.state} />
-      <div class="actions">${whole && groupActions(group, cluster.nodes).map((action) => html`<${ActionButton} key=${action.label} action=${action} />`)}</div>
+      <div class="actions">
+        ${whole && groupActions(group, cluster).map((action) => html`
+          <${ActionButton} key=${action.label} action=${action} />`)}
+      </div>
       ${(spec.description || group.labels) && html`<p class="description">
         <span>${spec.description}</span>${Object.entries(group.labels ?? {}).map(([key, value]) => html`<span class="tag">${key}=${value}</span>`)}
       </p>`}
@@ -130,6 +144,7 @@ export function GroupView(props) {
     <${Card} id="resources" title="Resources" aside=${html`<span class="muted">Arrows show the start order${hasAlternatives && "; dashed ones are alternatives"}</span>`}>
       ${whole ? html`<${DependencyGraph} group=${group} /><${ResourceTable} group=${group} />` : html`<${Pending} error=${error} />`}
     <//>
+    ${whole && html`<${Definition} group=${group} query=${query} />`}
     <${OutputCard} name=${name} cluster=${cluster} query=${query} />
     <${Card} title="Recent events" aside=${html`<a href=${href("timeline", { object: name })}>Timeline</a>`}>
       <${EventList} events=${cluster.events.filter((event) => eventObject(event) === name).slice(0, MAX_EVENTS)} />

@@ -153,7 +153,8 @@ final class OverviewWriter {
     }
 
     private void writeGroup(Group group) {
-        json.open('{').field("name", ApiNames.of(group.name())).strings("addresses", group.spec().ips());
+        json.open('{').field("name", ApiNames.of(group.name())).strings("addresses", group.spec().ips())
+                .strings("requiredGroups", group.spec().requiredGroups().stream().map(ApiNames::of).toList());
         if (!group.labels().isEmpty()) {
             json.name("labels").open('{');
             group.labels().forEach((key, value) -> json.name(key).string(value));

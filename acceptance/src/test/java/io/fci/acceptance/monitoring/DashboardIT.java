@@ -77,7 +77,7 @@ class DashboardIT {
         browser.go("/groups/orders");
         browser.await("#why", "Owner", "Choice 1");
         browser.await("#output", "needs the admin role");
-        assertThat(browser.count("button.action:disabled")).isEqualTo(3);
+        assertThat(browser.count("button.action:disabled")).isEqualTo(6);
         assertThat(browser.count("button.action:enabled")).isZero();
         assertThat(browser.script("""
                 return import('/data/api.js')
@@ -207,6 +207,35 @@ class DashboardIT {
         browser.await("[data-result=n1]", "Passing");
         browser.await("[data-result=n2]", "Failing", "exited with status 1");
         lab.fci("delete", "proxy", "--force").orFail();
+    }
+
+    @Test
+    @Order(3)
+    @Tag("full")
+    void anAdministratorSeesVersionsDefinitionsAndDependantsAndActsOnOneResource() {
+        logIn();
+        lab.fci("create", "front", "--process", "/bin/sleep infinity", "--requires=group:orders").orFail();
+        browser.go("/nodes");
+        browser.await("tbody", "n1", "n3", lab.fci("version").orFail().out().split("\\s+", -1)[1]);
+
+        browser.go("/groups/orders");
+        browser.click("button.action", "Take offline");
+        browser.await("#preview", "cannot start or fail over: front");
+        browser.click("dialog button", "Cancel");
+        browser.click(".resources button", "Restart");
+        browser.await("#preview", "ip stops and starts again", "depend on it: name, process");
+        browser.click("dialog button", "Cancel");
+
+        browser.go("/groups/front");
+        browser.click("#definition a", "Show");
+        browser.await("#definition", "\"/bin/sleep\"", "groups/orders");
+        browser.click(".resources button", "Restart");
+        confirm("Restart", "fci resource restart front/process");
+        lab.fci("resource", "fail", "front/process").orFail();
+        browser.click(".resources button", "Clear");
+        confirm("Clear", "fci clear front process");
+        assertThat(browser.consoleErrors()).isEmpty();
+        lab.fci("delete", "front", "--force").orFail();
     }
 
     @Test
