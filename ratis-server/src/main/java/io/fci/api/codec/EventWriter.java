@@ -1,17 +1,10 @@
 package io.fci.api.codec;
 
 import io.fci.core.state.Event;
-import io.fci.core.state.Message;
-import io.fci.core.state.MessageCode;
 import io.fci.core.wording.Wording;
-import java.util.List;
-import java.util.Optional;
 
 /// Something that happened, as the API shows it.
 public final class EventWriter {
-    private static final List<MessageCode> RESOURCE_FIRST = List.of(MessageCode.RESOURCE_ONLINE,
-            MessageCode.RESOURCE_OFFLINE, MessageCode.RESOURCE_RETRIED);
-
     private EventWriter() {}
 
     public static io.fci.v1.Event write(Event event) {
@@ -29,21 +22,12 @@ public final class EventWriter {
                 .setSubject(event.subject())
                 .setMessage(Wording.of(event))
                 .putAllMetadata(event.facts());
-        resource(event).ifPresent(name -> message.putMetadata("resource", name));
         if (event.index() > 0) {
             message.setCause(name(event.revision(), 0));
         }
         event.node().ifPresent(node -> message.setNode(ApiNames.of(node)));
         event.operation().ifPresent(id -> message.setOperation(ApiNames.operation(id)));
         return message.build();
-    }
-
-    /// The stored facts of these events lack their resource.
-    private static Optional<String> resource(Event event) {
-        return event.message() instanceof Message.Coded coded && !coded.arguments().isEmpty()
-                && RESOURCE_FIRST.stream().anyMatch(coded::is)
-                        ? Optional.of(Wording.of(coded.arguments().getFirst()))
-                        : Optional.empty();
     }
 
     /// Padded, so that names sort by order of occurrence.

@@ -118,7 +118,7 @@ public final class ReportRules {
                 .checked(resource.health()));
         turn.put(next);
         turn.event(Severity.INFO, EventCode.RESOURCE_ONLINE, next, Optional.of(c.node()),
-                MessageCode.RESOURCE_ONLINE.of(c.resource(), c.group(), c.node(), c.elapsedMillis()));
+                MessageCode.RESOURCE_ONLINE.of(c.resource(), c.group(), c.node(), c.elapsedMillis()), facts(turn, c));
         var summary = GroupStates.of(next);
         if (summary == GroupState.ONLINE || summary == GroupState.PARTIAL) {
             boolean news = Operations.running(turn, next).isPresent();
@@ -164,7 +164,14 @@ public final class ReportRules {
                 : resource.in(stays ? Phase.FAILED : Phase.OFFLINE, turn.now(), turn.wall())));
         turn.event(force.isPresent() ? Severity.WARNING : Severity.INFO, EventCode.RESOURCE_OFFLINE, group,
                 Optional.of(c.node()), MessageCode.RESOURCE_OFFLINE.of(c.resource(), c.group(), c.node(),
-                        c.elapsedMillis(), force.map(how -> MessageCode.AND_IT.of(how)).orElse(Message.none())));
+                        c.elapsedMillis(), force.map(how -> MessageCode.AND_IT.of(how)).orElse(Message.none())),
+                facts(turn, c));
+    }
+
+    private static String[] facts(Turn turn, Command.ReportResource c) {
+        return Feature.RESOURCE_FACTS.isIn(turn.state())
+                ? new String[]{"resource", c.resource().value()}
+                : new String[0];
     }
 
     /// What took all the time that its policy allows did not end by itself.

@@ -122,7 +122,9 @@ public enum Feature {
     /// A group does not fail back to a node that an operator moved it from, or on which it failed.
     FAILBACK_EXCLUSIONS(4),
     /// Nodes report each [NodeWarning] with its kind.
-    TYPED_WARNINGS(4);
+    TYPED_WARNINGS(4),
+    /// The events of a resource's start and stop name it in a fact.
+    RESOURCE_FACTS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;
