@@ -116,6 +116,8 @@ class ArchitectureTest {
             new Arrow("core.wording", "core.state", "wording only renders messages"),
             new Arrow("core.explain", "core.state core.status core.placement core.fencing core.wording",
                     "explanations use the same functions as decisions"),
+            new Arrow("core.health", "core.state core.status core.placement core.explain core.membership core.wording",
+                    "the health follows from the state and its explanations"),
             new Arrow("core.fencing", "core.state core.command", "fencing follows from the state and from results"),
             new Arrow("core.liveness", "core.state core.command core.status core.placement core.explain",
                     "failure detection follows from the state and from heartbeats"),

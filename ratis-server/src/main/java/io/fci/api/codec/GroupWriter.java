@@ -1,5 +1,6 @@
 package io.fci.api.codec;
 
+import io.fci.core.explain.GroupFailure;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.Verdicts;
@@ -15,7 +16,6 @@ import io.fci.core.state.ResourceKind.NetworkName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.StopSignals;
-import io.fci.core.status.GroupFailure;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.GroupStates.ShownResource;

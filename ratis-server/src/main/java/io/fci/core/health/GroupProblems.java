@@ -1,5 +1,6 @@
 package io.fci.core.health;
 
+import io.fci.core.explain.GroupFailure;
 import io.fci.core.explain.Waits;
 import io.fci.core.health.Problem.Subject;
 import io.fci.core.placement.Placement;
@@ -13,7 +14,6 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
-import io.fci.core.status.GroupFailure;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Overlooked;

@@ -1,4 +1,4 @@
-package io.fci.core.status;
+package io.fci.core.explain;
 
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
@@ -6,12 +6,13 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.State;
+import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import java.util.Optional;
 
-/// Why a group is not as it should be. [io.fci.core.explain.Waits] explains a recovering group.
+/// Why a group is not as it should be. [Waits] explains a recovering group.
 public record GroupFailure(Reason reason, String message) {
     /// The names are part of the API.
     public enum Reason {
