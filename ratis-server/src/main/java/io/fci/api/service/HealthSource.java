@@ -3,8 +3,8 @@ package io.fci.api.service;
 import io.fci.api.call.Consensus;
 import io.fci.core.health.ClusterHealth;
 import io.fci.core.health.ClusterHealth.Survey;
-import io.fci.core.health.Observer;
-import io.fci.core.health.Observer.Contact;
+import io.fci.core.health.LocalView;
+import io.fci.core.health.LocalView.Contact;
 import io.fci.core.health.Problem;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -49,8 +49,8 @@ public final class HealthSource {
     /// @param confirmed a quorum has just confirmed that the state is current
     ClusterHealth of(State state, boolean confirmed, Predicate<GroupName> groups) {
         var survey = survey(state);
-        var suspension = lease.suspension().map(each -> new Observer.Suspension(each.why(), each.elapsedMillis()));
-        return ClusterHealth.of(survey, new Observer(self, consensus.clusterTime(), clock.wallMillis(),
+        var suspension = lease.suspension().map(each -> new LocalView.Suspension(each.why(), each.elapsedMillis()));
+        return ClusterHealth.of(survey, new LocalView(self, consensus.clusterTime(), clock.wallMillis(),
                 confirmed ? new Contact.Current() : contact(), suspension), groups);
     }
 

@@ -1,6 +1,6 @@
 package io.fci.core.health;
 
-import io.fci.core.health.Observer.Contact;
+import io.fci.core.health.LocalView.Contact;
 import io.fci.core.health.Problem.Subject;
 import io.fci.core.placement.Majority;
 import io.fci.core.state.GroupName;
@@ -33,20 +33,20 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
     }
 
     /// @param groups selects the groups whose problems count
-    public static ClusterHealth of(Survey survey, Observer observer, Predicate<GroupName> groups) {
+    public static ClusterHealth of(Survey survey, LocalView view, Predicate<GroupName> groups) {
         var all = new ArrayList<Problem>();
-        if (observer.contact() instanceof Contact.NoQuorum lost) {
-            all.add(noQuorum(survey.state(), observer, lost));
+        if (view.contact() instanceof Contact.NoQuorum lost) {
+            all.add(noQuorum(survey.state(), view, lost));
         }
-        observer.suspension().ifPresent(suspension -> all.add(new Problem(ProblemCode.LEASE_SUSPENDED,
-                Subject.of(observer.node()), observer.wall() - suspension.elapsedMillis(),
-                "the lease of " + observer.node() + " is suspended, so none of its groups runs: " + suspension.reason(),
-                "restore the contact between " + observer.node() + " and the voters")));
+        view.suspension().ifPresent(suspension -> all.add(new Problem(ProblemCode.LEASE_SUSPENDED,
+                Subject.of(view.node()), view.wall() - suspension.elapsedMillis(),
+                "the lease of " + view.node() + " is suspended, so none of its groups runs: " + suspension.reason(),
+                "restore the contact between " + view.node() + " and the voters")));
         all.addAll(survey.problems());
-        all.addAll(CrashLoops.of(survey.state(), observer.clusterTime()));
+        all.addAll(CrashLoops.of(survey.state(), view.clusterTime()));
         var problems = all.stream().filter(problem -> problem.subject().group().map(groups::test).orElse(true))
                 .sorted(Comparator.comparing(problem -> problem.code().severity())).toList();
-        return new ClusterHealth(switch (observer.contact()) {
+        return new ClusterHealth(switch (view.contact()) {
             case Contact.NoQuorum _ -> Verdict.NO_QUORUM;
             case Contact.Behind _ -> Verdict.UNKNOWN;
             case Contact.Current _ when survey.state().clusterId().isEmpty() -> Verdict.UNKNOWN;
@@ -54,7 +54,7 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
         }, problems);
     }
 
-    private static Problem noQuorum(State state, Observer observer, Contact.NoQuorum lost) {
+    private static Problem noQuorum(State state, LocalView view, Contact.NoQuorum lost) {
         var missing = lost.unreachable().stream().filter(state.voters()::contains).sorted().toList();
         var votes = state.voters().isEmpty()
                 ? ""
@@ -66,7 +66,7 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
                 : "start " + Majority.list(missing, "or") + ", or repair the network; only if too many voters are gone"
                         + " for good, see 'fci help recover'";
         return new Problem(ProblemCode.NO_QUORUM, Subject.CLUSTER,
-                lost.silentMillis() < 0 ? Problem.UNKNOWN : observer.wall() - lost.silentMillis(),
-                observer.node() + " cannot reach a quorum" + votes + cause, remedy);
+                lost.silentMillis() < 0 ? Problem.UNKNOWN : view.wall() - lost.silentMillis(),
+                view.node() + " cannot reach a quorum" + votes + cause, remedy);
     }
 }

@@ -7,7 +7,7 @@ import io.fci.core.ScenarioChanges;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.health.ClusterHealth.Verdict;
-import io.fci.core.health.Observer.Contact;
+import io.fci.core.health.LocalView.Contact;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
@@ -99,8 +99,8 @@ class ClusterHealthTest {
         var unattended = decide(state, new Command.ReportUnattended(A, state.nodes().get(A).life().last(),
                 LossReason.LOG_DISK_FULL, ""));
         assertThat(codes(unattended)).contains(ProblemCode.NODE_UNATTENDED);
-        var suspended = new Observer(A, state.clusterTime(), ObservedHealth.WALL, new Contact.Current(),
-                Optional.of(new Observer.Suspension("no quorum", 2_000)));
+        var suspended = new LocalView(A, state.clusterTime(), ObservedHealth.WALL, new Contact.Current(),
+                Optional.of(new LocalView.Suspension("no quorum", 2_000)));
         assertThat(ClusterHealth.of(ClusterHealth.Survey.of(state), suspended, _ -> true).problems())
                 .extracting(Problem::message)
                 .containsExactly("the lease of a is suspended, so none of its groups runs: no quorum");

@@ -11,13 +11,13 @@ public final class ObservedHealth {
     private ObservedHealth() {}
 
     public static ClusterHealth of(State state) {
-        return of(state, new Observer.Contact.Current(), 0);
+        return of(state, new LocalView.Contact.Current(), 0);
     }
 
     /// @param millisLater since the state's last entry
-    static ClusterHealth of(State state, Observer.Contact contact, long millisLater) {
+    static ClusterHealth of(State state, LocalView.Contact contact, long millisLater) {
         return ClusterHealth.of(ClusterHealth.Survey.of(state),
-                new Observer(new NodeName("a"), state.clusterTime() + millisLater, WALL, contact, Optional.empty()),
+                new LocalView(new NodeName("a"), state.clusterTime() + millisLater, WALL, contact, Optional.empty()),
                 _ -> true);
     }
 }
