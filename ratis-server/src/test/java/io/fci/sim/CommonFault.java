@@ -1,6 +1,9 @@
 package io.fci.sim;
 
+import io.fci.guard.protocol.Profile;
+import io.fci.guard.protocol.Steering;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,15 +17,33 @@ record CommonFault(World world) {
 
     /// A pause of the network or of machines.
     long pause(long nanos) {
+        return pause(nanos, STAGGER);
+    }
+
+    /// A pause that every node must survive. A quorum that returns within half an acceptor's wait has seen no outage
+    /// (S11). To that quorum, a node that returns much later has paused alone, and its groups must fail over.
+    long survivablePause(long nanos) {
+        var fastest = world.hosts().stream().map(host -> host.profile)
+                .min(Comparator.comparingLong(Profile::leaseNanos)).orElseThrow();
+        return pause(nanos, nanos >= Steering.acceptorWaitNanos(fastest) / 2
+                ? STAGGER
+                : Math.max(0, fastest.leaseNanos() - 2 * fastest.renewNanos() - nanos));
+    }
+
+    private long pause(long nanos, long stagger) {
         // A watchdog's timer would stop too; see Nemesis.
         return switch (world.outfit == Outfit.WATCHED ? 0 : world.pauses.roll(3)) {
-            case 0 -> pauseNetwork(nanos);
-            case 1 -> pauseMachines(Host::pause, nanos, STAGGER);
+            case 0 -> pauseNetwork(nanos, stagger);
+            case 1 -> pauseMachines(Host::pause, nanos, stagger);
             default -> pauseMachines(Host::sleep, nanos, STAGGER_WITH_CLOCKS);
         };
     }
 
     long pauseNetwork(long nanos) {
+        return pauseNetwork(nanos, STAGGER);
+    }
+
+    private long pauseNetwork(long nanos, long stagger) {
         world.note("the network pauses for " + nanos / Timeline.MILLI + " ms");
         // The links of one node heal last, when the others already have a quorum.
         var last = world.pauses.pick(world.names());
@@ -31,15 +52,15 @@ record CommonFault(World world) {
                 if (one.compareTo(other) < 0) {
                     world.wire.cut(one, other);
                     world.wire.cut(other, one);
-                    long least = one.equals(last) || other.equals(last) ? STAGGER / 2 : 0;
-                    world.time.after(nanos + world.pauses.between(least, least + STAGGER / 2), () -> {
+                    long least = one.equals(last) || other.equals(last) ? stagger / 2 : 0;
+                    world.time.after(nanos + world.pauses.between(least, least + stagger / 2), () -> {
                         world.wire.join(one, other);
                         world.wire.join(other, one);
                     });
                 }
             }
         }
-        return nanos + STAGGER;
+        return nanos + stagger;
     }
 
     private long pauseMachines(Consumer<Host> pause, long nanos, long stagger) {

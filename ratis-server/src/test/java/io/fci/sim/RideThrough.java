@@ -28,7 +28,8 @@ record RideThrough(World world) {
                         ? dice.between(0, Timeline.SECOND)
                         : dice.delay(8 * Timeline.SECOND, 24 * Timeline.SECOND);
                 survive("a common pause of " + nanos / Timeline.MILLI + " ms",
-                        Steering.longest(nanos + CommonFault.STAGGER) + MARGIN, AFTERMATH, () -> fault.pause(nanos));
+                        Steering.longest(nanos + CommonFault.STAGGER) + MARGIN, AFTERMATH,
+                        () -> fault.survivablePause(nanos));
             }
         }
     }
