@@ -10,6 +10,7 @@ import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.GuardNode;
 import io.fci.guard.testbed.ThreeGuards;
+import java.util.List;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,15 +107,18 @@ class FloodTest extends ThreeGuardsFixture {
         assertThat(daemon.call(new HandsRequest.Open(orders))).isEqualTo(new HandsAnswer.Done());
         long pid = daemon.spawn(orders, "web", "/bin/sleep", "1000");
         long before = counted.applyAsLong(latest());
+        long droppedBefore = droppedByKernel();
         long sent = Long
                 .parseLong(guards.in(from, "/usr/bin/python3", "-c", SENDER, ThreeGuards.address("a"), own, kind,
                         Integer.toString(SECONDS), "50000").strip());
-        Deadline.until("nearly all are counted", 5_000,
-                () -> counted.applyAsLong(latest()) - before > sent / 2);
+        // A sender can be faster than the guard verifies seals. The guard counts the kernel's drops only for strangers.
+        long delivered = own.equals("-") ? sent : sent - (droppedByKernel() - droppedBefore);
+        Deadline.until("nearly all of " + delivered + " delivered datagrams are counted", 5_000,
+                () -> counted.applyAsLong(latest()) - before > delivered * 9 / 10);
         var health = latest();
-        System.out.printf("flood of %s from %s (%s): %d a second, %d of %d counted; %d near misses, least left %d ms,"
-                + " longest gap %d ms, %s%n", kind, from, PROFILE.word(), sent / SECONDS,
-                counted.applyAsLong(health) - before, sent, health.nearMisses(), health.leastMarginMillis(),
+        System.out.printf("flood of %s from %s (%s): %d a second, %d of %d delivered counted; %d near misses,"
+                + " least left %d ms, longest gap %d ms, %s%n", kind, from, PROFILE.word(), sent / SECONDS,
+                counted.applyAsLong(health) - before, delivered, health.nearMisses(), health.leastMarginMillis(),
                 health.longestGapMillis(), health.peers());
         assertThat(sent).as("enough to be a flood").isGreaterThan(5_000L * SECONDS);
         assertThat(GuardNode.runs(pid)).isTrue();
@@ -124,6 +128,13 @@ class FloodTest extends ThreeGuardsFixture {
             assertThat(daemons.get(node).first(ToDaemon.Silent.class, silent -> silent.incarnation() == incarnation))
                     .as(node).isEmpty();
         }
+    }
+
+    /// The datagrams that did not fit into a receive buffer of guard a.
+    private long droppedByKernel() throws Exception {
+        var table = guards.in("a", "cat", "/proc/net/snmp").lines().filter(line -> line.startsWith("Udp:"))
+                .map(line -> List.of(line.split(" "))).toList();
+        return Long.parseLong(table.getLast().get(table.getFirst().indexOf("RcvbufErrors")));
     }
 
     private LeaseHealth latest() throws Exception {
