@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonParser;
 import io.fci.consensus.NotDecided;
 import io.fci.http.HttpTestNode.TestBrowser;
 import io.fci.v1.Role;
@@ -127,9 +128,11 @@ class HttpListenerTest {
         node.journal.heard(-1);
         node.journal.failWith(Optional.of(new NotDecided.NotDone("no leader")));
         for (int i = 0; i <= HttpLimits.MAX_OVERVIEWS; i++) {
-            assertThat(browser.get("/overview").body()).contains("\"addresses\":[\"10.77.0.50\"]",
+            var body = browser.get("/overview").body();
+            assertThat(body).contains("\"addresses\":[\"10.77.0.50\"]",
                     "\"failuresTolerated\":0", "\"revision\":\"" + node.journal.state().revision() + "\"")
-                    .doesNotContain("staleness").endsWith("]}");
+                    .doesNotContain("staleness");
+            assertThat(JsonParser.parseString(body).getAsJsonObject().keySet()).contains("groups", "health");
         }
         assertThat(raw("HEAD /overview", "Host: localhost")).startsWith("HTTP/1.1 200").endsWith("\r\n\r\n");
     }
