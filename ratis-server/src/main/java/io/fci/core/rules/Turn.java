@@ -8,7 +8,6 @@ import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
-import io.fci.core.state.GroupTable;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
 import io.fci.core.state.Moment;
@@ -17,11 +16,11 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.Operation;
-import io.fci.core.state.OperationTable;
 import io.fci.core.state.Quota;
 import io.fci.core.state.Shares;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.state.StateBuilder;
 import io.fci.core.state.SuspensionState;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,37 +94,35 @@ public final class Turn {
     }
 
     void init(String clusterId) {
-        set(new State(Optional.of(clusterId), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                state.membership(), state.notifications(), state.settings(), state.suspensions()));
+        set(revised().clusterId(Optional.of(clusterId)));
     }
 
     void raise(int level) {
-        set(revised().atLevel(level));
+        set(revised().featureLevel(level));
     }
 
     void put(ClusterSettings settings) {
-        set(revised().withSettings(settings));
+        set(revised().settings(settings));
     }
 
     void put(SuspensionState suspensions) {
-        set(revised().withSuspensions(suspensions));
+        set(revised().suspensions(suspensions));
     }
 
     void put(Access access) {
-        set(revised(access, state.membership(), state.notifications()));
+        set(revised().access(access));
     }
 
     void put(MembershipState membership) {
-        set(revised(state.access(), membership, state.notifications()));
+        set(revised().membership(membership));
     }
 
     void putNotifications(SortedMap<String, NotificationTarget> targets) {
-        set(revised(state.access(), state.membership(), targets));
+        set(revised().notifications(targets));
     }
 
     void put(Node node) {
-        set(revised(Sorted.with(state.nodes(), node.name(), node), state.groups(), state.operations()));
+        set(revised().nodes(Sorted.with(state.nodes(), node.name(), node)));
     }
 
     void put(Group group) {
@@ -155,17 +152,17 @@ public final class Turn {
     }
 
     private void touch(Group group) {
-        set(revised(state.nodes(), state.groups().with(group.touched(revision)), state.operations()));
+        set(revised().groups(state.groups().with(group.touched(revision))));
     }
 
     void remove(GroupName group) {
         state.group(group).ifPresent(this::wakeClaimants);
         moved = true;
-        set(revised(state.nodes(), state.groups().without(group), state.operations()));
+        set(revised().groups(state.groups().without(group)));
     }
 
     void remove(NodeName node) {
-        set(revised(Sorted.without(state.nodes(), node), state.groups(), state.operations()));
+        set(revised().nodes(Sorted.without(state.nodes(), node)));
     }
 
     void put(Operation operation) {
@@ -185,7 +182,7 @@ public final class Turn {
         if (!operation.isRunning() && Feature.STATE_QUOTA.isIn(state)) {
             operations = operations.within(Quota.MAX_OPERATION_BYTES, operation.id());
         }
-        set(revised(state.nodes(), state.groups(), operations));
+        set(revised().operations(operations));
     }
 
     private static String story(Operation operation) {
@@ -195,24 +192,12 @@ public final class Turn {
         };
     }
 
-    private State revised() {
-        return revised(state.nodes(), state.groups(), state.operations());
+    private StateBuilder revised() {
+        return state.toBuilder().revision(revision);
     }
 
-    private State revised(SortedMap<NodeName, Node> nodes, GroupTable groups, OperationTable operations) {
-        return new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), nodes, groups,
-                operations, state.requests(), state.events(), state.access(), state.membership(),
-                state.notifications(), state.settings(), state.suspensions());
-    }
-
-    private State revised(Access access, MembershipState membership, SortedMap<String, NotificationTarget> targets) {
-        return new State(state.clusterId(), revision, state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests(), state.events(), access, membership,
-                targets, state.settings(), state.suspensions());
-    }
-
-    private void set(State next) {
-        state = next;
+    private void set(StateBuilder next) {
+        state = next.build();
         changed = true;
     }
 

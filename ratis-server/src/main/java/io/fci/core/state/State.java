@@ -78,25 +78,26 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
         return Optional.ofNullable(operations.get(id));
     }
 
+    /// A copy to change. It is the only place that lists all parts, besides the codec.
+    public StateBuilder toBuilder() {
+        return new StateBuilder(this);
+    }
+
     /// The same under other rules.
     public State atLevel(int level) {
-        return new State(clusterId, revision, clusterTime, level, nodes, groups, operations, requests, events, access,
-                membership, notifications, settings, suspensions);
+        return toBuilder().featureLevel(level).build();
     }
 
     public State withGroups(SortedMap<GroupName, Group> next) {
-        return new State(clusterId, revision, clusterTime, featureLevel, nodes, GroupTable.of(next), operations,
-                requests, events, access, membership, notifications, settings, suspensions);
+        return toBuilder().groups(GroupTable.of(next)).build();
     }
 
     public State withSettings(ClusterSettings next) {
-        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, events,
-                access, membership, notifications, next, suspensions);
+        return toBuilder().settings(next).build();
     }
 
     public State withSuspensions(SuspensionState next) {
-        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, events,
-                access, membership, notifications, settings, next);
+        return toBuilder().suspensions(next).build();
     }
 
     public SortedSet<NodeName> voters() {
@@ -160,8 +161,7 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
         while (kept.size() > MAX_EVENTS) {
             kept = Sorted.without(kept, kept.firstKey());
         }
-        return new State(clusterId, revision, clusterTime, featureLevel, nodes, groups, operations, requests, kept,
-                access, membership, targetsAfterTrimming(all, kept), settings, suspensions);
+        return toBuilder().events(kept).notifications(targetsAfterTrimming(all, kept)).build();
     }
 
     private SortedMap<String, NotificationTarget> targetsAfterTrimming(SortedMap<Long, Event> all,
