@@ -3,7 +3,7 @@ package io.fci.api.service;
 import io.fci.proto.journal.VersionProto.GetVersionRequest;
 import io.fci.proto.journal.VersionProto.GetVersionResponse;
 import io.fci.proto.journal.VersionServiceGrpc;
-import io.grpc.Status;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.stub.StreamObserver;
 
 /// Returns this node's version to its peers.
@@ -18,9 +18,7 @@ public final class VersionCalls extends VersionServiceGrpc.VersionServiceImplBas
 
     @Override
     public void getVersion(GetVersionRequest request, StreamObserver<GetVersionResponse> caller) {
-        if (!request.getClusterId().equals(clusterId)) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to cluster " + clusterId)
-                    .asRuntimeException());
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
             return;
         }
         caller.onNext(GetVersionResponse.newBuilder().setVersion(version).build());

@@ -6,6 +6,7 @@ import io.fci.proto.journal.SightProto.LookRequest;
 import io.fci.proto.journal.SightProto.OwnAddress;
 import io.fci.proto.journal.SightProto.SeenAddress;
 import io.fci.proto.journal.SightProto.SoughtAddress;
+import io.fci.transport.ClusterIdCheck;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.grpc.Context;
@@ -37,9 +38,7 @@ public final class SightService extends SightGrpc.SightImplBase {
 
     @Override
     public void look(LookRequest request, StreamObserver<LookReply> caller) {
-        if (!request.getClusterId().equals(clusterId)) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to cluster " + clusterId
-                    + ", not to " + request.getClusterId()).asRuntimeException());
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
             return;
         }
         if (request.getAddressesCount() > MOST) {

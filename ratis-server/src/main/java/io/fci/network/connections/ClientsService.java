@@ -6,6 +6,7 @@ import io.fci.proto.journal.ClientsGrpc;
 import io.fci.proto.journal.ClientsProto;
 import io.fci.proto.journal.ClientsProto.TellReply;
 import io.fci.proto.journal.ClientsProto.TellRequest;
+import io.fci.transport.ClusterIdCheck;
 import io.fci.transport.guard.Peer;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -29,9 +30,7 @@ public final class ClientsService extends ClientsGrpc.ClientsImplBase {
 
     @Override
     public void tell(TellRequest request, StreamObserver<TellReply> caller) {
-        if (!request.getClusterId().equals(clusterId)) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to cluster " + clusterId
-                    + ", not to " + request.getClusterId()).asRuntimeException());
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
             return;
         }
         if (request.getConnectionsCount() + request.getMachinesCount() > Telling.MOST_CONNECTIONS

@@ -3,6 +3,7 @@ package io.fci.network.connections;
 import io.fci.proto.journal.ReachabilityGrpc;
 import io.fci.proto.journal.ReachabilityProto.ProbeNetworkReply;
 import io.fci.proto.journal.ReachabilityProto.ProbeNetworkRequest;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -21,9 +22,7 @@ final class ReachabilityService extends ReachabilityGrpc.ReachabilityImplBase {
 
     @Override
     public void probeNetwork(ProbeNetworkRequest request, StreamObserver<ProbeNetworkReply> caller) {
-        if (!request.getClusterId().equals(clusterId)) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to cluster " + clusterId)
-                    .asRuntimeException());
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
             return;
         }
         // Probes that outlive their caller's deadline would pile up on a node that is cut off from many networks.

@@ -10,6 +10,7 @@ import io.fci.network.members.OriginalCheck.Verdict;
 import io.fci.proto.journal.MemberListProto.GetMembersRequest;
 import io.fci.proto.journal.MemberListProto.GetMembersResponse;
 import io.fci.proto.journal.MemberListServiceGrpc;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Predicate;
@@ -31,9 +32,7 @@ public final class MemberListService extends MemberListServiceGrpc.MemberListSer
     public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> caller) {
         var addresses = request.getAddressesList().stream().flatMap(text -> NodeFileAddress.unicast(text).stream())
                 .toList();
-        if (!request.getClusterId().equals(directory.config().peerId().toString())) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to another cluster or era")
-                    .asRuntimeException());
+        if (ClusterIdCheck.rejects(directory.config().peerId().toString(), request.getClusterId(), caller)) {
             return;
         }
         if (!Names.isLabel(request.getNode()) || addresses.size() != request.getAddressesCount()

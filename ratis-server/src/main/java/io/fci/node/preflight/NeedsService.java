@@ -4,8 +4,8 @@ import io.fci.core.state.Need;
 import io.fci.proto.journal.NeedsProto.FindLacksReply;
 import io.fci.proto.journal.NeedsProto.FindLacksRequest;
 import io.fci.proto.journal.NodeNeedsGrpc;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.Context;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,9 +22,7 @@ public final class NeedsService extends NodeNeedsGrpc.NodeNeedsImplBase {
 
     @Override
     public void findLacks(FindLacksRequest request, StreamObserver<FindLacksReply> caller) {
-        if (!request.getClusterId().equals(clusterId)) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to cluster " + clusterId
-                    + ", not to " + request.getClusterId()).asRuntimeException());
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
             return;
         }
         for (int i = 0; i < request.getNeedsCount() && !Context.current().isCancelled(); i++) {

@@ -5,6 +5,7 @@ import io.fci.proto.journal.OutputGrpc;
 import io.fci.proto.journal.OutputProto;
 import io.fci.proto.journal.OutputProto.ReadReply;
 import io.fci.proto.journal.OutputProto.ReadRequest;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -22,9 +23,7 @@ public final class OutputService extends OutputGrpc.OutputImplBase {
 
     @Override
     public void read(ReadRequest request, StreamObserver<ReadReply> caller) {
-        if (!request.getClusterId().equals(clusterId)) {
-            caller.onError(Status.FAILED_PRECONDITION.withDescription("this node belongs to cluster " + clusterId
-                    + ", not to " + request.getClusterId()).asRuntimeException());
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
             return;
         }
         // They become parts of a path.

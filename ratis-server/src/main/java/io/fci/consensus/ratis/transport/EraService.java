@@ -9,6 +9,7 @@ import io.fci.proto.journal.EraProto.EraFetchRequest;
 import io.fci.proto.journal.EraProto.EraStatusReply;
 import io.fci.proto.journal.EraProto.EraStatusRequest;
 import io.fci.proto.journal.EraServiceGrpc;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -39,9 +40,7 @@ public final class EraService extends EraServiceGrpc.EraServiceImplBase {
 
     @Override
     public void getStatus(EraStatusRequest request, StreamObserver<EraStatusReply> caller) {
-        if (!request.getClusterId().equals(config.clusterId().toString())) {
-            caller.onError(Status.FAILED_PRECONDITION
-                    .withDescription("this node belongs to cluster " + config.clusterId()).asRuntimeException());
+        if (ClusterIdCheck.rejects(config.clusterId().toString(), request.getClusterId(), caller)) {
             return;
         }
         var now = status.get();

@@ -18,7 +18,7 @@ import io.fci.proto.journal.ForwardProto.ReachRequest;
 import io.fci.proto.journal.ForwardProto.Reply;
 import io.fci.proto.journal.ForwardProto.StartOverReply;
 import io.fci.proto.journal.ForwardProto.StartOverRequest;
-import io.grpc.Status;
+import io.fci.transport.ClusterIdCheck;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -53,8 +53,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
 
     @Override
     public void history(HistoryRequest request, StreamObserver<HistoryReply> response) {
-        if (!request.getClusterId().equals(clusterId)) {
-            response.onError(otherCluster(request.getClusterId()));
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), response)) {
             return;
         }
         response.onNext(HistoryReply.newBuilder().setLog(switch (log.get()) {
@@ -68,8 +67,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
 
     @Override
     public void startOver(StartOverRequest request, StreamObserver<StartOverReply> response) {
-        if (!request.getClusterId().equals(clusterId)) {
-            response.onError(otherCluster(request.getClusterId()));
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), response)) {
             return;
         }
         startOver.apply(request.getNode()).whenComplete((done, error) -> {
@@ -80,8 +78,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
 
     @Override
     public void level(LevelRequest request, StreamObserver<LevelReply> response) {
-        if (!request.getClusterId().equals(clusterId)) {
-            response.onError(otherCluster(request.getClusterId()));
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), response)) {
             return;
         }
         response.onNext(LevelReply.newBuilder().setNewest(Feature.NEWEST).build());
@@ -90,20 +87,13 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
 
     @Override
     public void reach(ReachRequest request, StreamObserver<ReachReply> response) {
-        if (!request.getClusterId().equals(clusterId)) {
-            response.onError(otherCluster(request.getClusterId()));
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), response)) {
             return;
         }
         reaches.apply(request.getNode()).whenComplete((reached, error) -> {
             response.onNext(ReachReply.newBuilder().setReached(error == null && reached).build());
             response.onCompleted();
         });
-    }
-
-    private StatusRuntimeException otherCluster(String id) {
-        return Status.FAILED_PRECONDITION
-                .withDescription("this node belongs to cluster " + clusterId + ", not to " + id)
-                .asRuntimeException();
     }
 
     @Override
@@ -125,7 +115,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
         @Override
         public void onNext(Ask ask) {
             if (!ask.getClusterId().equals(clusterId)) {
-                refuse(otherCluster(ask.getClusterId()));
+                refuse(ClusterIdCheck.mismatch(clusterId, ask.getClusterId()));
                 return;
             }
             try {
