@@ -1,34 +1,34 @@
 package io.fci.http;
 
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// Writes JSON without reflection. Like protobuf's JSON mapping, it omits fields that are empty or false.
 final class JsonText {
-    private final StringBuilder text = new StringBuilder();
-    private boolean needsComma;
+    private final StringWriter text = new StringWriter();
+    private final JsonWriter json = new JsonWriter(text);
+
+    private interface Token {
+        void write() throws IOException;
+    }
 
     /// @param bracket `{` or `[`
     JsonText open(char bracket) {
-        separate();
-        text.append(bracket);
-        return this;
+        return write(bracket == '{' ? json::beginObject : json::beginArray);
     }
 
     JsonText close(char bracket) {
-        text.append(bracket);
-        needsComma = true;
-        return this;
+        return write(bracket == '}' ? json::endObject : json::endArray);
     }
 
     /// The next value belongs to this field.
     JsonText name(String name) {
-        string(name);
-        text.append(':');
-        needsComma = false;
-        return this;
+        return write(() -> json.name(name));
     }
 
     JsonText field(String name, String value) {
@@ -64,52 +64,30 @@ final class JsonText {
 
     /// @param value a number or a boolean
     JsonText literal(Object value) {
-        separate();
-        text.append(value);
-        needsComma = true;
-        return this;
+        return write(() -> json.jsonValue(value.toString()));
     }
 
     JsonText string(String value) {
-        separate();
-        text.append('"');
-        int plain = 0;
-        while (plain < value.length() && !needsEscape(value.charAt(plain))) {
-            plain++;
-        }
-        text.append(value.substring(0, plain));
-        for (int i = plain; i < value.length(); i++) {
-            char next = value.charAt(i);
-            if (needsEscape(next)) {
-                text.append("\\u").append(HexFormat.of().toHexDigits(next));
-            } else {
-                text.append(next);
-            }
-        }
-        text.append('"');
-        needsComma = true;
-        return this;
+        return write(() -> json.value(value));
     }
 
     int length() {
-        return text.length();
+        return text.getBuffer().length();
     }
 
     /// Removes and returns what has been written so far.
     byte[] take() {
         var bytes = text.toString().getBytes(StandardCharsets.UTF_8);
-        text.setLength(0);
+        text.getBuffer().setLength(0);
         return bytes;
     }
 
-    private static boolean needsEscape(char character) {
-        return character < ' ' || character == '"' || character == '\\';
-    }
-
-    private void separate() {
-        if (needsComma) {
-            text.append(',');
+    private JsonText write(Token token) {
+        try {
+            token.write();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a StringWriter does not fail", e);
         }
-        needsComma = false;
+        return this;
     }
 }
