@@ -20,31 +20,22 @@ public final class Soundness implements AutoCloseable {
 
     private final Supplier<State> states;
     private final Consumer<List<String>> tell;
-    private final Thread loop;
+    private final Task task = new Task("soundness").onPlatformThread();
     private State seen = State.EMPTY;
 
     public Soundness(Supplier<State> states) {
         this(states, broken -> LOG.error("Cluster state violates an invariant; this is a bug in FCI: violations={}",
                 String.join("; ", broken)));
-        loop.start();
+        task.start(EVERY, () -> {
+            look();
+            return EVERY.multipliedBy(1 + seen.groups().size() / 1_000);
+        });
     }
 
     /// @param tell of a state that is not sound, once for each
     Soundness(Supplier<State> states, Consumer<List<String>> tell) {
         this.states = states;
         this.tell = tell;
-        this.loop = Thread.ofPlatform().daemon().name("soundness").unstarted(this::run);
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(EVERY.multipliedBy(1 + seen.groups().size() / 1_000));
-                look();
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped checking invariants");
-        }
     }
 
     void look() {
@@ -61,6 +52,6 @@ public final class Soundness implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.interrupt();
+        task.close();
     }
 }

@@ -1,18 +1,15 @@
 package io.fci.node;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.ReportSender;
 import io.fci.core.command.Command;
-import io.fci.core.command.Outcome;
-import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.time.Clock;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -24,7 +21,6 @@ public final class SuspensionReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SuspensionReporter.class);
     private static final int MAX_WAITING = 64;
     private static final long RETRY_MILLIS = 200;
-    private static final long COMMIT_SECONDS = 10;
 
     private final NodeName self;
     private final Journal journal;
@@ -55,25 +51,13 @@ public final class SuspensionReporter implements AutoCloseable {
         try {
             while (true) {
                 var report = waiting.take();
-                while (Feature.SUSPENSION.isIn(journal.state()) && !decided(report)) {
+                while (Feature.SUSPENSION.isIn(journal.state())
+                        && ReportSender.commit(journal, List.of(report)) == ReportSender.Result.UNDECIDED) {
                     Thread.sleep(RETRY_MILLIS);
                 }
             }
         } catch (InterruptedException e) {
             LOG.debug("Suspension reports stopped");
-        }
-    }
-
-    private boolean decided(Command report) throws InterruptedException {
-        try {
-            if (journal.propose(Proposal.of(report)).get(COMMIT_SECONDS,
-                    TimeUnit.SECONDS) instanceof Outcome.Refused(var refusal)) {
-                LOG.debug("Suspension report rejected: reason={}", refusal.message());
-            }
-            return true;
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("Suspension report not committed: error={}", e.toString());
-            return false;
         }
     }
 

@@ -1,9 +1,9 @@
 package io.fci.node;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.ReportSender;
+import io.fci.consensus.Task;
 import io.fci.core.command.Command;
-import io.fci.core.command.Outcome;
-import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -13,14 +13,11 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,16 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class WatchdogUnitReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogUnitReporter.class);
     /// Nothing depends on the report, so it stays out of the way of a failover.
-    private static final long DELAY_MILLIS = 500;
-    private static final long RETRY_MILLIS = 5_000;
-    private static final long COMMIT_SECONDS = 10;
+    private static final Duration DELAY = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final NodeName self;
     private final Journal journal;
     private final Units units;
-    private final Semaphore wakeUp = new Semaphore(0);
     private final Map<GroupName, List<Started>> reported = new HashMap<>();
-    private final Thread loop;
+    private final Task task;
 
     public interface Units {
         boolean hasWatchdog(String unit) throws IOException, InterruptedException;
@@ -52,46 +47,42 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         this.self = self;
         this.journal = journal;
         this.units = units;
-        this.loop = Thread.ofVirtual().name("watchdog units")
-                .uncaughtExceptionHandler((_, cause) -> fatal.accept(cause)).start(this::run);
+        this.task = new Task("watchdog units", fatal).onChange(journal, _ -> true).debounced(() -> DELAY)
+                .start(DELAY, this::step);
     }
 
-    private void run() {
-        try (var _ = journal.follow(_ -> wakeUp.release())) {
-            while (true) {
-                wakeUp.acquire();
-                Thread.sleep(DELAY_MILLIS);
-                wakeUp.drainPermits();
-                try {
-                    report(journal.state());
-                } catch (IOException | ExecutionException | TimeoutException e) {
-                    LOG.debug("Units with a watchdog not reported: error={}", e.toString());
-                    Thread.sleep(RETRY_MILLIS);
-                    wakeUp.release();
-                }
+    private Duration step() throws InterruptedException {
+        try {
+            if (report(journal.state())) {
+                return Task.UNTIL_WOKEN;
             }
-        } catch (InterruptedException e) {
-            LOG.debug("Watchdog reports stopped");
+        } catch (IOException e) {
+            LOG.debug("Units with a watchdog not reported: error={}", e.toString());
         }
+        Thread.sleep(RETRY_DELAY);
+        return Duration.ZERO;
     }
 
-    private void report(State state) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    /// @return whether all reports were decided
+    private boolean report(State state) throws IOException, InterruptedException {
         if (!Feature.SUSPENSION.isIn(state)) {
-            return;
+            return true;
         }
         var owned = state.groups().ownedBy(self).toList();
         reported.keySet().retainAll(new TreeSet<>(owned.stream().map(Group::name).toList()));
         for (var group : owned) {
             var started = onlineUnits(group);
             if (!started.equals(reported.get(group.name()))) {
-                report(group, started);
+                if (!report(group, started)) {
+                    return false;
+                }
                 reported.put(group.name(), started);
             }
         }
+        return true;
     }
 
-    private void report(Group group, List<Started> started)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    private boolean report(Group group, List<Started> started) throws IOException, InterruptedException {
         var names = new TreeSet<ResourceName>();
         for (var each : started) {
             if (units.hasWatchdog(each.unit())) {
@@ -99,14 +90,11 @@ public final class WatchdogUnitReporter implements AutoCloseable {
             }
         }
         if (names.equals(group.epochState().watchdogUnits())) {
-            return;
+            return true;
         }
         var owner = group.owner().orElseThrow();
         var command = new Command.ReportWatchdogUnits(self, owner.incarnation(), group.name(), owner.epoch(), names);
-        if (journal.propose(Proposal.of(command)).get(COMMIT_SECONDS,
-                TimeUnit.SECONDS) instanceof Outcome.Refused(var refusal)) {
-            LOG.debug("Watchdog report rejected: reason={}", refusal.message());
-        }
+        return ReportSender.commit(journal, List.of(command)) != ReportSender.Result.UNDECIDED;
     }
 
     private static List<Started> onlineUnits(Group group) {
@@ -122,6 +110,6 @@ public final class WatchdogUnitReporter implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.interrupt();
+        task.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.fci.server;
 
+import io.fci.consensus.Task;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,7 @@ final class HeapTrimmer implements AutoCloseable {
     private final LongSupplier revision;
     private final LongSupplier usedBytes;
     private final Runnable collector;
-    private final Thread thread = Thread.ofPlatform().daemon().name("heap-trimmer").unstarted(this::run);
+    private final Task task = new Task("heap trimmer").onPlatformThread();
     private final AtomicInteger suspendedChecks = new AtomicInteger();
     private int busyChecks;
     private long lastRevision = -1;
@@ -41,7 +42,7 @@ final class HeapTrimmer implements AutoCloseable {
         var runtime = Runtime.getRuntime();
         var trimmer = new HeapTrimmer(revision, () -> runtime.totalMemory() - runtime.freeMemory(),
                 () -> collect(clock));
-        trimmer.thread.start();
+        trimmer.task.every(INTERVAL, trimmer::check);
         return trimmer;
     }
 
@@ -59,17 +60,6 @@ final class HeapTrimmer implements AutoCloseable {
     /// The state does not change while a failed node's lease expires, but a pause would delay the takeover. Thread-safe.
     void suspendForFailover() {
         suspendedChecks.set(FAILOVER_CHECKS);
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                check();
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped trimming the heap");
-        }
     }
 
     /// A collection pauses the daemon, so it waits until the state has not changed between two checks.
@@ -92,6 +82,6 @@ final class HeapTrimmer implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        task.close();
     }
 }

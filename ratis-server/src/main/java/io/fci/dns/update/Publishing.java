@@ -2,6 +2,7 @@ package io.fci.dns.update;
 
 import io.fci.config.NodeConfig.DnsUpdate;
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.Clock;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,9 +46,7 @@ public final class Publishing implements AutoCloseable {
     private final NameServer server;
     private final Journal journal;
     private final Clock clock;
-    private final Semaphore changed = new Semaphore(0);
-    private final Journal.Subscription subscription;
-    private final Thread loop;
+    private final Task task;
     private final Map<String, Done> done = new HashMap<>();
     private final Map<String, Done> corrected = new HashMap<>();
     private final NameLedger ledger;
@@ -73,17 +70,15 @@ public final class Publishing implements AutoCloseable {
         this.clock = clock;
         this.attempts = new Attempts(clock);
         this.ledger = new NameLedger(data, Thread.ofPlatform().daemon().name("dns-names")::start);
-        this.subscription = journal.follow(change -> changed.release());
-        this.loop = Thread.ofPlatform().daemon().name("publish")
-                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
-                .start(this::run);
+        this.task = new Task("publish", fatal).onPlatformThread().onChange(journal, _ -> true);
+        task.start(Duration.ZERO, this::step);
     }
 
     /// Everything that was acknowledged before this node started has been applied here: what it owned once it does not publish
     /// again.
     public void ready() {
         ready = true;
-        changed.release();
+        task.wake();
     }
 
     /// Which names are not at the server as they should be, in sentences.
@@ -91,20 +86,13 @@ public final class Publishing implements AutoCloseable {
         return concerns;
     }
 
-    private void run() {
-        try {
-            while (true) {
-                changed.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-                changed.drainPermits();
-                if (ready) {
-                    look(journal.state());
-                }
-                // A look goes through all groups, so a large cluster gathers its changes for longer.
-                Thread.sleep(journal.state().groups().size() / GROUPS_A_MILLI);
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped publishing DNS names");
+    private Duration step() throws InterruptedException {
+        if (ready) {
+            look(journal.state());
         }
+        // A look goes through all groups, so a large cluster gathers its changes for longer.
+        Thread.sleep(journal.state().groups().size() / GROUPS_A_MILLI);
+        return Duration.ofMillis(LOOK_MILLIS);
     }
 
     /// What is new comes first: clients wait for it.
@@ -133,7 +121,7 @@ public final class Publishing implements AutoCloseable {
                 .flatMap(kind -> kind.stream().flatMap(each -> attempts.complaint(each).stream()).limit(MAX_WARNINGS)))
                 .toList();
         if (upkeepLeft == 0) {
-            changed.release();
+            task.wake();
         }
     }
 
@@ -249,7 +237,7 @@ public final class Publishing implements AutoCloseable {
             LOG.warn("Published DNS records were changed; publishing them again: name={} server={}", name,
                     server.where());
             done.remove(name);
-            changed.release();
+            task.wake();
         }
     }
 
@@ -264,9 +252,7 @@ public final class Publishing implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        subscription.close();
-        loop.interrupt();
-        loop.join(CLOSE_WAIT);
+        task.close();
         ledger.awaitWrite(CLOSE_WAIT);
     }
 }

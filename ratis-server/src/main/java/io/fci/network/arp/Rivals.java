@@ -1,6 +1,7 @@
 package io.fci.network.arp;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Deadlines;
@@ -19,6 +20,7 @@ import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// about each that was given up because it was in use, which is tried again as soon as nobody has it. One thread of its own.
 public final class Rivals implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rivals.class);
-    private static final long PAUSE_MILLIS = 1_000;
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long ANEW_NANOS = 20_000_000_000L;
     /// Each question takes some milliseconds, and those who wait for a free address are looked at between them.
     private static final int AT_ONCE = 50;
@@ -48,7 +50,7 @@ public final class Rivals implements AutoCloseable {
     private final Hands hands;
     private final Clock clock;
     private final BiFunction<ResourceKind.Address, HandsRefused, String> whoHas;
-    private final Thread loop;
+    private final Task task;
     /// When each is looked at next.
     private final Map<Sought, Long> due = new HashMap<>();
     private final Map<Sought, String> doubted = new HashMap<>();
@@ -68,25 +70,12 @@ public final class Rivals implements AutoCloseable {
         this.hands = hands;
         this.clock = clock;
         this.whoHas = whoHas;
-        this.loop = Thread.ofVirtual().name("rivals")
-                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
-                .start(this::run);
+        this.task = new Task("rivals", fatal).every(INTERVAL, () -> look(journal.state()));
     }
 
     /// Of addresses that are online here and in use elsewhere, in words.
     public List<String> concerns() {
         return concerns;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(PAUSE_MILLIS);
-                look(journal.state());
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped checking for address conflicts");
-        }
     }
 
     void look(State state) {
@@ -191,8 +180,7 @@ public final class Rivals implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        loop.interrupt();
-        loop.join(1_000);
+    public void close() {
+        task.close();
     }
 }

@@ -1,6 +1,7 @@
 package io.fci.network.arp;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.command.Proposal;
@@ -16,6 +17,7 @@ import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Seen;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -50,9 +51,7 @@ public final class Sights implements AutoCloseable {
     private final Clock clock;
     private final Supplier<Hardware> hardware;
     private final Watchers watchers;
-    private final Semaphore changed = new Semaphore(0);
-    private final Journal.Subscription subscription;
-    private final Thread loop;
+    private final Task task;
     private final Map<Sought, Open> open = new HashMap<>();
     private final Set<Sought> done = new HashSet<>();
     private GroupTable seenGroups = State.EMPTY.groups();
@@ -83,26 +82,16 @@ public final class Sights implements AutoCloseable {
         this.clock = clock;
         this.watchers = watchers;
         this.hardware = hardware;
-        this.subscription = journal.follow(change -> changed.release());
-        this.loop = Thread.ofVirtual().name("sights")
-                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
-                .start(this::run);
+        this.task = new Task("sights", fatal).onChange(journal, _ -> true).debounced(this::debounce);
+        task.start(debounce(), () -> {
+            look(journal.state());
+            return debounce().plusMillis(pauseMillis());
+        });
     }
 
-    private void run() {
-        try {
-            while (true) {
-                changed.tryAcquire(pauseMillis(), TimeUnit.MILLISECONDS);
-                // A takeover changes the state hundreds of times: one look at all groups is enough for many of them.
-                // The more there are, the longer it takes, and the rarer it is.
-                Thread.sleep(
-                        Math.max(QUIET_MILLIS, Math.min(LOOK_MILLIS, journal.state().groups().countOwnedBy(self))));
-                changed.drainPermits();
-                look(journal.state());
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped verifying address announcements");
-        }
+    /// A failover changes the state hundreds of times, and each look at all groups takes longer with more of them.
+    private Duration debounce() {
+        return Duration.ofMillis(Math.clamp(journal.state().groups().countOwnedBy(self), QUIET_MILLIS, LOOK_MILLIS));
     }
 
     private long pauseMillis() {
@@ -136,7 +125,7 @@ public final class Sights implements AutoCloseable {
             for (var each : due) {
                 judge(each, here, said.getOrDefault(each.address(), Map.of()));
             }
-            changed.release();
+            task.wake();
         }
     }
 
@@ -197,10 +186,8 @@ public final class Sights implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        subscription.close();
-        loop.interrupt();
-        loop.join(1_000);
+    public void close() {
+        task.close();
         watchers.close();
     }
 }

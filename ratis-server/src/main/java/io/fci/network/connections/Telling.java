@@ -1,6 +1,7 @@
 package io.fci.network.connections;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
@@ -13,14 +14,13 @@ import io.fci.transport.PeerDialer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,10 +50,8 @@ public final class Telling implements AutoCloseable {
     private final TcpTable table;
     private final Neighbourhood neighbours;
     private final ClientReport report = new ClientReport();
-    private final Semaphore changed = new Semaphore(0);
-    private final Journal.Subscription subscription;
-    private final Map<NodeName, Listener> listeners = new HashMap<>();
-    private final Thread loop;
+    private final Map<NodeName, Listener> listeners = new ConcurrentHashMap<>();
+    private final Task task;
     private Set<ClientConnection> said = Set.of();
     private List<HeldAddress> held = List.of();
     private Map<NodeName, Long> incarnations = Map.of();
@@ -61,6 +59,8 @@ public final class Telling implements AutoCloseable {
     private GroupTable seenGroups = State.EMPTY.groups();
     private long ipv6ReadAt;
     private long saidAt;
+    private long dueAt;
+    private long debounceMillis = DEBOUNCE_MILLIS;
     private boolean failed;
 
     /// @param fatal ends the process: the next owner would know nobody who was connected
@@ -74,36 +74,24 @@ public final class Telling implements AutoCloseable {
         this.table = new TcpTable(Path.of("/proc/net"));
         this.neighbours = new Neighbourhood(Path.of("/proc/net"));
         this.saidAt = clock.monotonicNanos();
-        this.subscription = journal.follow(_ -> changed.release());
-        this.loop = Thread.ofVirtual().name("clients")
-                .uncaughtExceptionHandler((thread, why) -> fatal.accept(why))
-                .start(this::run);
+        this.dueAt = saidAt;
+        this.task = new Task("clients", fatal).onChange(journal, _ -> true)
+                .debounced(() -> Duration.ofMillis(debounceMillis)).start(Duration.ZERO, this::step);
     }
 
-    private void run() {
-        long debounce = DEBOUNCE_MILLIS;
-        long due = clock.monotonicNanos();
-        try {
-            while (true) {
-                if (changed.tryAcquire(due - clock.monotonicNanos(), TimeUnit.NANOSECONDS)) {
-                    Thread.sleep(debounce);
-                    changed.drainPermits();
-                }
-                long begin = clock.monotonicNanos();
-                var state = journal.state();
-                boolean moved = trackAddresses(state);
-                boolean joined = trackPeers(state);
-                if (moved || joined || begin - due >= 0) {
-                    look(state, moved);
-                    // Listing very many connections is slow: spend at most a tenth of a CPU on it.
-                    long rest = 10 * (clock.monotonicNanos() - begin) / 1_000_000;
-                    due = clock.monotonicNanos() + Math.max(PAUSE_MILLIS, rest) * 1_000_000;
-                    debounce = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
-                }
-            }
-        } catch (InterruptedException e) {
-            listeners.values().forEach(Listener::close);
+    private Duration step() {
+        long begin = clock.monotonicNanos();
+        var state = journal.state();
+        boolean moved = trackAddresses(state);
+        boolean joined = trackPeers(state);
+        if (moved || joined || begin - dueAt >= 0) {
+            look(state, moved);
+            // Listing very many connections is slow: spend at most a tenth of a CPU on it.
+            long rest = 10 * (clock.monotonicNanos() - begin) / 1_000_000;
+            dueAt = clock.monotonicNanos() + Math.max(PAUSE_MILLIS, rest) * 1_000_000;
+            debounceMillis = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
         }
+        return Duration.ofNanos(dueAt - clock.monotonicNanos());
     }
 
     /// @return whether an address has come, begun to stop or left
@@ -204,9 +192,8 @@ public final class Telling implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        subscription.close();
-        loop.interrupt();
-        loop.join(1_000);
+    public void close() {
+        task.close();
+        listeners.values().forEach(Listener::close);
     }
 }

@@ -1,10 +1,9 @@
 package io.fci.node.probe;
 
-import io.fci.consensus.Change;
 import io.fci.consensus.Journal;
+import io.fci.consensus.ReportSender;
+import io.fci.consensus.Task;
 import io.fci.core.command.Command;
-import io.fci.core.command.Outcome;
-import io.fci.core.command.Proposal;
 import io.fci.core.preflight.ProbeSchedule;
 import io.fci.core.preflight.ProbeSchedule.Round;
 import io.fci.core.state.EventCode;
@@ -13,12 +12,9 @@ import io.fci.resource.systemd.UnitStates;
 import io.fci.time.PausableClock;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +22,8 @@ import org.slf4j.LoggerFactory;
 /// Runs the rounds that [ProbeSchedule] asks for, each on its own virtual thread, and proposes their results.
 public final class ProbeLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeLoop.class);
-    private static final long TICK_MILLIS = 1_000;
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 200;
-    private static final long COMMIT_SECONDS = 10;
     /// Events that may come with a probe request.
     private static final Set<EventCode> TRIGGERS = Set.of(EventCode.GROUP_ASSIGNED, EventCode.GROUP_UPDATED,
             EventCode.GROUP_RENAMED, EventCode.NODE_UP,
@@ -40,9 +35,7 @@ public final class ProbeLoop implements AutoCloseable {
     private final Consumer<Throwable> fatal;
     /// Guarded by its own monitor.
     private final ProbeSchedule schedule;
-    private final Semaphore wakeUp = new Semaphore(0);
-    private final Journal.Subscription subscription;
-    private final Thread loop;
+    private final Task task;
 
     /// @param fatal terminates the daemon; starts would otherwise wait for this node forever
     public ProbeLoop(NodeName self, Journal journal, GuardProbes guard, UnitStates units, PausableClock clock,
@@ -52,39 +45,27 @@ public final class ProbeLoop implements AutoCloseable {
         this.fatal = fatal;
         this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock));
         this.schedule = new ProbeSchedule(self);
-        this.subscription = journal.follow(change -> {
-            if (!(change instanceof Change.Advanced advanced)
-                    || advanced.events().stream().anyMatch(event -> TRIGGERS.stream().anyMatch(event::is))) {
-                wakeUp.release();
-            }
-        });
+        this.task = new Task("probe", fatal).onChange(journal, change -> change.includes(TRIGGERS));
         units.follow(unit -> {
             synchronized (schedule) {
                 schedule.unitChanged(unit, now());
             }
-            wakeUp.release();
+            task.wake();
         });
-        this.loop = start(this::run);
+        task.start(Duration.ZERO, this::step);
     }
 
-    private Thread start(Runnable task) {
-        return Thread.ofVirtual().name("probe").uncaughtExceptionHandler((_, cause) -> fatal.accept(cause)).start(task);
+    private void start(Round round) {
+        Thread.ofVirtual().name("probe").uncaughtExceptionHandler((_, cause) -> fatal.accept(cause))
+                .start(() -> probe(round));
     }
 
-    private void run() {
-        try {
-            while (true) {
-                commit(schedule.registration(journal.state()));
-                synchronized (schedule) {
-                    schedule.due(journal.state(), now()).forEach(round -> start(() -> probe(round)));
-                }
-                if (wakeUp.tryAcquire(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
-                    wakeUp.drainPermits();
-                }
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Probing stopped");
+    private Duration step() throws InterruptedException {
+        commit(schedule.registration(journal.state()));
+        synchronized (schedule) {
+            schedule.due(journal.state(), now()).forEach(this::start);
         }
+        return INTERVAL;
     }
 
     private void probe(Round round) {
@@ -113,23 +94,14 @@ public final class ProbeLoop implements AutoCloseable {
         synchronized (schedule) {
             schedule.finished(journal.state(), round, now());
         }
-        wakeUp.release();
+        task.wake();
     }
 
     /// An open request makes the schedule repeat the round, so a failure only has to avoid a busy loop.
     private void commit(Optional<Command.ReportProbes> report) throws InterruptedException {
-        if (report.isEmpty()) {
-            return;
-        }
-        try {
-            if (journal.propose(Proposal.of(report.get())).get(COMMIT_SECONDS,
-                    TimeUnit.SECONDS) instanceof Outcome.Refused(var refusal)) {
-                LOG.debug("Probe report rejected: reason={}", refusal.message());
-                Thread.sleep(RETRY_MILLIS);
-            }
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("Probe report not committed: error={}", e.getMessage());
-            Thread.sleep(TICK_MILLIS);
+        var result = ReportSender.commit(journal, report.stream().toList());
+        if (result != ReportSender.Result.ACCEPTED) {
+            Thread.sleep(result == ReportSender.Result.REFUSED ? RETRY_MILLIS : INTERVAL.toMillis());
         }
     }
 
@@ -138,9 +110,7 @@ public final class ProbeLoop implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        subscription.close();
-        loop.interrupt();
-        loop.join(TICK_MILLIS);
+    public void close() {
+        task.close();
     }
 }

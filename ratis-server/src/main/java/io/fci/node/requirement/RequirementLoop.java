@@ -1,41 +1,33 @@
 package io.fci.node.requirement;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.ReportSender;
+import io.fci.consensus.Task;
 import io.fci.core.command.Command;
-import io.fci.core.command.Outcome;
-import io.fci.core.command.Proposal;
 import io.fci.core.preflight.RequirementTracker;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementResult.Failure;
 import io.fci.time.Clock;
 import io.fci.time.PausableClock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Runs the checks that [RequirementTracker] asks for, each on its own virtual thread, and proposes its reports until
 /// the log has them. It has no timer: only a new state or a changed result wakes it.
 public final class RequirementLoop implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RequirementLoop.class);
     private static final long RETRY_MILLIS = 100;
-    private static final long COMMIT_SECONDS = 10;
 
     private final Journal journal;
     private final RequirementChecker checker;
     private final PausableClock clock;
     private final Consumer<Throwable> fatal;
-    private final Semaphore wakeUp = new Semaphore(0);
-    private final Thread loop;
+    private final Task task;
     // Guarded by this.
     private final RequirementTracker tracker;
     private final Map<NodeRequirement, Thread> checks = new HashMap<>();
@@ -55,37 +47,25 @@ public final class RequirementLoop implements AutoCloseable {
         this.clock = clock;
         this.fatal = fatal;
         this.tracker = new RequirementTracker(self);
-        this.loop = newThread(this::run);
+        this.task = new Task("requirements", fatal).onChange(journal, _ -> true);
     }
 
     /// Call this once the node has caught up, or the replay of the log would run the programs of deleted groups.
-    public synchronized void start() {
-        if (!closed) {
-            loop.start();
-        }
+    public void start() {
+        task.start(Duration.ZERO, this::step);
     }
 
-    private Thread newThread(Runnable task) {
+    private Thread newThread(Runnable check) {
         return Thread.ofVirtual().name("requirements").uncaughtExceptionHandler((_, cause) -> fatal.accept(cause))
-                .unstarted(task);
+                .unstarted(check);
     }
 
-    private void run() {
-        try (var _ = journal.follow(_ -> wakeUp.release())) {
-            while (true) {
-                wakeUp.acquire();
-                wakeUp.drainPermits();
-                var reports = followState();
-                if (!reports.isEmpty()) {
-                    if (!commit(reports)) {
-                        Thread.sleep(RETRY_MILLIS);
-                    }
-                    wakeUp.release();
-                }
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Requirement checks stopped");
+    private Duration step() throws InterruptedException {
+        var reports = followState();
+        if (ReportSender.commit(journal, reports) != ReportSender.Result.ACCEPTED) {
+            Thread.sleep(RETRY_MILLIS);
         }
+        return reports.isEmpty() ? Task.UNTIL_WOKEN : Duration.ZERO;
     }
 
     private synchronized List<Command.ReportRequirements> followState() {
@@ -110,35 +90,18 @@ public final class RequirementLoop implements AutoCloseable {
         if (Thread.currentThread().equals(checks.get(requirement))) {
             tracker.record(requirement, failure, TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos()));
             if (!tracker.reports().isEmpty()) {
-                wakeUp.release();
+                task.wake();
             }
         }
-    }
-
-    /// @return whether all reports were accepted
-    private boolean commit(List<Command.ReportRequirements> reports) throws InterruptedException {
-        var outcomes = reports.stream().map(report -> journal.propose(Proposal.of(report))).toList();
-        try {
-            CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new)).get(COMMIT_SECONDS,
-                    TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("Requirement report not committed: error={}", e.toString());
-            return false;
-        }
-        for (var outcome : outcomes) {
-            if (outcome.resultNow() instanceof Outcome.Refused(var refusal)) {
-                LOG.debug("Requirement report rejected: reason={}", refusal.message());
-                return false;
-            }
-        }
-        return true;
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        loop.interrupt();
-        checks.values().forEach(Thread::interrupt);
-        checks.clear();
+    public void close() {
+        task.close();
+        synchronized (this) {
+            closed = true;
+            checks.values().forEach(Thread::interrupt);
+            checks.clear();
+        }
     }
 }

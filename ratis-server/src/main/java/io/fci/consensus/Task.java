@@ -1,0 +1,129 @@
+package io.fci.consensus;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Repeats a step on a thread of its own: after an interval, after a change of the state, or when it is woken. A
+/// wake-up during a step causes one more step. Configure it before the start, from one thread.
+public final class Task implements AutoCloseable {
+    /// For a step that has nothing to do until the next wake-up.
+    public static final Duration UNTIL_WOKEN = Duration.ofNanos(Long.MAX_VALUE);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Task.class);
+    /// A stuck step must not delay the daemon's exit.
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    private final String name;
+    private final Consumer<Throwable> fatal;
+    private final Semaphore wakeUp = new Semaphore(0);
+    private final List<Runnable> cleanup = new ArrayList<>();
+    private Thread.Builder threads = Thread.ofVirtual();
+    private Supplier<Duration> debounce = () -> Duration.ZERO;
+    private boolean closed;
+
+    public interface Step {
+        /// @return the longest time until the next step
+        Duration run() throws InterruptedException;
+    }
+
+    /// @param fatal receives the exception of a step, which ends the task
+    public Task(String name, Consumer<Throwable> fatal) {
+        this.name = name;
+        this.fatal = fatal;
+    }
+
+    /// For a task that the daemon can work without.
+    public Task(String name) {
+        this(name, cause -> LOG.error("A background task has failed: task={}", name, cause));
+    }
+
+    /// For steps that compute or block in native code for long, and so would occupy a carrier of the virtual threads.
+    public Task onPlatformThread() {
+        threads = Thread.ofPlatform().daemon();
+        return this;
+    }
+
+    /// @param relevant runs on the thread that applies the log
+    public synchronized Task onChange(Journal journal, Predicate<Change> relevant) {
+        cleanup.add(journal.follow(change -> {
+            if (relevant.test(change)) {
+                wake();
+            }
+        })::close);
+        return this;
+    }
+
+    /// Delays the step after a wake-up, so that one step handles a burst of changes.
+    public Task debounced(Supplier<Duration> delay) {
+        debounce = delay;
+        return this;
+    }
+
+    /// Runs the action after each interval.
+    public Task every(Duration interval, Runnable action) {
+        return start(interval, () -> {
+            action.run();
+            return interval;
+        });
+    }
+
+    /// Does nothing after [#close].
+    ///
+    /// @param delay the longest time until the first step
+    public synchronized Task start(Duration delay, Step step) {
+        if (!closed) {
+            var thread = threads.name(name).uncaughtExceptionHandler((_, cause) -> fatal.accept(cause))
+                    .start(() -> repeat(delay, step));
+            cleanup.add(() -> stop(thread));
+        }
+        return this;
+    }
+
+    /// Thread-safe, and never blocks.
+    public void wake() {
+        if (wakeUp.availablePermits() == 0) {
+            wakeUp.release();
+        }
+    }
+
+    private void repeat(Duration delay, Step step) {
+        try {
+            for (var wait = delay;; wait = step.run()) {
+                if (wakeUp.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                    Thread.sleep(debounce.get());
+                    wakeUp.drainPermits();
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Task stopped: task={}", name);
+        }
+    }
+
+    /// Interrupts a thread that loops, and waits briefly for its exit.
+    public static void stop(Thread thread) {
+        thread.interrupt();
+        try {
+            if (!thread.equals(Thread.currentThread()) && !thread.join(STOP_TIMEOUT)) {
+                LOG.warn("Thread did not stop in time: thread={} timeout={}ms", thread.getName(),
+                        STOP_TIMEOUT.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        cleanup.forEach(Runnable::run);
+        cleanup.clear();
+    }
+}

@@ -1,0 +1,44 @@
+package io.fci.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class TaskTest {
+    private static final long PATIENT_SECONDS = 30;
+
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private final Semaphore begun = new Semaphore(0);
+
+    @Test
+    void aWakeUpDuringAStepIsNotLost() throws InterruptedException {
+        var finish = new Semaphore(0);
+        try (var task = new Task("test", failure::complete).start(Duration.ZERO, () -> {
+            begun.release();
+            finish.acquire();
+            return Task.UNTIL_WOKEN;
+        })) {
+            assertThat(begun.tryAcquire(PATIENT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            task.wake();
+            finish.release();
+
+            assertThat(begun.tryAcquire(PATIENT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        }
+        assertThat(failure).as("closing interrupts the step, which is no failure").isNotDone();
+    }
+
+    @Test
+    void aPeriodicTaskRepeatsUntilItFails() throws Exception {
+        try (var _ = new Task("test", failure::complete).every(Duration.ofMillis(1), () -> {
+            begun.release();
+            assertThat(begun.availablePermits()).isLessThan(3);
+        })) {
+            assertThat(failure.get(PATIENT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(AssertionError.class);
+        }
+        assertThat(begun.availablePermits()).isEqualTo(3);
+    }
+}
