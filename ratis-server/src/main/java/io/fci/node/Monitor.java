@@ -1,6 +1,7 @@
 package io.fci.node;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.consensus.codec.MemoCodec;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
@@ -550,6 +551,6 @@ public final class Monitor implements AutoCloseable {
     public void close() {
         open = false;
         subscription.close();
-        LoopThreads.stop(loop);
+        Task.stop(loop);
     }
 }

@@ -2,6 +2,7 @@ package io.fci.node;
 
 import io.fci.consensus.ColdStart;
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
@@ -19,6 +20,7 @@ import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
+import io.fci.network.members.MachineRecord;
 import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -73,11 +75,11 @@ public final class NodeLife implements AutoCloseable {
     /// @param aliveMillis until when this node was alive before this daemon began, by its own clock
     /// @param isThisMachine whether the member that took this node's name at that revision is known to be this machine
     public record Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis,
-            LongPredicate isThisMachine, Optional<ColdStart> coldStart) {
+            LongPredicate isThisMachine, Optional<ColdStart> coldStart, Optional<MachineRecord> machine) {
         /// Of a node that never waits for other members at its start.
         public Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis,
                 LongPredicate isThisMachine) {
-            this(decides, ended, aliveMillis, isThisMachine, Optional.empty());
+            this(decides, ended, aliveMillis, isThisMachine, Optional.empty(), Optional.empty());
         }
     }
 
@@ -102,6 +104,8 @@ public final class NodeLife implements AutoCloseable {
         record TornDown(Teardown teardown) implements News {}
 
         record Reached(Reach reach) implements News {}
+
+        record Acknowledged(long incarnation) implements News {}
 
         record Disconnected() implements News {}
 
@@ -140,6 +144,7 @@ public final class NodeLife implements AutoCloseable {
         this.surroundings = surroundings;
         this.end = fatal;
         this.life = new OwnLife(self);
+        surroundings.machine().flatMap(MachineRecord::formerMac).ifPresent(_ -> life.movedFromOtherMachine());
         this.replacement = new ReplacementPlanner(self);
         this.facts = new NodeFacts(self, networks, others, conditions, this::propose);
         this.loop = Thread.ofPlatform()
@@ -177,6 +182,13 @@ public final class NodeLife implements AutoCloseable {
     /// Whether a majority could acknowledge a lease, while there is none; who could not.
     public void reach(boolean majority, List<String> unanswered) {
         news.add(new News.Reached(new Reach(majority, unanswered)));
+    }
+
+    /// An acceptor has answered that it still acknowledges the incarnation.
+    public void acknowledged(String node, long incarnation) {
+        if (node.equals(self.value())) {
+            news.add(new News.Acknowledged(incarnation));
+        }
     }
 
     /// A newer daemon of this node has the guard.
@@ -273,6 +285,7 @@ public final class NodeLife implements AutoCloseable {
             case News.ShuttingDown() -> replacement.shuttingDown();
             case News.TornDown(var done) -> life.tornDown(done);
             case News.Reached(var newer) -> life.reach(newer);
+            case News.Acknowledged(var incarnation) -> life.acknowledged(incarnation);
             case News.Superseded() -> life.superseded();
             case News.Disconnected() -> life.disconnected();
             case News.Health(var health) -> facts.hear(health, now());
@@ -298,6 +311,7 @@ public final class NodeLife implements AutoCloseable {
             }
             case Deed.Live(var incarnation, var counts) -> {
                 surroundings.coldStart().ifPresent(ColdStart::end);
+                surroundings.machine().ifPresent(MachineRecord::update);
                 counts.ifPresent(report -> propose(report, "counted-voters"));
                 life.attended(state, now()).ifPresent(report -> propose(report, "attended"));
                 replacement.next(state, incarnation, now()).ifPresent(this::replace);
@@ -307,6 +321,10 @@ public final class NodeLife implements AutoCloseable {
                         : OwnLife.AGAIN_MILLIS;
             }
             case Deed.Adopt adoption -> life.answered(adoption, adopt(adoption), now());
+            case Deed.CheckPredecessor(var incarnation) -> {
+                hands.ask(self.value(), incarnation);
+                yield step();
+            }
             case Deed.Ask request -> {
                 var hold = surroundings.coldStart().flatMap(start -> start.hold(state, request.guard().uuid()));
                 if (hold.isPresent()) {
@@ -333,7 +351,7 @@ public final class NodeLife implements AutoCloseable {
             case Deed.RefuseLease(var incarnation, var reason) -> {
                 if (!reason.equals(loggedRefusal)) {
                     loggedRefusal = reason;
-                    LOG.error("Member list mismatch: reason={}", reason);
+                    LOG.error("This node requests no incarnation: reason={}", reason);
                 }
                 facts.reportConcerns(state, incarnation, Optional.of(reason), now());
                 yield OwnLife.IDLE_MILLIS;
@@ -439,6 +457,6 @@ public final class NodeLife implements AutoCloseable {
     public void close() {
         open = false;
         subscription.close();
-        LoopThreads.stop(loop);
+        Task.stop(loop);
     }
 }

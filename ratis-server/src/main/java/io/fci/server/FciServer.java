@@ -49,6 +49,7 @@ import io.fci.network.connections.ClientsService;
 import io.fci.network.connections.Remembered;
 import io.fci.network.connections.Telling;
 import io.fci.network.members.DuplicateClaims;
+import io.fci.network.members.MachineRecord;
 import io.fci.network.members.MemberListService;
 import io.fci.network.members.MemberTasks;
 import io.fci.node.Departure;
@@ -187,7 +188,8 @@ public final class FciServer implements AutoCloseable {
             var losses = keep(new Losses(config.node(), shared.journal(), shared.journal(), shared.guard(), clock,
                     shared.journal().answer()));
             var members = keepMembers(shared);
-            var life = keepLife(shared, losses,
+            var machine = new MachineRecord(config.data(), config.address(), Hardware.ofThisMachine());
+            var life = keepLife(shared, losses, machine,
                     () -> Stream.of(dns.map(DnsServer::concerns).orElse(List.of()), members.concerns(),
                             duplicates.concerns(),
                             publishing.map(Publishing::concerns).orElse(List.of()),
@@ -217,8 +219,7 @@ public final class FciServer implements AutoCloseable {
             news.tell(monitor, life, losses, transfer(shared, losses), followers,
                     new Timekeeper(shared.journal(), clock),
                     new GuardVoice(config.node(), shared.journal()), departure);
-            members.start();
-            open(shared, members);
+            open(shared, members, machine);
             http.start();
             takePart(shared, () -> {
                 api.caughtUp();
@@ -330,7 +331,7 @@ public final class FciServer implements AutoCloseable {
                         shared.journal(), clock, ending::because)));
     }
 
-    private NodeLife keepLife(Shared shared, Losses losses, Supplier<List<String>> concerns,
+    private NodeLife keepLife(Shared shared, Losses losses, MachineRecord machine, Supplier<List<String>> concerns,
             Supplier<Conditions> conditions) {
         var settling = new Settling();
         var interfaces = new Interfaces(config.demoLoopback());
@@ -342,7 +343,7 @@ public final class FciServer implements AutoCloseable {
                 concerns, conditions, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis(),
                         joined -> joined <= directory.current().revision() && !directory.isRemoved(),
-                        Optional.of(shared.journal().coldStart())),
+                        Optional.of(shared.journal().coldStart()), Optional.of(machine)),
                 ending::because));
     }
 
@@ -373,8 +374,11 @@ public final class FciServer implements AutoCloseable {
                 shared.journal().patience());
     }
 
-    private void open(Shared shared, MemberTasks members) throws CannotStart, IOException, InterruptedException {
+    private void open(Shared shared, MemberTasks members, MachineRecord machine)
+            throws CannotStart, IOException, InterruptedException {
         shared.guard().start();
+        members.awaitOwnAddress(machine, shared.guard());
+        members.start();
         members.awaitOriginal(shared.journal()::answersAsThisNode, clock);
         if (rehearses) {
             shared.journal().rehearse();

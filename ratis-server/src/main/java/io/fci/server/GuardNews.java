@@ -186,6 +186,7 @@ final class GuardNews implements GuardEvents {
     @Override
     public void heard(String acceptor, String node, long incarnation) {
         concerned().losses().heard(acceptor, node, incarnation);
+        concerned().life().acknowledged(node, incarnation);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.NotDecided.NotDone;
 import io.fci.core.command.Command;
+import io.fci.core.command.Evidence;
 import io.fci.core.liveness.LeaseRoster;
 import io.fci.core.liveness.OwnLife;
 import io.fci.core.liveness.OwnLife.Deed;
@@ -58,6 +59,7 @@ class InterruptionReportsTest {
 
     @Test
     void aStalledNodeAsksForNoIncarnation() {
+        log.decide(new Command.NodeLost(N1, log.incarnation(N1), new Evidence.Dead("a shutdown")));
         welcome("another guard", 0);
         life.reach(new OwnLife.Reach(true, List.of()));
         life.diskStalled(true);

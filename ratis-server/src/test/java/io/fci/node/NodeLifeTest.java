@@ -116,7 +116,7 @@ class NodeLifeTest {
         station.decide(new Command.GuardUp(N1, OTHER.toString(), 0, "lan", List.of(), List.of()));
         long other = station.incarnation();
         station.journal.unpark();
-        awaitAdopted();
+        awaitSuccessorOf(other);
         assertThat(asked().getLast().previousIncarnation()).isEqualTo(other);
         assertThat(station.hands.done()).doesNotContain("adopt " + other);
     }
@@ -162,7 +162,7 @@ class NodeLifeTest {
         // It may be tried once more before the connection ends, and then the guard has taken the first life.
         station.hands.disconnect();
         station.hands.welcome(OTHER);
-        station.awaitLifeAfter(first);
+        awaitSuccessorOf(first);
         assertThat(asked().getLast().guardUuid()).isEqualTo(OTHER.toString());
     }
 
@@ -209,7 +209,7 @@ class NodeLifeTest {
         station.life.disconnected();
         station.life.tornDown(new Teardown(0, "the guard was gone", List.of()));
         station.hands.welcome(OTHER);
-        station.await("a third life", () -> station.incarnation() > second);
+        station.passUntil("a third life", () -> station.incarnation() > second);
         assertThat(asked().getLast().teardown())
                 .contains(new Teardown(second, "the guard was gone", List.of()));
     }
@@ -238,7 +238,7 @@ class NodeLifeTest {
         assertThat(asked()).hasSize(1);
         station.hands.welcome(OTHER);
         // Asked for is not yet decided: until then the last life is the first one, which was adopted.
-        station.awaitLifeAfter(first);
+        awaitSuccessorOf(first);
         assertThat(asked().getLast().guardUuid()).isEqualTo(OTHER.toString());
         assertThat(station.hands.done().stream().filter(d -> d.startsWith("adopt"))).hasSize(2);
     }
@@ -252,7 +252,7 @@ class NodeLifeTest {
         long first = station.incarnation();
         station.hands.disconnect();
         station.hands.welcome(OTHER);
-        station.awaitLifeAfter(first);
+        awaitSuccessorOf(first);
         assertThat(station.hands.lastView()).containsExactly(
                 new Standing("n1", station.incarnation(), false),
                 new Standing("n2", station.incarnation(N2), true),
@@ -301,16 +301,19 @@ class NodeLifeTest {
         var replaced = new AtomicBoolean(true);
         var surroundings = new NodeLife.Surroundings(() -> true, _ -> 0, OptionalLong.empty(), _ -> !replaced.get());
         BooleanSupplier ended = () -> !station.journal.state().node(N1).orElseThrow().life().equals(successors);
-        try (var life = new NodeLife(N1, station.journal, new FakeHands(), station.clock, List::of, List::of,
+        var hands = new FakeHands();
+        try (var life = new NodeLife(N1, station.journal, hands, station.clock, List::of, List::of,
                 () -> Conditions.NONE, surroundings, _ -> {})) {
             life.ready();
             life.welcome(OTHER, 0, "lan", true, List.of(), List.of());
             life.reach(reachesQuorum, List.of());
             quiet();
+            assertThat(hands.done()).isEmpty();
             assertThat(ended.getAsBoolean()).isFalse();
 
             replaced.set(false);
-            station.await("the same machine may end it", ended);
+            life.reach(true, List.of());
+            station.passUntil("the same machine may end it", ended);
         }
     }
 
@@ -319,8 +322,8 @@ class NodeLifeTest {
     void afterAnOutageOfEverythingTheRecordHasTheWholeOfIt() throws Exception {
         station.up();
         long hours = 3 * 3_600_000;
-        var before = new NodeLife.Surroundings(() -> true, _ -> 0, OptionalLong.of(station.clock.wallMillis() - hours),
-                _ -> true);
+        long alive = station.clock.wallMillis() - hours;
+        var before = new NodeLife.Surroundings(() -> true, _ -> 0, OptionalLong.of(alive), _ -> true);
         int asked = asked().size();
         try (var life = new NodeLife(N1, station.journal, new FakeHands(), station.clock, List::of, List::of,
                 () -> Conditions.NONE, before,
@@ -328,9 +331,9 @@ class NodeLifeTest {
             life.ready();
             life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());
-            station.await("asked", () -> asked().size() > asked);
+            station.passUntil("asked", () -> asked().size() > asked);
         }
-        assertThat(asked().get(asked).endedMillis()).isEqualTo(hours);
+        assertThat(asked().get(asked).endedMillis()).isBetween(hours, station.clock.wallMillis() - alive);
     }
 
     /// The guard holds what it holds for the newer one: a request of this one would declare that over while it runs.
@@ -346,7 +349,7 @@ class NodeLifeTest {
                 life.ready();
                 life.welcome(UUID.randomUUID(), 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
                 life.reach(true, List.of());
-                station.await("refused", () -> hands.faults().refusals("adopt") >= 1);
+                station.passUntil("refused", () -> hands.faults().refusals("adopt") >= 1);
                 if (hears == Reason.TIMEOUT) {
                     life.superseded();
                 }
@@ -466,6 +469,12 @@ class NodeLifeTest {
     /// Long enough for a repetition that must not be.
     private static void quiet() throws InterruptedException {
         new CountDownLatch(1).await(300, TimeUnit.MILLISECONDS);
+    }
+
+    /// A guard that did not hold the incarnation first asks the acceptors about it, which takes time.
+    private void awaitSuccessorOf(long incarnation) {
+        station.passUntil("a new life", () -> station.incarnation() > incarnation);
+        awaitAdopted();
     }
 
     private void awaitAdopted() {

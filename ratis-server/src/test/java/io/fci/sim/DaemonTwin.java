@@ -215,7 +215,10 @@ public final class DaemonTwin {
             case ToDaemon.Reach m -> life.reach(m);
             case ToDaemon.Silent m -> losses.silent(m);
             case ToDaemon.Attest m -> losses.attest(m);
-            case ToDaemon.Heard m -> losses.heard(m);
+            case ToDaemon.Heard m -> {
+                losses.heard(m);
+                life.acknowledged(m);
+            }
             case ToDaemon.Dead m -> losses.dead(m);
             case ToDaemon.Superseded _ -> life.superseded();
             case ToDaemon.Counts m -> life.counts(m);

@@ -72,6 +72,12 @@ final class LifeTwin {
         news(() -> life.reach(new Reach(m.majority(), m.unanswered())));
     }
 
+    void acknowledged(ToDaemon.Heard m) {
+        if (m.node().equals(host.name.value())) {
+            news(() -> life.acknowledged(m.incarnation()));
+        }
+    }
+
     void counts(ToDaemon.Counts m) {
         news(() -> life.counts(m.incarnation(), m.version()));
     }
@@ -161,6 +167,10 @@ final class LifeTwin {
                 nap(OwnLife.IDLE_MILLIS);
             }
             case Deed.Adopt adoption -> adopt(adoption);
+            case Deed.CheckPredecessor(var incarnation) -> {
+                daemon.tellGuard(to -> to.guard.ask(to, host.name, incarnation));
+                step();
+            }
             case Deed.Ask request -> {
                 asking = true;
                 daemon.replica.propose(Proposal.of(request.command(List.of(), ended(request.last().last()))),

@@ -64,9 +64,11 @@ final class AcceptorReporter {
         return renewed.answer();
     }
 
-    Optional<Datagram> ask(long now, Datagram.Ask question) {
+    /// A node asks about itself before it replaces an earlier guard's incarnation. That lease must not resume
+    /// afterwards, so it gets no grace period.
+    Optional<Datagram> ask(long now, String from, Datagram.Ask question) {
         var asked = acceptor.ask(now, question.holder(), question.incarnation());
-        if (asked.answer().filter(answer -> isWithheld(now, answer)).isPresent()) {
+        if (!from.equals(question.holder()) && asked.answer().filter(answer -> isWithheld(now, answer)).isPresent()) {
             return Optional.empty();
         }
         acceptor = asked.next();

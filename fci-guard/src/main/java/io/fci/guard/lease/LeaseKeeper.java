@@ -278,7 +278,8 @@ public final class LeaseKeeper {
             case Datagram.Renew renewal ->
                 reporter.renew(now, from, renewal).ifPresent(answer -> send(now, from, answer));
             case Datagram.Answer answer -> answered(now, from, answer);
-            case Datagram.Ask question -> reporter.ask(now, question).ifPresent(answer -> send(now, from, answer));
+            case Datagram.Ask question ->
+                reporter.ask(now, from, question).ifPresent(answer -> send(now, from, answer));
             case Datagram.Silent m -> daemon.report(
                     new ToDaemon.Silent(from, m.acceptorIncarnation(), m.holder(), m.incarnation(), m.ageMillis()));
             case Datagram.Attest m -> daemon.report(

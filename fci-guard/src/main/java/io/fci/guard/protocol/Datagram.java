@@ -76,7 +76,7 @@ public sealed interface Datagram {
         }
     }
 
-    /// The leader's guard asks for an [Attest].
+    /// Asks for an [Attest]: for the leader, or for a node that is about to replace an earlier guard's incarnation.
     record Ask(String holder, long incarnation) implements Datagram {
         public Ask {
             NameShape.check("node", holder);

@@ -3,10 +3,12 @@ package io.fci.guard.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AcceptorReporterTest {
@@ -42,6 +44,22 @@ class AcceptorReporterTest {
                 new Datagram.Silent(9, "b", 5, Acceptor.UNHEARD_WAIT_NANOS / 1_000_000));
         reporter.stalled(NOW, later);
         assertThat(reporter.reports(later)).as("this guard did not listen").isEmpty();
+    }
+
+    @Test
+    void aSuspendedLeaseGetsNoGraceFromItsOwnSuccessor() {
+        reporter.adopted(NOW, 9, STANDINGS);
+        reporter.roster(NOW, new GuardRoster(9, 0, List.of(new GuardRoster.Member(STANDINGS.getFirst(), true, false, 0,
+                List.of(), Optional.empty())), new GuardRoster.Rules(true, 30_000)), true);
+        reporter.renew(NOW, "b", new Datagram.Renew(5, 1, 0, LAN));
+        var question = new Datagram.Ask("b", 5);
+        assertThat(reporter.ask(NOW, "b", question)).contains(new Datagram.Heard("b", 5));
+
+        long later = NOW + LAN.acceptorWaitNanos();
+        assertThat(reporter.ask(later, "c", question)).as("no quorum was heard").isEmpty();
+        assertThat(reporter.ask(later, "b", question)).containsInstanceOf(Datagram.Attest.class);
+        assertThat(reporter.renew(later, "b", new Datagram.Renew(5, 2, 0, LAN)))
+                .containsInstanceOf(Datagram.Refused.class);
     }
 
     @Test

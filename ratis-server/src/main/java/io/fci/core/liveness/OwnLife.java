@@ -29,6 +29,9 @@ public final class OwnLife {
     private static final Deed REST = new Deed.Rest(IDLE_MILLIS);
 
     private final NodeName self;
+    private final PredecessorCheck predecessor = new PredecessorCheck();
+    /// The data directory last held a lease on another machine, which may still exist.
+    private boolean otherMachine;
     private Optional<Guard> guard = Optional.empty();
     /// The incarnation that the guard has taken; 0: none.
     private long adopted;
@@ -100,6 +103,10 @@ public final class OwnLife {
         /// @param acceptor the guard's own incarnation as an acceptor, which a non-voter is too (L7)
         record Adopt(Guard guard, long incarnation, long acceptor, LeaseRoster roster) implements Deed {}
 
+        /// The guard asks the acceptors about this node's incarnation under an earlier guard; [#acknowledged] receives
+        /// their objections. [#next] is asked again at once.
+        record CheckPredecessor(long incarnation) implements Deed {}
+
         /// The log is asked for a new life; [#asked] hears what came of it.
         record Ask(NodeName node, Guard guard, Life last, Optional<Teardown> teardown) implements Deed {
             /// @param networks that this machine's interfaces are in
@@ -120,7 +127,7 @@ public final class OwnLife {
         /// The node can hold no lease; the log knows that its last life is over, and should know why there is no other.
         record StayOut(long incarnation, Reach reach) implements Deed {}
 
-        /// The node file lists other nodes than the log does.
+        /// The node file lists other nodes than the log does, or this machine cannot prove that the last life is over.
         record RefuseLease(long incarnation, String reason) implements Deed {}
 
         /// What the guard holds now is another daemon's, and the log would take a request for a life as proof that nothing of it
@@ -151,6 +158,7 @@ public final class OwnLife {
     public void welcome(Guard by, long holds) {
         forget();
         guard = Optional.of(by);
+        predecessor.restart();
         if (holds == 0) {
             // What was offered to it over an older connection it does not take any more.
             over = Math.max(over, offered);
@@ -177,6 +185,19 @@ public final class OwnLife {
 
     public void reach(Reach newer) {
         reach = Optional.of(newer);
+        if (!newer.majority()) {
+            predecessor.restart();
+        }
+    }
+
+    /// An acceptor still acknowledges this incarnation of this node.
+    public void acknowledged(long incarnation) {
+        predecessor.acknowledged(incarnation);
+    }
+
+    /// This node's data directory last held a lease on another machine.
+    public void movedFromOtherMachine() {
+        otherMachine = true;
     }
 
     /// The lease of the incarnation rests only on the voters of that version (L5).
@@ -304,12 +325,41 @@ public final class OwnLife {
         if (reach.isEmpty()) {
             return REST;
         }
+        if (!ours) {
+            var delay = awaitPredecessor(state, node, reach.get(), now);
+            if (delay.isPresent()) {
+                return delay.get();
+            }
+        }
         if (!reach.get().majority()) {
             return takeNothing(state, node, reach.get(), now);
         }
         return now < askNotBefore || diskStalled
                 ? REST
                 : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last()).at(state)));
+    }
+
+    /// The log takes this node's word as proof that its last incarnation has stopped. If another guard held that
+    /// incarnation, it may have run on another machine.
+    private Optional<Deed> awaitPredecessor(State state, Node node, Reach to, long now) {
+        long last = node.life().last();
+        if (otherMachine && Waits.isAwaited(state, node)) {
+            return Optional.of(new Deed.RefuseLease(last, "it takes no lease, because its data last ran on a machine"
+                    + " with another MAC address, which may still run its groups; turn that machine off, then run"
+                    + " 'fci node confirm-down " + self + "'"));
+        }
+        if (!node.isUp() || state.voters().stream().allMatch(self::equals)) {
+            return Optional.empty();
+        }
+        if (!to.majority()) {
+            // The voters declare the incarnation lost as soon as they can run its groups.
+            return Optional.of(new Deed.StayOut(last, to));
+        }
+        return switch (predecessor.next(last, now)) {
+            case ASK -> Optional.of(new Deed.CheckPredecessor(last));
+            case WAIT -> Optional.of(new Deed.Rest(PredecessorCheck.INTERVAL_MILLIS));
+            case PASSED -> Optional.empty();
+        };
     }
 
     private static Deed adopt(State state, Node node, Guard by, long incarnation) {
@@ -342,6 +392,7 @@ public final class OwnLife {
                 adopted = adoption.incarnation();
                 unsure = 0;
                 teardown = Optional.empty();
+                otherMachine = false;
                 told = Optional.of(adoption.roster());
                 toldMillis = now;
                 yield IDLE_MILLIS;

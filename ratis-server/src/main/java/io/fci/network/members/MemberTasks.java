@@ -3,8 +3,10 @@ package io.fci.network.members;
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal;
+import io.fci.consensus.Task;
 import io.fci.time.Clock;
 import io.fci.transport.PeerNetwork;
+import io.fci.transport.guard.Hands;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -25,7 +27,7 @@ public final class MemberTasks implements AutoCloseable {
     private final MemberFileKeeper file;
     private final NodeEnrolment enrolment;
     private final Consumer<Throwable> fatal;
-    private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private final List<Task> tasks = new CopyOnWriteArrayList<>();
 
     /// @param guardKey the guard's public key: empty until the guard has reported, "" if it has none
     public MemberTasks(Supplier<NodeConfig> nodeFile, PeerNetwork network, Journal journal,
@@ -36,6 +38,13 @@ public final class MemberTasks implements AutoCloseable {
         this.file = new MemberFileKeeper(network.directory(), fatal);
         this.enrolment = new NodeEnrolment(nodeFile, network, journal, guardKey);
         this.fatal = fatal;
+    }
+
+    /// Call before this node sends anything to a member. Does not return on a copy of a node that runs at this address.
+    public void awaitOwnAddress(MachineRecord machine, Hands guard) throws IOException, InterruptedException {
+        if (machine.formerMac().isPresent()) {
+            new SameAddressCheck(directory.config(), guard).await(machine.formerMac().get());
+        }
     }
 
     /// Must not wait for the log, which may never arrive without these tasks.
@@ -62,21 +71,15 @@ public final class MemberTasks implements AutoCloseable {
         return Stream.concat(file.concerns().stream(), enrolment.concerns().stream()).toList();
     }
 
-    private void repeat(String name, Runnable task) {
-        threads.add(Thread.ofVirtual().name(name).uncaughtExceptionHandler((_, why) -> fatal.accept(why)).start(() -> {
-            try {
-                while (true) {
-                    task.run();
-                    Thread.sleep(INTERVAL);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+    private void repeat(String name, Runnable action) {
+        tasks.add(new Task(name, fatal).start(Duration.ZERO, () -> {
+            action.run();
+            return INTERVAL;
         }));
     }
 
     @Override
     public void close() {
-        threads.forEach(Thread::interrupt);
+        tasks.forEach(Task::close);
     }
 }

@@ -3,6 +3,7 @@ package io.fci.network.members;
 import io.fci.config.DurableFiles;
 import io.fci.config.MemberDirectory;
 import io.fci.config.MemberEntry;
+import io.fci.config.NodeConfig;
 import io.fci.core.state.ClusterSetting;
 import io.fci.time.Clock;
 import java.io.IOException;
@@ -43,7 +44,11 @@ final class OriginalCheck {
         this.members = members;
         this.answersAsThisNode = answersAsThisNode;
         this.clock = clock;
-        this.marker = directory.config().data().resolve("duplicate");
+        this.marker = marker(directory.config());
+    }
+
+    static Path marker(NodeConfig config) {
+        return config.data().resolve("duplicate");
     }
 
     /// Returns at once unless all of this node's addresses have changed. On a copy, it waits until an operator removes
