@@ -23,6 +23,7 @@ import javax.net.ssl.SSLException;
 /// One POST to a webhook.
 public final class WebhookRequest {
     private static final int MAX_PORT = 65_535;
+    private static final int MAX_REDIRECTS = 3;
     /// These describe the receiver and not the notification. A proxy answers so while its backend or its login service
     /// restarts, which is likely during a failover.
     private static final Set<Integer> TEMPORARY = Set.of(302, 303, 307, 401, 403, 404, 405, 407, 408, 421, 423, 425,
@@ -47,14 +48,14 @@ public final class WebhookRequest {
             return Optional.of(new DeliveryFailure("the URL is not valid", "", true));
         }
         var uri = URI.create(url);
-        var request = HttpRequest.newBuilder(uri).header("Content-Type", "application/json")
+        var request = HttpRequest.newBuilder().header("Content-Type", "application/json")
                 .header("User-Agent", "fci").header("X-FCI-Event-Id", notification.id())
                 .POST(HttpRequest.BodyPublishers.ofString(notification.json()));
         if (uri.getUserInfo() != null) {
             request.header("Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(uri.getUserInfo().getBytes(StandardCharsets.UTF_8)));
         }
-        // Events are rare, so no client keeps threads and connections in between. It follows no redirects.
+        // Events are rare, so no client keeps threads and connections in between.
         HttpClient client;
         try {
             client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -62,13 +63,20 @@ public final class WebhookRequest {
             return failed("the HTTP client could not be started", e);
         }
         try {
-            // Unlike send(), this resolves the host name on another thread and within the timeout, and throws no
-            // unchecked exception for a malformed response.
-            var response = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream())
-                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            // Unread, because it may be endless.
-            response.body().close();
-            return judge(response);
+            long deadline = System.nanoTime() + timeout.toNanos();
+            for (int redirects = 0;; redirects++) {
+                // Unlike send(), this resolves the host name on another thread and within the timeout, and throws no
+                // unchecked exception for a malformed response.
+                var response = client.sendAsync(request.uri(uri).build(), HttpResponse.BodyHandlers.ofInputStream())
+                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                // Unread, because it may be endless.
+                response.body().close();
+                var next = redirect(response);
+                if (next.isEmpty() || redirects == MAX_REDIRECTS) {
+                    return judge(response);
+                }
+                uri = next.get();
+            }
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             return failed(summary(cause, timeout), cause);
@@ -76,6 +84,19 @@ public final class WebhookRequest {
             return failed(summary(e, timeout), e);
         } finally {
             client.shutdownNow();
+        }
+    }
+
+    /// Only 307 and 308 keep the POST. Another server must not get the event or the credentials.
+    private static Optional<URI> redirect(HttpResponse<?> response) {
+        var from = response.uri();
+        try {
+            return response.headers().firstValue("Location")
+                    .filter(_ -> response.statusCode() == 307 || response.statusCode() == 308).map(from::resolve)
+                    .filter(to -> from.getScheme().equals(to.getScheme())
+                            && from.getHost().equalsIgnoreCase(to.getHost()) && from.getPort() == to.getPort());
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // The status is reported as the failure.
         }
     }
 

@@ -183,6 +183,22 @@ class NotificationDeliveryTest {
     }
 
     @Test
+    void onlyRedirectsWithinTheServerAreFollowed() throws InterruptedException {
+        var port = server.getAddress().getPort();
+        Map.of("/moved", "/new", "/loop", "/loop", "/away", "http://localhost:" + port + "/other")
+                .forEach((path, location) -> server.createContext(path, exchange -> {
+                    exchange.getResponseHeaders().add("Location", location);
+                    exchange.sendResponseHeaders(308, -1);
+                    exchange.close();
+                }));
+
+        assertThat(WebhookRequest.post(url("moved"), SAMPLE, PATIENT)).isEmpty();
+        assertThat(WebhookRequest.post(url("loop"), SAMPLE, PATIENT)).isPresent();
+        assertThat(WebhookRequest.post(url("away"), SAMPLE, PATIENT)).isPresent();
+        assertThat(received).extracting(Received::target).containsExactly("new");
+    }
+
+    @Test
     void aReceiverCanLengthenThePauseUpToTheMaximum() throws InterruptedException {
         server.createContext("/busy", exchange -> {
             exchange.getResponseHeaders().add("Retry-After", "30");
