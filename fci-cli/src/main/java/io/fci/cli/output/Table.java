@@ -2,9 +2,14 @@ package io.fci.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 
 /// Columns of text, as wide as they must be; no trailing blanks, so that what is piped is clean.
 public final class Table {
+    private static final int GAP = 2;
+    private static final int MIN_WRAPPED_WIDTH = 30;
+
     private final List<List<String>> rows = new ArrayList<>();
     private final String indent;
 
@@ -19,21 +24,59 @@ public final class Table {
     }
 
     public List<String> lines() {
-        int columns = rows.getFirst().size();
-        var widths = new int[columns];
-        for (var row : rows) {
-            for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
-            }
-        }
-        return rows.stream().map(row -> line(row, widths)).toList();
+        return lines(TerminalWidth.columns());
     }
 
-    private String line(List<String> row, int[] widths) {
-        var line = new StringBuilder(indent);
-        for (int i = 0; i < widths.length; i++) {
-            line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+    /// Wraps the columns that do not fit. They continue below the row if too little room is left beside it.
+    List<String> lines(int maxWidth) {
+        int columns = rows.getFirst().size();
+        var starts = new int[columns + 1];
+        starts[0] = indent.length();
+        for (int i = 0; i < columns; i++) {
+            int column = i;
+            starts[i + 1] = starts[i] + rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0) + GAP;
         }
-        return line.toString().stripTrailing();
+        int fitting = columns;
+        while (fitting > 1 && starts[fitting] - GAP > maxWidth) {
+            fitting--;
+        }
+        boolean beside = fitting == columns - 1 && maxWidth - starts[fitting] >= MIN_WRAPPED_WIDTH;
+        var lines = new ArrayList<String>();
+        for (var row : rows) {
+            var line = new StringBuilder(indent);
+            for (int i = 0; i < fitting; i++) {
+                line.append(row.get(i)).repeat(' ', starts[i + 1] - starts[i] - row.get(i).length());
+            }
+            if (beside) {
+                lines.addAll(wrapped(line.toString(), row.getLast(), maxWidth));
+            } else {
+                lines.add(line.toString().stripTrailing());
+                lines.addAll(below(row, fitting, maxWidth));
+            }
+        }
+        return lines;
+    }
+
+    private List<String> below(List<String> row, int from, int maxWidth) {
+        var headings = rows.getFirst();
+        return IntStream.range(from, row.size()).filter(i -> !row.get(i).equals("-") && !row.equals(headings))
+                .mapToObj(i -> wrapped(indent + "    ",
+                        headings.get(i).toLowerCase(Locale.ROOT) + ": " + row.get(i), maxWidth))
+                .flatMap(List::stream).toList();
+    }
+
+    /// Breaks at spaces only, so that names and addresses can be copied.
+    private static List<String> wrapped(String start, String text, int maxWidth) {
+        var lines = new ArrayList<String>();
+        var line = new StringBuilder(start);
+        for (var word : text.split(" ", -1)) {
+            if (line.length() > start.length() && line.length() + word.length() > maxWidth) {
+                lines.add(line.toString().stripTrailing());
+                line = new StringBuilder(" ".repeat(start.length()));
+            }
+            line.append(word).append(' ');
+        }
+        lines.add(line.toString().stripTrailing());
+        return lines;
     }
 }
