@@ -8,8 +8,10 @@ import io.fci.cli.option.ShellWords;
 import io.fci.cli.output.CheckCode;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Terminal;
+import io.fci.cli.output.UnavailableText;
 import io.fci.cli.output.WaysOut;
 import io.fci.client.FciException;
+import io.fci.client.UnavailableException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.util.List;
@@ -144,6 +146,10 @@ public final class Fci implements Runnable {
             var hint = "";
             if (e instanceof UnmatchedArgumentException unmatched) {
                 var near = unmatched.getSuggestions();
+                if (!unmatched.isUnknownOption() && !e.getCommandLine().getSubcommands().isEmpty()
+                        && e.getCommandLine().getCommandSpec().positionalParameters().isEmpty()) {
+                    message = "unknown command '" + unmatched.getUnmatched().getFirst() + "'";
+                }
                 hint = unquoted(unmatched, List.of(args))
                         .orElse(near.isEmpty() ? "" : ". Did you mean " + String.join(" or ", near) + "?");
             }
@@ -174,6 +180,10 @@ public final class Fci implements Runnable {
     private static ExitCode failed(Terminal terminal, Exception e, CommandSpec command) {
         terminal.out().flush();
         return switch (e) {
+            case UnavailableException unavailable -> {
+                terminal.error(UnavailableText.of(unavailable, command) + WaysOut.of(unavailable, command));
+                yield ExitCode.of(unavailable);
+            }
             case FciException known -> {
                 terminal.error(known.getMessage() + WaysOut.of(known, command));
                 yield ExitCode.of(known);

@@ -190,8 +190,10 @@ final class RetryingCall<Q extends Message, A extends Message> {
                 .or(() -> failures.values().stream().filter(each -> each.code() == Status.Code.DEADLINE_EXCEEDED)
                         .findFirst())
                 .orElse(failures.values().iterator().next());
-        return unanswered(cause.saying("no node could answer within " + Failure.describe(budget) + ": "
+        var error = unanswered(cause.saying("no node could answer within " + Failure.describe(budget) + ": "
                 + failures.values().stream().map(Failure::message).collect(Collectors.joining("; "))));
+        failures.values().forEach(each -> error.addSuppressed(new UnavailableException(each)));
+        return error;
     }
 
     private UnavailableException unanswered(Failure failure) {
@@ -203,8 +205,9 @@ final class RetryingCall<Q extends Message, A extends Message> {
             session.unanswered().add(id);
         }
         return maybeDone
-                ? new MaybeDoneException(failure.saying(failure.message() + ". The request may still have been applied:"
-                        + " check, or retry with request id " + id + ", which applies it only once"), id)
+                ? new MaybeDoneException(failure.saying(failure.message() + ". An attempt got no final answer, so the"
+                        + " request may still have been applied: check, or retry with request id " + id
+                        + ", which applies it only once"), id)
                 : new NotDoneException(failure);
     }
 

@@ -4,7 +4,8 @@ import io.fci.v1.ErrorReason;
 import java.util.Map;
 
 /// No node could answer within the budget. Of a mutation it is always [NotDoneException] or
-/// [MaybeDoneException], which say whether it may have been done.
+/// [MaybeDoneException], which say whether it may have been done. [#getSuppressed] has the last failure of each
+/// endpoint.
 public sealed class UnavailableException extends FciException
         permits NotDoneException, MaybeDoneException, ClientClosedException {
     private static final long serialVersionUID = 1L;

@@ -65,7 +65,8 @@ public final class WaysOut {
             case ERROR_REASON_NODE_NOT_DOWN -> removes
                     ? "fci drain {node}, then on that machine: systemctl stop fci"
                     : command.equals("confirm-down") ? "fci node fence {node}" : "";
-            case ERROR_REASON_OPERATION_IN_PROGRESS -> removes ? "fci node confirm-down {node}" : "";
+            case ERROR_REASON_OPERATION_IN_PROGRESS ->
+                removes || (command.equals("token") && problem.isEmpty()) ? "fci node confirm-down {node}" : "";
             case ERROR_REASON_WOULD_LOSE_QUORUM -> removes ? "fci drain {node}" : "";
             case ERROR_REASON_WOULD_DISRUPT -> removes ? "fci update, fci node fencing" : "";
             case ERROR_REASON_FENCING_UNAVAILABLE -> "fci node fencing {node} --set, fci node confirm-down {node}";

@@ -1,0 +1,41 @@
+package io.fci.cli.output;
+
+import io.fci.client.MaybeDoneException;
+import io.fci.client.NotDoneException;
+import io.fci.client.UnavailableException;
+import io.fci.v1.ErrorReason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// Explains a call that no node could answer: the cause first, then each endpoint, the outcome and the next step.
+public final class UnavailableText {
+    private UnavailableText() {}
+
+    public static String of(UnavailableException error, CommandSpec command) {
+        var endpoints = Stream.of(error.getSuppressed()).filter(UnavailableException.class::isInstance)
+                .map(UnavailableException.class::cast).toList();
+        boolean noQuorum = endpoints.stream().anyMatch(each -> each.reason() == ErrorReason.ERROR_REASON_NO_QUORUM);
+        if (!noQuorum && (endpoints.isEmpty() || !(error instanceof MaybeDoneException))) {
+            return error.getMessage();
+        }
+        var lines = new ArrayList<>(
+                List.of((noQuorum ? "no quorum" : "no node could answer") + "; the last attempts:"));
+        endpoints.forEach(each -> lines.add("  " + each.getMessage()));
+        if (error instanceof MaybeDoneException maybe) {
+            lines.add("An attempt got no final answer, so the request may still have been applied. "
+                    + (command.findOption("--request-id") == null
+                            ? "Check the state before you repeat the command."
+                            : "To apply it only once, repeat the command with --request-id " + maybe.requestId()));
+        } else if (error instanceof NotDoneException) {
+            lines.add("This request was not applied.");
+        }
+        if (noQuorum) {
+            lines.add("next: 'fci status' names the missing voters" + (command.findOption("--local") == null
+                    ? ""
+                    : "; --local reads a node's last known state"));
+        }
+        return String.join("\n", lines);
+    }
+}

@@ -1,0 +1,33 @@
+package io.fci.cli.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.client.MaybeDoneException;
+import io.fci.client.UnavailableException;
+import io.fci.v1.ErrorReason;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+class UnavailableTextTest {
+    private static String text(UnavailableException error, String option) {
+        error.addSuppressed(new UnavailableException("n1: Connection refused"));
+        error.addSuppressed(new UnavailableException("n2: cut off", ErrorReason.ERROR_REASON_NO_QUORUM, Map.of()));
+        return UnavailableText.of(error, CommandSpec.create().addOption(OptionSpec.builder(option).build()));
+    }
+
+    @Test
+    void theLostQuorumComesFirstAndEachNodeHasALine() {
+        assertThat(text(new UnavailableException("long"), "--local").lines()).containsExactly(
+                "no quorum; the last attempts:", "  n1: Connection refused", "  n2: cut off",
+                "next: 'fci status' names the missing voters; --local reads a node's last known state");
+    }
+
+    @Test
+    void adviceNamesOnlyOptionsOfTheCommand() {
+        assertThat(text(new MaybeDoneException("long", "id-7"), "--request-id")).contains("--request-id id-7");
+        assertThat(text(new MaybeDoneException("long", "id-7"), "--prune")).contains("may still have been applied")
+                .doesNotContain("id-7", "--local");
+    }
+}
