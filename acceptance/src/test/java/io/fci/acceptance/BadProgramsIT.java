@@ -135,7 +135,7 @@ class BadProgramsIT {
         lab.fci("delete", NAME, "--force").orFail();
         create(process("command", shell(much)));
         eventually("and those of a process", LIMIT, this::history,
-                said -> said.matches("(?s).*printed last: .*the end.*"));
+                said -> said.matches("(?s).*last output: .*the end.*"));
         assertThat(lab.fci("logs", NAME, "-n", "1").orFail().out()).contains("the end");
         assertThat(memory() - before).as("growth of all guards and daemons in KiB").isLessThan(100_000);
     }
@@ -234,7 +234,7 @@ class BadProgramsIT {
         create(process("command", shell(says + "; exit 1"), "environment", secrets, "environment_files",
                 List.of(file.toString())));
         eventually("its last words are told", LIMIT, this::history,
-                said -> said.contains("it printed last: no *** and ***"));
+                said -> said.contains("last output: no *** and ***"));
         for (var command : List.of("status " + NAME, "status", "explain " + NAME, "history " + NAME,
                 "get groups --hide-secrets", "get operations")) {
             for (var format : List.of("", " -o json")) {

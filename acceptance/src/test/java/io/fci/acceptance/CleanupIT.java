@@ -65,7 +65,7 @@ class CleanupIT {
         assertThat(history("slow")).doesNotContain("failed", "by force");
         eventually("the start times out", LIMIT, () -> history("hung"),
                 told -> told.contains("not ready within 5 s and the extra time that it asked for")
-                        && told.contains("it printed last: pass 1"));
+                        && told.contains("last output: pass 1"));
         lab.fci("delete", "hung", "--force").orFail();
     }
 

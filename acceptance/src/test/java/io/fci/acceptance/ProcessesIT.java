@@ -40,7 +40,7 @@ class ProcessesIT {
                 "--check", "grpc:9000", "--check", "exec:/bin/true").orFail();
         lab.fci("create", "web", "--ip", lab.plan.host(51) + "/24", "--process", Tool.python() + " -m http.server 8080",
                 "--check", "http:8080/").orFail();
-        assertThat(note("asked")).contains("port 9000 of " + lab.plan.host(50) + " takes connections", "SERVING",
+        assertThat(note("asked")).contains("port 9000 of " + lab.plan.host(50) + " accepts connections", "SERVING",
                 "/bin/true exits with 0");
         assertThat(note("web")).contains("200");
         hang(main("web"));

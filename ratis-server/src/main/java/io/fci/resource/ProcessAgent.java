@@ -280,7 +280,7 @@ final class ProcessAgent implements Agent {
         var said = HealthAnswer.end(OcfAgent.reason(ended.said().lines()).orElse(ended.said()));
         if (ended.late()) {
             return new HealthAnswer(false, HealthAnswer.late(program.called(command), timeoutMillis).words()
-                    + (said.isEmpty() ? "" : "; it printed last: " + said));
+                    + (said.isEmpty() ? "" : "; last output: " + said));
         }
         var exit = ended.signal() == 0
                 ? program.exit(command, ended.status())

@@ -132,7 +132,7 @@ class MonitorTest {
         station.hands.exit("orders", "web", 3);
         station.await("attempt 2", () -> station.resource("web").attempt() == 2);
         assertThat(station.resource("web").failure().map(Wording::of).orElseThrow()).endsWith(
-                " exited with status 3; it printed last: reading the settings / no table for ***");
+                " exited with status 3; last output: reading the settings / no table for ***");
         awaitOnlineAgain();
         station.hands.exit("orders", "web", 3);
         // The group fails over now, which clears the failure from the state.

@@ -311,7 +311,7 @@ class AgentsTest {
                 "/bin/exit-0 exits with 0: all is well"));
         assertThat(web.ask(exec("/bin/exit-2")).passed()).isFalse();
         assertThat(web.ask(exec("/bin/slow")))
-                .isEqualTo(new HealthAnswer(false, "/bin/slow: no answer within 3 s; it printed last: all is well"));
+                .isEqualTo(new HealthAnswer(false, "/bin/slow: no answer within 3 s; last output: all is well"));
         assertThat(hands.started("orders", "web.check").orElseThrow().user())
                 .isEqualTo(((ResourceKind.Process) WEB.kind()).user());
     }

@@ -76,7 +76,10 @@ public final class TokenCommand implements Callable<Integer> {
             }
         }));
         terminal.out().flush();
-        terminal.note("On " + node + ", run as root: fci join" + (witness ? " --witness" : "") + " TOKEN");
+        // In a pipe, the join is already running.
+        if (terminal.decorated()) {
+            terminal.note("On " + node + ", run as root: fci join" + (witness ? " --witness" : "") + " TOKEN");
+        }
     }
 
     /// Whoever revokes a leaked token must learn of a mistyped name, and of a token that was used already.

@@ -15,7 +15,6 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.NetworkName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
-import io.fci.core.state.StopSignals;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.GroupStates.ShownResource;
@@ -228,7 +227,7 @@ public final class GroupWriter {
         Stopping.of(state, group).forEach(each -> message.getResourcesBuilderList().stream()
                 .filter(resource -> resource.getName().equals(ApiNames.of(group.name(), each.resource())))
                 .forEach(resource -> resource.setStop(Stop.newBuilder()
-                        .setSignal(StopSignals.name(each.signal()))
+                        .setSignal(each.request())
                         .setSince(Timestamps.of(each.since().wall()))
                         .setForced(Timestamps.of(each.since().wall() + each.allowedMillis())))));
     }

@@ -346,10 +346,10 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var budget = FailoverBudget.of(state, group, now);
         return budget.resets().isEmpty()
                 ? ""
-                : (Feature.RETRY_ON_OTHER_NODE.isIn(state)
-                        ? "; a failure does not move it at once for "
-                        : "; a failure does not move it again for ") + Times.about(budget.resets().getAsLong() - now)
-                        + ", as it failed over " + budget.limit() + " of " + budget.limit() + " times within "
-                        + Times.period(budget.periodMillis());
+                : "; failover limit reached (" + budget.limit() + " in " + Times.period(budget.periodMillis())
+                        + "): for the next " + Times.about(budget.resets().getAsLong() - now)
+                        + (Feature.RETRY_ON_OTHER_NODE.isIn(state)
+                                ? ", only a delayed retry moves it"
+                                : ", a failure does not move it");
     }
 }

@@ -19,14 +19,15 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /// A process that was told to end with its group and has not ended yet. What depends on it has.
 ///
-/// @param signal that it was sent
+/// @param signal that it was sent; empty: its stop command runs instead
 /// @param since when that was
 /// @param allowedMillis how long it may take; then it is ended by force
-public record Stopping(ResourceName resource, int signal, Moment since, long allowedMillis) {
+public record Stopping(ResourceName resource, OptionalInt signal, Moment since, long allowedMillis) {
     /// What begins with a stop on the node that has the group.
     private static final Set<Kind> STOPS = EnumSet.of(Kind.MOVE, Kind.FAILOVER, Kind.FAILBACK, Kind.OFFLINE,
             Kind.DELETE);
@@ -52,7 +53,9 @@ public record Stopping(ResourceName resource, int signal, Moment since, long all
                 .map(other -> new Moment(other.since(), other.sinceWall()))
                 .filter(other -> other.clusterTime() > begun.clusterTime())
                 .max(Comparator.comparingLong(Moment::clusterTime)).orElse(begun);
-        return Optional.of(new Stopping(resource.name(), program.process().stopSignal(), since,
+        var process = program.process();
+        var signal = process.stopCommand().isEmpty() ? OptionalInt.of(process.stopSignal()) : OptionalInt.empty();
+        return Optional.of(new Stopping(resource.name(), signal, since,
                 group.spec().resource(resource.name()).orElse(resource).policy().stopTimeoutMillis()));
     }
 
@@ -78,12 +81,17 @@ public record Stopping(ResourceName resource, int signal, Moment since, long all
         return STOPS.contains(operation.kind()) && operation.from().equals(Optional.of(node));
     }
 
+    /// How the process was asked to exit.
+    public String request() {
+        return signal.isPresent() ? StopSignals.name(signal.getAsInt()) : "stop command";
+    }
+
     /// "process: SIGTERM 12 s ago, killed in 48 s".
     ///
     /// @param now cluster time in milliseconds
     public String words(long now) {
         long ago = Math.max(0, now - since.clusterTime());
-        return resource + ": " + StopSignals.name(signal) + " " + ago / 1_000 + " s ago, " + (ago < allowedMillis
+        return resource + ": " + request() + " " + ago / 1_000 + " s ago, " + (ago < allowedMillis
                 ? "killed in " + Times.about(allowedMillis - ago)
                 : "being killed unless it has asked for more time");
     }

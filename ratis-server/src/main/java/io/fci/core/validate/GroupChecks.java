@@ -37,9 +37,10 @@ final class GroupChecks {
         }
         var why = Majority.remains(state, lost)
                 ? Wording.of(Verdicts.obstacles(state, group.name(), group.spec(), lost))
-                : "without its node, " + Majority.missing(state, lost);
+                : "the cluster would have no quorum without " + Majority.list(lost, "and") + " ("
+                        + Majority.missing(state, List.of()) + ")";
         return CheckId.STANDBY.failure(group.name(), "no node can take over: " + why,
-                "Remove the obstacle; fci explain " + group.name() + " shows the details.").measured(0, 1, "nodes");
+                "Run fci explain " + group.name() + " to see what each node needs.").measured(0, 1, "nodes");
     }
 
     /// @param watchdogs whether a node fences itself with a watchdog; no entry if unknown

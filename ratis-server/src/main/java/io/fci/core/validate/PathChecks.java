@@ -29,7 +29,8 @@ public final class PathChecks {
         // The peer cannot report this itself, because its report would not arrive either.
         if (is(path, Call.Status.TIMED_OUT) && path.mtu().filter(mtu -> mtu.delivered() >= mtu.local()).isPresent()) {
             results.add(CheckId.MTU.failure(subject(to, from),
-                    "small responses arrive, but a large one does not", MTU_REMEDY));
+                    "a large response timed out, which points to a wrong MTU or to an overloaded node",
+                    "Repeat the validation when " + to + " is idle. If this stays: " + MTU_REMEDY));
         }
         if (path.clocks().isEmpty()) {
             results.add(CheckId.CLOCK_OFFSET.skipped(subject, unmeasured(to, path)));

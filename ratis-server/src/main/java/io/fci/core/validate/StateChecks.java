@@ -61,7 +61,8 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
                 ? Verdict.FAILURE
                 : tolerated == 0 || tolerated < designed ? Verdict.WARNING : Verdict.PASS;
         return CheckId.TOLERANCE.result(verdict, CLUSTER,
-                "further node failures that the cluster tolerates; " + Majority.missing(state, List.of()),
+                "the cluster tolerates " + (tolerated == 0 ? "no further" : tolerated + " more") + " voter failure"
+                        + (tolerated > 1 ? "s" : "") + "; " + Majority.missing(state, List.of()),
                 designed > 0 ? "Bring the missing nodes back." : "Use at least three nodes for high availability.")
                 .measured(tolerated, (double) Math.max(1, designed), "nodes");
     }

@@ -106,7 +106,7 @@ public final class Wording {
             case ACTIVE_ELSEWHERE -> "must not start a second copy: {0}";
             case RUNS_APART -> "runs {0}, and the two are kept apart";
             case RECEIVES_APART -> "is receiving {0}, and the two are kept apart";
-            case IS_PREFERRED -> "is number {0} of the preferred nodes";
+            case IS_PREFERRED -> "is preference {0}";
             case NOT_JOINED -> "has not joined yet";
             case IS_DOWN -> "is down ({0})";
             case OUTSIDE_SERVICE_MAY_RUN -> "work that it handed to systemd, Docker or atd may still run on {0};"
@@ -261,7 +261,7 @@ public final class Wording {
             case RESOURCE_FAILED -> "{0} of {1} failed on {2}: {3}";
             case FAILED_ON -> "{0} failed on {1}: {2}";
             case FAILED -> "{0} failed: {1}";
-            case POLICY_STAY_FAILED -> "its policy is to stay failed";
+            case POLICY_STAY_FAILED -> "its policy forbids a restart";
             case CONFLICT_ON_EVERY_NODE -> "the address conflict would affect every node";
             case NEVER_ONLINE -> "it was added while the group was running and has never been online";
             case OWNER_PAUSED -> "{0} starts nothing: it is paused{1}";
@@ -273,13 +273,13 @@ public final class Wording {
             case NO_OTHER_ELIGIBLE_NODE -> "no other node may run it: {0}";
             case RETRY_IN -> "; next retry in {0}";
             case RETRY_MANUALLY -> "; bring it online to try again";
-            case GROUP_FAILED -> "group {0} stays failed on {1}: {2} failed, {3}{4}";
+            case GROUP_FAILED -> "group {0} is not restarted on {1} after {2} failed: {3}{4}";
             case GROUP_FAILING_OVER -> "group {0} fails over from {1} to {2} because {3} failed{4}";
             case CLEAR_REQUESTED -> "the failures of {0} were cleared";
             case AND_RETRIED -> ", and its failed resources are retried";
             case FAILURES_CLEARED -> "the failures of {0}{1} are cleared{2}{3}";
             case RETRY_DUE -> "its retry period has elapsed";
-            case STILL_FAILED -> "{0} is still failed on {1} after its retry period";
+            case STILL_FAILED -> "{0} has not recovered on {1} within its retry period";
             case GROUP_RETRIED_ELSEWHERE -> "group {0} fails over from {1} to {2} because {3}";
             case NETWORK_RESTORED -> "its client network is reachable again";
             case NODE_NOW_ELIGIBLE -> "{0} may run it now";

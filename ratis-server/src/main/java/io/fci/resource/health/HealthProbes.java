@@ -37,7 +37,7 @@ public final class HealthProbes {
         var asked = words(at);
         try (var socket = new Socket()) {
             socket.connect(at, Math.toIntExact(timeoutMillis));
-            return new HealthAnswer(true, asked + " takes connections");
+            return new HealthAnswer(true, asked + " accepts connections");
         } catch (SocketTimeoutException e) {
             return HealthAnswer.no(asked, silent(timeoutMillis));
         } catch (IOException e) {

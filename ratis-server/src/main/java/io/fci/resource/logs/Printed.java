@@ -104,7 +104,7 @@ public final class Printed {
                     ? ""
                     : reason.isPresent()
                             ? ": " + shortened(List.of(reason.get()))
-                            : "; it printed last: " + shortened(shown.lines().toList());
+                            : "; last output: " + shortened(shown.lines().toList());
         } catch (IOException e) {
             LOG.info("Could not read the last output of a resource: resource={} group={} error={}", resource, group,
                     e.toString());

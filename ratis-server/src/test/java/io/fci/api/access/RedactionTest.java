@@ -62,7 +62,7 @@ class RedactionTest {
 
     @Test
     void onlyAnAdministratorReadsAPasswordThatAProgramHasPrinted() {
-        var quoted = "it printed last: DSN=postgres://app:" + SECRET + "@db/x";
+        var quoted = "last output: DSN=postgres://app:" + SECRET + "@db/x";
         var group = Group.newBuilder();
         group.getStatusBuilder().getFailureBuilder().setMessage(quoted).putMetadata("detail", quoted);
         group.getStatusBuilder().addResourcesBuilder().setEnded(quoted).getHealthBuilder().setMessage(quoted);

@@ -59,7 +59,7 @@ class HealthProbesTest {
             listening.bind(ANY);
             int port = listening.getLocalPort();
             assertThat(ask(new HealthCheck.Tcp(port(port)), TIMEOUT))
-                    .isEqualTo(new HealthAnswer(true, "port " + port + " of 127.0.0.1 takes connections"));
+                    .isEqualTo(new HealthAnswer(true, "port " + port + " of 127.0.0.1 accepts connections"));
         }
         try (var notListening = new Socket()) {
             notListening.bind(ANY);

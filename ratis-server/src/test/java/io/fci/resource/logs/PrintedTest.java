@@ -65,14 +65,14 @@ class PrintedTest {
     void onlyTheLastLinesCount() throws IOException {
         printed.starts("orders", "web");
         print("1\n2\n3\n\n4\nno end of a line");
-        assertThat(words()).isEqualTo("; it printed last: 3 / 4 / no end of a line");
+        assertThat(words()).isEqualTo("; last output: 3 / 4 / no end of a line");
     }
 
     @Test
     void whatNotEverybodyMayReadIsTakenOutBeforeItIsCut() throws IOException {
         printed.starts("orders", "web");
         print("secret" + "x".repeat(294) + "\n");
-        assertThat(words()).isEqualTo("; it printed last: ***" + "x".repeat(294));
+        assertThat(words()).isEqualTo("; last output: ***" + "x".repeat(294));
     }
 
     @Test
@@ -81,10 +81,10 @@ class PrintedTest {
         printed.starts("orders", "web");
         print("first\n");
         cut();
-        assertThat(words()).isEqualTo("; it printed last: first");
+        assertThat(words()).isEqualTo("; last output: first");
         print("and a second line that makes the file longer than it was\n");
         assertThat(words()).isEqualTo(
-                "; it printed last: first / and a second line that makes the file longer than it was");
+                "; last output: first / and a second line that makes the file longer than it was");
     }
 
     @Test
@@ -93,7 +93,7 @@ class PrintedTest {
         print("x".repeat(5_000_000));
         print(new byte[]{'\n', 'a', (byte) 0xff, 0, 27, '[', '3', '1', 'm', 'r', 'e', 'd', 27, '[', '0', 'm',
                 (byte) 0xc2, (byte) 0x9b, '\r', '\n'});
-        assertThat(words()).startsWith("; it printed last: ...xxx").endsWith("xxx / a\uFFFDred").hasSizeLessThan(330);
+        assertThat(words()).startsWith("; last output: ...xxx").endsWith("xxx / a\uFFFDred").hasSizeLessThan(330);
     }
 
     @Test
@@ -108,7 +108,7 @@ class PrintedTest {
     void noCharacterIsCut() throws IOException {
         printed.starts("orders", "web");
         print("\uD83D\uDE00".repeat(1_000));
-        assertThat(words()).isEqualTo("; it printed last: ..." + "\uD83D\uDE00".repeat(148));
+        assertThat(words()).isEqualTo("; last output: ..." + "\uD83D\uDE00".repeat(148));
     }
 
     @Test
