@@ -6,6 +6,8 @@ import static io.fci.cli.keepalived.ImportNote.Result.LOST;
 import static io.fci.cli.keepalived.ImportNote.Result.MAPPED;
 
 import io.fci.v1.Requirement;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,18 @@ final class TrackerMapper {
                     "FCI does not add up weights: a standby must pass every check"));
         }
         return mapper.requirements;
+    }
+
+    /// Names each program after its tracker, because most would be shown as `exec:/usr/bin/env`. This comes last,
+    /// because checks are the same whatever the nodes' files call them.
+    static List<Requirement> withNames(Map<Requirement, ConfigDirective> requirements) {
+        var used = new HashSet<String>();
+        var named = new ArrayList<Requirement>();
+        requirements.forEach((check, entry) -> named.add(
+                check.hasExec() && entry.keyword().matches("[A-Za-z0-9_.-]{1,63}") && used.add(entry.keyword())
+                        ? check.toBuilder().setName(entry.keyword()).build()
+                        : check));
+        return named;
     }
 
     private static List<ConfigDirective> tracked(ConfigDirective block, String kind) {

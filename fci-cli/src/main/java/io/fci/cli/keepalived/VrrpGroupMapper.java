@@ -70,7 +70,7 @@ final class VrrpGroupMapper {
         report(units, MAPPED, "group " + group.getName());
         var spec = group.getSpecBuilder();
         ranking.place(spec, nodes);
-        spec.getPlacementBuilder().addAllRequires(chosen.requirements().keySet());
+        spec.getPlacementBuilder().addAllRequires(TrackerMapper.withNames(chosen.requirements()));
         routes.addAll(chosen.routes());
         for (var address : chosen.addresses()) {
             addresses.add(address.prefix().ip());

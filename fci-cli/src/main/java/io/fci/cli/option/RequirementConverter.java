@@ -2,18 +2,25 @@ package io.fci.cli.option;
 
 import io.fci.v1.Requirement;
 import java.util.List;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Parses a requirement: a health check, or unit:haproxy, link:eth1, gateway:192.0.2.1, group:db.
+/// Parses a requirement: a health check, or unit:haproxy, link:eth1, gateway:192.0.2.1, group:db. It may follow NAME=.
 final class RequirementConverter implements ITypeConverter<Requirement> {
     static final String FORMS = "tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE], exec:COMMAND,"
             + " unit:UNIT, link:INTERFACE, gateway:ADDRESS or group:GROUP";
+    private static final Pattern NAMED = Pattern.compile("([^:=]+)=(.*)", Pattern.DOTALL);
     private static final List<String> SHELL_OPERATORS = List.of("|", "|&", "||", "&&", "&", ";", "<", ">", ">>", "2>",
             "2>&1", ">/dev/null", "2>/dev/null");
 
     @Override
     public Requirement convert(String text) {
+        var named = NAMED.matcher(text);
+        return named.matches() ? check(named.group(2)).toBuilder().setName(named.group(1)).build() : check(text);
+    }
+
+    private static Requirement check(String text) {
         var parts = text.split(":", 2);
         if (parts.length < 2 || parts[1].isBlank()) {
             throw malformed(text);

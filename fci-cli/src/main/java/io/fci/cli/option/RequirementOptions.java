@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /// The requirements of a new group. The settings apply to all of its checks; a file can set them for each.
 public final class RequirementOptions {
     @Option(names = "--requires", paramLabel = "CHECK", converter = RequirementConverter.class, description = "Condition that a node must meet to run the group: "
-            + RequirementConverter.FORMS + ". Repeatable.")
+            + RequirementConverter.FORMS + ". NAME=CHECK names it. Repeatable.")
     private List<Requirement> requirements = new ArrayList<>();
 
     @Option(names = "--requires-interval", paramLabel = "TIME", converter = DurationConverter.class, description = "Time between two checks. Default: 1s.")

@@ -49,7 +49,7 @@ class KeepalivedImportTest {
                 .containsExactly(Requirement.newBuilder()
                         .setExec(new ScriptCall(List.of("/usr/bin/env", "killall", "-0", "haproxy"), "nobody").exec())
                         .setInterval(Durations.fromMillis(500)).setTimeout(Durations.fromMillis(500)).setFailures(2)
-                        .setPasses(3).build());
+                        .setPasses(3).setName("proxy").build());
     }
 
     @ParameterizedTest

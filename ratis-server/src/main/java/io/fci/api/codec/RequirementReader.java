@@ -51,7 +51,14 @@ final class RequirementReader {
                         ? Numbers.within(field + ".passes", "pass threshold of the check", given.getPasses(), 1,
                                 MAX_PASSES)
                         : NodeRequirement.PASSES,
-                given.getStrict());
+                given.getStrict(), name(field + ".name", given.getName()));
+    }
+
+    private static Optional<String> name(String field, String given) {
+        if (!given.matches("[A-Za-z0-9_.-]{0,63}")) {
+            throw Malformed.field(field, "the name of a requirement has up to 63 letters, digits, '_', '.' and '-'");
+        }
+        return Optional.of(given).filter(name -> !name.isEmpty());
     }
 
     private static GroupRequirement group(String field, Requirement given) {
@@ -62,7 +69,8 @@ final class RequirementReader {
         }
         if (!given.toBuilder().clearGroup().build().equals(Requirement.getDefaultInstance())) {
             throw Malformed.field(field,
-                    "a required group only orders starts; leave out interval, timeout, failures, passes and strict");
+                    "a required group only orders starts; leave out interval, timeout, failures, passes and strict,"
+                            + " and give it no name");
         }
         return new GroupRequirement.OnlineGroup(name);
     }

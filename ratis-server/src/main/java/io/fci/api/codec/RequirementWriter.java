@@ -24,7 +24,7 @@ final class RequirementWriter {
                 out.getGroupBuilder().setName(ApiNames.of(group)).setAnywhere(true);
             case NodeRequirement check -> target(check.target(), out.setInterval(Durations.of(check.intervalMillis()))
                     .setTimeout(Durations.of(check.timeoutMillis())).setFailures(check.failures())
-                    .setPasses(check.passes()).setStrict(check.strict()));
+                    .setPasses(check.passes()).setStrict(check.strict()).setName(check.name().orElse("")));
         }
         return out.build();
     }

@@ -42,6 +42,7 @@ final class RequirementCodec {
         var out = SpecProto.NodeRequirement.newBuilder().setIntervalMillis(check.intervalMillis())
                 .setTimeoutMillis(check.timeoutMillis()).setFailures(check.failures()).setPasses(check.passes())
                 .setStrict(check.strict());
+        check.name().ifPresent(out::setName);
         switch (check.target()) {
             case NodeRequirement.Endpoint endpoint -> out.setEndpoint(HealthCodec.encode(endpoint.asCheck()));
             case NodeRequirement.Program(var command, var user) -> {
@@ -67,7 +68,8 @@ final class RequirementCodec {
         };
         return new NodeRequirement(target, at.natural("interval_millis", in.getIntervalMillis()),
                 at.natural("timeout_millis", in.getTimeoutMillis()), at.natural("failures", in.getFailures()),
-                at.natural("passes", in.getPasses()), in.getStrict());
+                at.natural("passes", in.getPasses()), in.getStrict(),
+                at.optional("name", in.hasName(), in.getName(), At::text));
     }
 
     private static NodeRequirement.Endpoint decode(SpecProto.HealthCheck in, At at) {

@@ -8,12 +8,14 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Keeps `placement.requires` consistent across groups. A required group need not exist yet, so that a set of groups
 /// can be validated before any of them is created.
@@ -29,6 +31,12 @@ final class RequirementSpecRules {
                 .forEach(each -> wrong.add(Refused.because(INVALID_FIELD,
                         "group '" + self + "' has the requirement " + each.description() + " twice; keep one", "field",
                         FIELD)));
+        var names = requires.stream().distinct()
+                .flatMap(each -> each instanceof NodeRequirement check ? check.name().stream() : Stream.empty())
+                .toList();
+        names.stream().filter(name -> names.indexOf(name) != names.lastIndexOf(name)).distinct()
+                .forEach(name -> wrong.add(Refused.because(INVALID_FIELD,
+                        "group '" + self + "' has two requirements named " + name + "; rename one", "field", FIELD)));
         cycle(state, self, spec).ifPresent(wrong::add);
     }
 

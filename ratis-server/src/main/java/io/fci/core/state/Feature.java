@@ -124,7 +124,12 @@ public enum Feature {
     /// Nodes report each [NodeWarning] with its kind.
     TYPED_WARNINGS(4),
     /// The events of a resource's start and stop name it in a fact.
-    RESOURCE_FACTS(4);
+    RESOURCE_FACTS(4),
+    /// Operations and events name their incident, and a notification target may ask for one message per incident. A
+    /// warning that ends because a peer is down is not reported as cleared.
+    INCIDENTS(4),
+    /// A requirement may have a name.
+    REQUIREMENT_NAMES(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

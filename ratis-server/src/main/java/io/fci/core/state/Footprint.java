@@ -85,14 +85,14 @@ public record Footprint(long bytes, long values) {
     private static Footprint requirement(GroupRequirement requirement) {
         return RECORD.plus(switch (requirement) {
             case GroupRequirement.OnlineGroup(var group) -> text(group.value());
-            case NodeRequirement check -> switch (check.target()) {
+            case NodeRequirement check -> optional(check.name()).plus(switch (check.target()) {
                 case NodeRequirement.Endpoint endpoint -> check(endpoint.asCheck())
                         .plus(endpoint.way() instanceof HealthCheck.Grpc grpc ? optional(grpc.host()) : ZERO);
                 case NodeRequirement.Program(var command, var user) -> texts(command).plus(optional(user));
                 case NodeRequirement.ActiveUnit(var unit) -> text(unit);
                 case NodeRequirement.Link(var name) -> text(name);
                 case NodeRequirement.Gateway(var ip) -> text(ip);
-            };
+            });
         });
     }
 

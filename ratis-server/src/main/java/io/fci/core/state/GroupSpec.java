@@ -162,7 +162,9 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
         var ofRoutes = resources.stream().filter(resource -> resource.kind() instanceof ResourceKind.Address address
                 && !address.routing().equals(AddressRouting.NONE)).map(_ -> Feature.ADDRESS_ROUTES);
         return Stream.of(resources.stream().flatMap(resource -> resource.needs().stream()), ofChecks, ofRoutes,
-                requires.stream().map(_ -> Feature.REQUIREMENTS),
+                requires.stream().map(each -> each instanceof NodeRequirement check && check.name().isPresent()
+                        ? Feature.REQUIREMENT_NAMES
+                        : Feature.REQUIREMENTS),
                 suspendLimitMillis.stream().mapToObj(_ -> Feature.SUSPENSION)).flatMap(features -> features)
                 .max(Comparator.comparingInt(Feature::level));
     }

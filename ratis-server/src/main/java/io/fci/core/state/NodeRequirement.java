@@ -11,15 +11,23 @@ import java.util.stream.Stream;
 /// @param failures consecutive failed checks before the node fails
 /// @param passes consecutive successful checks before a failing node passes
 /// @param strict a failing owner stops the group even if no other node can take it
+/// @param name replaces the description of the target
 public record NodeRequirement(Target target, long intervalMillis, long timeoutMillis, int failures, int passes,
-        boolean strict) implements GroupRequirement, Comparable<NodeRequirement> {
+        boolean strict, Optional<String> name) implements GroupRequirement, Comparable<NodeRequirement> {
     public static final long INTERVAL_MILLIS = 1_000;
     public static final int PASSES = 2;
     private static final int MAX_DESCRIPTION = 120;
     private static final Comparator<NodeRequirement> ORDER = Comparator
             .comparing(NodeRequirement::sortKey, Arrays::compare).thenComparingLong(NodeRequirement::intervalMillis)
             .thenComparingLong(NodeRequirement::timeoutMillis).thenComparingInt(NodeRequirement::failures)
-            .thenComparingInt(NodeRequirement::passes).thenComparing(NodeRequirement::strict);
+            .thenComparingInt(NodeRequirement::passes).thenComparing(NodeRequirement::strict)
+            .thenComparing(requirement -> requirement.name().orElse(""));
+
+    /// Without a name.
+    public NodeRequirement(Target target, long intervalMillis, long timeoutMillis, int failures, int passes,
+            boolean strict) {
+        this(target, intervalMillis, timeoutMillis, failures, passes, strict, Optional.empty());
+    }
 
     /// What is checked.
     public sealed interface Target {}
@@ -67,7 +75,7 @@ public record NodeRequirement(Target target, long intervalMillis, long timeoutMi
             case Link(var name) -> "link:" + name;
             case Gateway(var ip) -> "gateway:" + ip;
         };
-        return RequirementResult.line(text, MAX_DESCRIPTION);
+        return RequirementResult.line(name.orElse(text), MAX_DESCRIPTION);
     }
 
     /// For sorted collections on one node. No replicated rule may depend on this order.
