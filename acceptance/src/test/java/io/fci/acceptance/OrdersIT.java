@@ -77,7 +77,8 @@ class OrdersIT {
         assertThat(byEpoch.values().stream().map(lives -> lives.getFirst().node()).distinct()).as("nodes it ran on")
                 .hasSize(3);
         assertThat(brittle.diary().overlaps()).isEmpty();
-        assertThat(lab.fci("status").orFail().out()).contains("brittle is failed").contains("failed over 2 of 2 times");
+        assertThat(lab.fci("status").orFail().out()).contains("brittle has failed")
+                .contains("failed over 2 of 2 times");
         assertThat(given.online("brittle")).isFalse();
         lab.fci("delete", "brittle", "--force").orFail();
         lab.plan.nodes().forEach(node -> assertThat(Places.ofGroup(node, "brittle")).isEmpty());

@@ -27,7 +27,9 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
         public static Survey of(State state) {
             var problems = new ArrayList<>(NodeProblems.of(state));
             boolean expectStandby = !NodeProblems.isQuorumAtRisk(state);
-            state.groups().values().forEach(group -> problems.addAll(GroupProblems.of(state, group, expectStandby)));
+            var times = new EventTimes(state);
+            state.groups().values()
+                    .forEach(group -> problems.addAll(GroupProblems.of(state, times, group, expectStandby)));
             return new Survey(state, List.copyOf(problems));
         }
     }

@@ -8,10 +8,12 @@ import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.PauseState;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
@@ -29,19 +31,21 @@ final class GroupProblems {
     private static final String EXCHANGE_LABEL = "fci.io/apply-exchange";
 
     private final State state;
+    private final EventTimes times;
     private final Group group;
     private final GroupName name;
     private final List<Problem> problems = new ArrayList<>();
 
-    private GroupProblems(State state, Group group) {
+    private GroupProblems(State state, EventTimes times, Group group) {
         this.state = state;
+        this.times = times;
         this.group = group;
         this.name = group.name();
     }
 
     /// @param expectStandby false if no group can have one, which is one problem of the cluster
-    static List<Problem> of(State state, Group group, boolean expectStandby) {
-        var found = new GroupProblems(state, group);
+    static List<Problem> of(State state, EventTimes times, Group group, boolean expectStandby) {
+        var found = new GroupProblems(state, times, group);
         var requirement = RequirementResults.warning(state, group);
         found.availability(expectStandby && requirement.isEmpty());
         requirement.ifPresent(why -> found.problems.add(new Problem(ProblemCode.REQUIREMENT_FAILED,
@@ -55,7 +59,7 @@ final class GroupProblems {
         var summary = GroupStates.shown(state, group);
         var failure = GroupFailure.of(state, group, summary);
         switch (summary) {
-            case FAILED -> add(ProblemCode.GROUP_FAILED, downSince(), "is failed" + cause(failure),
+            case FAILED -> add(ProblemCode.GROUP_FAILED, downSince(), "has failed" + cause(failure),
                     "find the cause in 'fci history " + name + "', correct it, and run 'fci clear " + name + "'");
             case BLOCKED -> add(ProblemCode.GROUP_BLOCKED, downSince(), "is blocked" + cause(failure), explain());
             case RECOVERING -> recovering(group.waiting().orElseThrow());
@@ -110,7 +114,8 @@ final class GroupProblems {
     private void impaired(GroupFailure failure) {
         var owner = group.owner().orElseThrow().node();
         boolean cutOff = failure.reason() == GroupFailure.Reason.OWNER_CUT_OFF;
-        add(cutOff ? ProblemCode.GROUP_UNREACHABLE : ProblemCode.GROUP_UNMONITORED, Problem.UNKNOWN,
+        add(cutOff ? ProblemCode.GROUP_UNREACHABLE : ProblemCode.GROUP_UNMONITORED,
+                times.of(cutOff ? EventCode.NODE_NETWORK_LOST : EventCode.NODE_UNATTENDED, owner),
                 "is online, but " + failure.message(),
                 "repair the " + (cutOff ? "network" : "daemon") + " of " + owner);
     }
@@ -123,8 +128,21 @@ final class GroupProblems {
                     "end the maintenance, so that FCI restarts it")));
         }
         if (expectStandby && Placement.standby(state, group).isEmpty()) {
-            add(ProblemCode.NO_STANDBY, Problem.UNKNOWN, "is online, but " + whyNoStandby(), explain());
+            add(ProblemCode.NO_STANDBY, withoutStandbySince(), "is online, but " + whyNoStandby(), explain());
         }
+    }
+
+    /// Known only if each other possible owner is down or paused.
+    private long withoutStandbySince() {
+        var owner = group.owner().orElseThrow().node();
+        var since = state.nodes().values().stream()
+                .filter(node -> node.mayHost(group.spec()) && !node.name().equals(owner))
+                .map(node -> node.pauseState().paused().map(PauseState.Paused::sinceWall)
+                        .orElse(node.isUp() ? Problem.UNKNOWN : node.lease().since().wall()))
+                .toList();
+        return since.contains(Problem.UNKNOWN)
+                ? Problem.UNKNOWN
+                : since.stream().max(Long::compare).orElse(Problem.UNKNOWN);
     }
 
     /// Non-voters may run a group, but cannot take it over from the only voter.
@@ -145,8 +163,9 @@ final class GroupProblems {
             // A blocked group has named the cause in its own problem.
             if (group.owner().isPresent() || group.waiting().isPresent() || !finding.blocksStart()) {
                 problems.add(new Problem(ProblemCode.PROBE_FINDING, Subject.of(name, finding.resource()),
-                        Problem.UNKNOWN, name + "/" + finding.resource() + ": " + report.node() + " "
-                                + finding.message() + (finding.blocksStart() ? "; failover is blocked" : ""),
+                        times.of(EventCode.PROBE_FINDING, name),
+                        name + "/" + finding.resource() + ": " + report.node() + " " + finding.message()
+                                + (finding.blocksStart() ? "; failover is blocked" : ""),
                         switch (finding.kind()) {
                             case ACTIVE -> "stop that copy on " + report.node();
                             case UNKNOWN, PROBE_FAILED -> "correct what makes the probe fail on " + report.node();

@@ -1,0 +1,25 @@
+package io.fci.core.health;
+
+import io.fci.core.state.EventCode;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The time of the latest event of each code and subject, for problems whose start the state has no other record of.
+final class EventTimes {
+    private final Map<String, Long> latest = new TreeMap<>();
+
+    EventTimes(State state) {
+        state.events().values().forEach(event -> latest.put(event.reason() + " " + event.story(), event.wallMillis()));
+    }
+
+    long of(EventCode code, NodeName node) {
+        return latest.getOrDefault(code + " nodes/" + node, Problem.UNKNOWN);
+    }
+
+    long of(EventCode code, GroupName group) {
+        return latest.getOrDefault(code + " groups/" + group, Problem.UNKNOWN);
+    }
+}
