@@ -117,7 +117,14 @@ declare namespace Api {
     fromNode?: string;
     toNode?: string;
   }
-  interface Event { name: string; time: string; severity: string; reason: string; subject?: string; message: string; cause?: string }
+  interface Event {
+    name: string; time: string; severity: string; reason: string; subject?: string; node?: string; message: string;
+    cause?: string; incident?: string;
+  }
+  interface Incident {
+    name: string; state: string; subject: string; message: string; severity: string;
+    startTime: string; updateTime: string;
+  }
 
   interface Candidate { node: string; eligible?: boolean; chosen?: boolean; rank?: number; verdicts?: { blocking?: boolean; message: string }[] }
   interface Explanation { name: string; headline: string; candidates?: Candidate[]; nextAction?: string; suggestions?: Suggestion[] }

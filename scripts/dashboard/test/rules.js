@@ -15,7 +15,8 @@ const HEADER = { node: "nodes/n1", leader: "nodes/n2", staleness: "0.050s" };
 function title(changes) {
   /** @type {Cluster} */
   const cluster = {
-    connection: "live", error: "", heardAt: 60_000, quorumAt: 59_950, events: [], history: "latest", eventsError: "", header: HEADER, details: { ...HEADER, failuresTolerated: 1 },
+    connection: "live", error: "", heardAt: 60_000, quorumAt: 59_950, events: [], incidents: [],
+    history: "latest", eventsError: "", header: HEADER, details: { ...HEADER, failuresTolerated: 1 },
     nodes: ["n1", "n2", "n3"].map((name) => ({ name: `nodes/${name}`, spec: {}, status: { state: "STATE_UP", profile: "lan" } })),
     groups: [{ name: "groups/orders", spec: {}, status: { state: "STATE_ONLINE", owner: "nodes/n1" } }],
     health: { verdict: "VERDICT_OK" },

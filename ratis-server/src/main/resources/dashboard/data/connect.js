@@ -58,6 +58,7 @@ async function loadHistory() {
   try {
     const { events = [] } = await call("HistoryService/ListEvents", { read: LOCAL_READ, page: { pageSize: MAX_EVENTS } });
     update({ events: withEvents(events), history: "complete", eventsError: "" });
+    refreshIncidents();
   } catch (error) {
     update({ history: "failed", eventsError: errorText(error) });
   }
@@ -67,6 +68,25 @@ async function loadHistory() {
 export function needHistory() {
   if (!historyWanted && current().connection === "live") loadHistory();
   historyWanted = true;
+}
+
+let incidentsOutdated = false;
+let readingIncidents = false;
+
+/** Watches omit the summaries, which change with each event of an incident. */
+async function refreshIncidents() {
+  incidentsOutdated = true;
+  if (readingIncidents) return;
+  readingIncidents = true;
+  while (incidentsOutdated) {
+    incidentsOutdated = false;
+    // After a failure the events are shown one by one, because an old summary may be wrong.
+    const request = { read: LOCAL_READ, page: { pageSize: 1 }, includeIncidents: true };
+    const answer = await call("HistoryService/ListEvents", request).catch(() => undefined);
+    update({ incidents: answer?.incidents ?? [] });
+    await new Promise((resolve) => setTimeout(resolve, MIN_HEALTH_INTERVAL_MS));
+  }
+  readingIncidents = false;
 }
 
 let readingHealth = false;
@@ -107,6 +127,7 @@ async function watch() {
     const heardAt = Date.now();
     // A node that has no leader may not say when it last had one.
     const quorumAt = header.staleness ? heardAt - toMillis(header.staleness) : current().quorumAt;
+    if (events.some(({ incident }) => incident)) refreshIncidents();
     update({
       ...(!live && { session, details, health }),
       connection: "live", header, heardAt, quorumAt, nodes: nodes.list(), groups: groups.list(), events: withEvents(events.splice(0)),

@@ -15,12 +15,16 @@
  * @property {Api.Node[]} nodes
  * @property {Api.Group[]} groups
  * @property {Api.Event[]} events newest first
+ * @property {Api.Incident[]} incidents the summaries that the node has computed
  * @property {"latest" | "complete" | "failed"} history whether the earlier events have been read
  * @property {string} eventsError why earlier events are missing
  */
 
 /** Replaced, never modified, and so are its lists. @type {Cluster} */
-let cluster = { connection: "loading", error: "", heardAt: 0, quorumAt: 0, nodes: [], groups: [], events: [], history: "latest", eventsError: "" };
+let cluster = {
+  connection: "loading", error: "", heardAt: 0, quorumAt: 0, nodes: [], groups: [],
+  events: [], incidents: [], history: "latest", eventsError: "",
+};
 
 /** @type {Set<() => void>} */
 const listeners = new Set();

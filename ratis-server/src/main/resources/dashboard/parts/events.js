@@ -1,37 +1,53 @@
 import { current } from "../data/store.js";
-import { clockText, enumText } from "../format.js";
+import { clockText, enumText, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Icon, Note, ObjectLink } from "./basics.js";
 
-/** @param {Api.Event} event @returns {import("../data/health.js").Tone} */
+/** @param {{severity: string}} event @returns {import("../data/health.js").Tone} */
 export function eventTone({ severity }) {
   if (severity === "SEVERITY_INFO") return "idle";
   return severity === "SEVERITY_WARNING" ? "warn" : "bad";
 }
 
-/** The group or node of an event. @param {Api.Event} event */
-export function eventObject({ subject = "" }) {
-  return subject.split("/", 2).join("/");
+/** @param {{event: Api.Event, detailed?: boolean}} props */
+function EventRow({ event, detailed }) {
+  const cause = detailed && event.cause && current().events.find(({ name }) => name === event.cause);
+  return html`<li>
+    <${RowStart} ...${event} />
+    <span class="message">${event.message}${cause && html`<small>Cause: ${cause.message}</small>`}</span>
+    ${detailed && html`<code class="reason">${event.reason}</code>`}
+  </li>`;
 }
 
-/** @param {{events: Api.Event[], detailed?: boolean}} props */
+/** @param {{incident: Api.Incident, steps: Api.Event[]}} props */
+function IncidentRow({ incident, steps }) {
+  const label = `Incident ${shortName(incident.name)}, ${enumText(incident.state)}`;
+  return html`<li class="incident">
+    <${RowStart} ...${incident} time=${incident.updateTime} />
+    <details class="message">
+      <summary>${incident.message}<small>${label}; began ${clockText(incident.startTime)}</small></summary>
+      <ol class="rows events">${steps.map((event) => html`<${EventRow} key=${event.name} event=${event} />`)}</ol>
+    </details>
+  </li>`;
+}
+
+/** @param {{time: string, severity: string, subject?: string}} props */
+function RowStart({ time, severity, subject }) {
+  const tone = eventTone({ severity });
+  return html`<time datetime=${time} title=${time}>${clockText(time)}</time>
+    ${tone === "idle" ? html`<span class="dot" />` : html`<${Icon} tone=${tone} label=${enumText(severity)} />`}
+    <span class="subject">${subject ? html`<${ObjectLink} name=${subject} />` : "cluster"}</span>`;
+}
+
+/** @param {{events: import("../data/history.js").HistoryRow[], detailed?: boolean}} props */
 export function EventList({ events, detailed }) {
   const cluster = current();
-  const causeOf = (/** @type {Api.Event} */ event) => event.cause && cluster.events.find(({ name }) => name === event.cause);
   return html`
     ${cluster.eventsError && html`<${Note} tone="warn">Earlier events are missing. ${cluster.eventsError}<//>`}
     ${events.length === 0 && html`<p class="empty">${cluster.history === "latest" && cluster.events.length ? "Loading…" : "No events."}</p>`}
     <ol class="rows events">
-      ${events.map((event) => {
-        const cause = detailed && causeOf(event);
-        const tone = eventTone(event);
-        return html`<li key=${event.name}>
-          <time datetime=${event.time} title=${event.time}>${clockText(event.time)}</time>
-          ${tone === "idle" ? html`<span class="dot" />` : html`<${Icon} tone=${tone} label=${enumText(event.severity)} />`}
-          <span class="subject">${event.subject ? html`<${ObjectLink} name=${event.subject} />` : "cluster"}</span>
-          <span class="message">${event.message}${cause && html`<small>Cause: ${cause.message}</small>`}</span>
-          ${detailed && html`<code class="reason">${event.reason}</code>`}
-        </li>`;
-      })}
+      ${events.map((row) => ("steps" in row
+        ? html`<${IncidentRow} key=${row.incident.name} ...${row} />`
+        : html`<${EventRow} key=${row.name} event=${row} detailed=${detailed} />`))}
     </ol>`;
 }

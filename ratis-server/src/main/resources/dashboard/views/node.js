@@ -1,10 +1,11 @@
 import { ActionButton } from "../actions/dialog.js";
 import { drainOrResume, nodeMaintenance } from "../actions/node-actions.js";
 import { freshness, isUp, problemsOf } from "../data/health.js";
+import { eventObject } from "../data/history.js";
 import { holdText, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Age, Card, Facts, Note, StateBadge } from "../parts/basics.js";
-import { EventList, eventObject } from "../parts/events.js";
+import { EventList } from "../parts/events.js";
 import { ProblemNotes } from "../parts/problems.js";
 import { href } from "../router.js";
 import { GroupTable } from "./groups.js";

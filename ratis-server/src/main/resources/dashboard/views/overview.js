@@ -1,6 +1,7 @@
 import { ActionButton } from "../actions/dialog.js";
 import { drainOrResume } from "../actions/node-actions.js";
 import { TONES, freshness, isOnline, isUp, isVoter, stateTone } from "../data/health.js";
+import { foldIncidents } from "../data/history.js";
 import { count, numberText, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Age, Card, ChangeSummary, Facts, Icon, ObjectLink, StateBadge, paginate, stateLook } from "../parts/basics.js";
@@ -110,7 +111,7 @@ function NodeCard({ node, groups, leader }) {
 
 /** @param {ViewProps} props */
 export function Overview(props) {
-  const { nodes, groups, header, events, connection } = props.cluster;
+  const { nodes, groups, header, events, incidents, connection } = props.cluster;
   const owned = useMemo(() => byOwner(groups), [groups]);
   const unowned = owned.get("");
   return html`
@@ -122,6 +123,6 @@ export function Overview(props) {
       ${unowned && html`<section class="card node unowned"><header><h3>No owner</h3></header><${OwnedGroups} groups=${unowned} owner="-" /></section>`}
     </div>
     ${connection !== "loading" && html`<${Card} title="Recent events" aside=${html`<a href=${href("timeline")}>Timeline</a>`}>
-      <${EventList} events=${events.slice(0, MAX_EVENTS)} />
+      <${EventList} events=${foldIncidents(events, incidents).slice(0, MAX_EVENTS)} />
     <//>`}`;
 }

@@ -1,8 +1,9 @@
 import { TONES } from "../data/health.js";
+import { eventObject, foldIncidents, tenures } from "../data/history.js";
 import { clockText, compareNames, count, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Filter, ObjectLink, SearchField, paginate } from "../parts/basics.js";
-import { EventList, eventObject, eventTone } from "../parts/events.js";
+import { EventList, eventTone } from "../parts/events.js";
 import { setQuery } from "../router.js";
 
 const MAX_LANES = 8;
@@ -23,8 +24,19 @@ function select(events, query) {
     && `${event.subject} ${event.reason} ${event.message}`.toLowerCase().includes(text));
 }
 
-/** One lane for each node and group, nodes first. A click on a mark zooms in on its time. @param {{events: Api.Event[]}} props */
-function Lanes({ events }) {
+/** @param {{owners: import("../data/history.js").Tenure[], begin: number, span: number}} props */
+function OwnerBars({ owners, begin, span }) {
+  const percent = (/** @type {number} */ time) => 100 * Math.min(1, Math.max(0, (time - begin) / span));
+  return owners.filter(({ from, to }) => percent(to) > percent(from)).map(({ node, from, to }) => html`
+    <span class="owner" style=${{ left: `${percent(from)}%`, width: `${percent(to) - percent(from)}%` }}
+      title="On ${shortName(node)} from ${clockText(from)}">${shortName(node)}</span>`);
+}
+
+/**
+ * One lane for each node and group, nodes first. A click on a mark zooms in on its time.
+ * @param {{events: Api.Event[], history: Api.Event[]}} props the events to mark, and all known events
+ */
+function Lanes({ events, history }) {
   const times = events.map(({ time }) => Date.parse(time));
   const begin = Math.min(...times);
   const span = Math.max(SLOTS, Math.max(...times) - begin);
@@ -39,6 +51,7 @@ function Lanes({ events }) {
     ${lanes.map(([name, ofLane]) => html`
       <span class="clipped"><${ObjectLink} name=${name || "cluster"} /></span>
       <div class="lane">
+        <${OwnerBars} owners=${tenures(history, name)} begin=${begin} span=${span} />
         ${[...Map.groupBy(ofLane, slotOf)].reverse().map(([slot, near]) => {
           const tone = TONES.find((each) => near.some((event) => eventTone(event) === each));
           const label = `${clockText(near[0].time)} ${near.length > 1 ? count(near.length, "event") : near[0].message}`;
@@ -53,7 +66,7 @@ function Lanes({ events }) {
 /** @param {import("../app.js").ViewProps} props */
 export function TimelineView({ cluster, query }) {
   const events = select(cluster.events, query);
-  const { shown, pager } = paginate(events, query);
+  const { shown, pager } = paginate(query.get("q") ? events : foldIncidents(events, cluster.incidents), query);
   const object = query.get("object");
   return html`
     <div class="heading"><h1>Timeline</h1><p>${count(events.length, "event")}, newest first</p></div>
@@ -64,6 +77,6 @@ export function TimelineView({ cluster, query }) {
       ${object && html`<button onClick=${() => setQuery({ object: "" })}>Only ${shortName(object)} ×</button>`}
       ${query.has("from") && html`<button onClick=${() => setQuery({ from: "", to: "" })}>Zoom out</button>`}
     </div>
-    ${events.length > 0 && html`<${Lanes} events=${events} />`}
+    ${events.length > 0 && html`<${Lanes} events=${events} history=${cluster.events} />`}
     <section class="card"><${EventList} events=${shown} detailed />${pager}</section>`;
 }
