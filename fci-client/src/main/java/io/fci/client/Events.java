@@ -27,10 +27,25 @@ public final class Events {
         return calls.block(listAction(settings));
     }
 
+    /// Lists events together with the summaries of incidents. A cluster below feature level 4 has no incidents.
+    ///
+    /// @param settings sets further fields of the request
+    /// @return the events and the incidents of one revision, newest first
+    public ListEventsResponse listWithIncidents(Consumer<ListEventsRequest.Builder> settings) {
+        return calls.block(listWithIncidentsAction(settings));
+    }
+
+    Action<ListEventsResponse> listWithIncidentsAction(Consumer<ListEventsRequest.Builder> settings) {
+        return read(settings.andThen(request -> request.setIncludeIncidents(true)));
+    }
+
     Action<List<Event>> listAction(Consumer<ListEventsRequest.Builder> settings) {
+        return read(settings).map(ListEventsResponse::getEventsList);
+    }
+
+    private Action<ListEventsResponse> read(Consumer<ListEventsRequest.Builder> settings) {
         var request = ListEventsRequest.newBuilder().setPage(PageRequest.newBuilder().setPageSize(PAGE));
         settings.accept(request);
-        return calls.read(HistoryServiceGrpc.getListEventsMethod(), request.build())
-                .map(ListEventsResponse::getEventsList);
+        return calls.read(HistoryServiceGrpc.getListEventsMethod(), request.build());
     }
 }

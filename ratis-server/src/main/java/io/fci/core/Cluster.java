@@ -48,6 +48,7 @@ import io.fci.core.rules.FailurePolicy;
 import io.fci.core.rules.FencingRules;
 import io.fci.core.rules.GroupRules;
 import io.fci.core.rules.HoldRules;
+import io.fci.core.rules.IncidentRules;
 import io.fci.core.rules.InterruptionRules;
 import io.fci.core.rules.LackRules;
 import io.fci.core.rules.LevelRules;
@@ -140,6 +141,7 @@ public final class Cluster {
             MembershipRules.settle(turn);
             RecoveryRules.rememberLoweredLimit(before, turn);
             QuotaRules.enforce(before, turn, command);
+            IncidentRules.assignEvents(before, turn);
             return accepted(before, turn, command);
         } catch (Refused refused) {
             return new Outcome.Refused(refused.refusal(turn.state(), Wording::of));
@@ -292,17 +294,13 @@ public final class Cluster {
                 accepted.receipt(), proposal.command() instanceof Command.RecordRefusal(var refusal)
                         ? Optional.of(refusal)
                         : Optional.empty());
-        return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), state.nodes(),
-                state.groups(), state.operations(), state.requests().with(request.id(), answer), state.events(),
-                state.access(), state.membership(), state.notifications(), state.settings(), state.suspensions());
+        return state.toBuilder().requests(state.requests().with(request.id(), answer)).build();
     }
 
     private static State at(State state, long clusterTime) {
         return clusterTime == state.clusterTime()
                 ? state
-                : new State(state.clusterId(), state.revision(), clusterTime, state.featureLevel(), state.nodes(),
-                        state.groups(), state.operations(), state.requests(), state.events(), state.access(),
-                        state.membership(), state.notifications(), state.settings(), state.suspensions());
+                : state.toBuilder().clusterTime(clusterTime).build();
     }
 
     /// Why the command may not even be in the log: some node may run a release that could not read it.

@@ -113,7 +113,7 @@ final class OverviewWriter {
         json.field("name", event.getName()).field("time", text(event.getTime()))
                 .field("severity", event.getSeverity().name()).field("reason", event.getReason())
                 .field("subject", event.getSubject()).field("message", event.getMessage())
-                .field("cause", event.getCause());
+                .field("cause", event.getCause()).field("node", event.getNode()).field("incident", event.getIncident());
     }
 
     private void writeNode(Node node) {

@@ -30,6 +30,7 @@ final class LeaseConcerns {
     private Optional<LeaseHealth> last = Optional.empty();
     private long lastMillis;
     private List<String> unheard = List.of();
+    private List<String> silentPeers = List.of();
 
     /// @param now milliseconds of a monotonic clock
     void hear(LeaseHealth health, long now) {
@@ -62,11 +63,17 @@ final class LeaseConcerns {
         lastDown.values().removeIf(seen -> now - seen >= REJOIN_MILLIS);
         unheard.stream().filter(isUp.negate()).forEach(peer -> lastDown.put(peer, now));
         var missed = unheard.stream().filter(peer -> !lastDown.containsKey(peer)).toList();
-        if (!missed.isEmpty()) {
-            sentences.add("no lease acknowledgements from " + String.join(", ", missed) + " (UDP port " + port + ")");
-        }
+        silentPeers = missed.isEmpty()
+                ? List.of()
+                : List.of("no lease acknowledgements from " + String.join(", ", missed) + " (UDP port " + port + ")");
+        sentences.addAll(silentPeers);
         until.keySet().stream().sorted().map(sentence -> sentence.replace("PORT", port)).forEach(sentences::add);
         return sentences;
+    }
+
+    /// The part of the last [#sentences] that ends when a peer is declared lost.
+    List<String> silentPeers() {
+        return silentPeers;
     }
 
     /// Of a node that cannot hold a lease.

@@ -33,6 +33,8 @@ final class NodeFacts {
     private final Reporter reporter;
     private final LeaseConcerns lease = new LeaseConcerns();
     private final PathConcerns paths = new PathConcerns();
+    /// The present and the recorded warnings that are about the connection to a peer.
+    private final Set<String> aboutPeers = new TreeSet<>();
     /// What the guard said that it cannot do here.
     private List<String> ofGuard = List.of();
     /// A report of concerns that is under way, or was not decided, is not repeated before this.
@@ -125,11 +127,22 @@ final class NodeFacts {
         var typed = Optional.of(present.withWarnings(warnings)).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
         boolean recorded = Set.copyOf(concerns).equals(Set.copyOf(node.concerns()))
                 && typed.map(node.health().conditions()::equals).orElse(true);
+        aboutPeers.addAll(lease.silentPeers());
+        aboutPeers.addAll(paths.sentences(isUp));
+        aboutPeers.removeIf(concern -> !concerns.contains(concern) && !node.concerns().contains(concern));
         if (node.life().last() != incarnation || recorded || now < concernsNotBefore) {
             return;
         }
         concernsNotBefore = now + CONCERNS_MILLIS;
-        reporter.report(new Command.ReportConcerns(self, incarnation, concerns, typed), "warnings");
+        reporter.report(new Command.ReportConcerns(self, incarnation, concerns, typed, withdrawn(state, concerns)),
+                "warnings");
+    }
+
+    /// A warning about a peer also ends when that peer is declared lost. "Cleared" would read as good news.
+    private List<String> withdrawn(State state, List<String> concerns) {
+        return Feature.INCIDENTS.isIn(state) && !state.nodes().values().stream().allMatch(Node::isUp)
+                ? aboutPeers.stream().filter(concern -> !concerns.contains(concern)).toList()
+                : List.of();
     }
 
     /// Of a node that cannot hold a lease.

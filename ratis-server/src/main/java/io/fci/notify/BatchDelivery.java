@@ -61,7 +61,11 @@ final class BatchDelivery {
     }
 
     private boolean deliver(Event event) throws InterruptedException, ExecutionException {
-        var notification = origin.of(event);
+        var due = new IncidentDigest(origin, target).notification(journal.state(), event);
+        if (due.isEmpty()) {
+            return true;
+        }
+        var notification = due.get();
         for (int attempt = 1;; attempt++) {
             var result = NotificationSender.send(target.spec().destination(), notification, timing.timeout());
             if (result.isEmpty()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Values;
+import io.fci.core.explain.Incident;
 import io.fci.core.state.Event;
 import io.fci.core.state.NodeName;
 import io.fci.core.wording.CredentialText;
@@ -27,10 +28,24 @@ public record Notification(Origin origin, String id, long wallMillis, Event.Seve
             // An event may quote a process's output, and the receiver is often a third party.
             var facts = new LinkedHashMap<>(event.facts());
             facts.replaceAll((_, value) -> CredentialText.redact(value));
+            event.incident().ifPresent(id -> facts.put("incident", "incidents/" + id));
             return new Notification(this,
                     String.format(Locale.ROOT, "%s/%016d-%03d", clusterId, event.revision(), event.index()),
                     event.wallMillis(), event.severity(), event.reason(), event.subject(),
                     event.node().map(NodeName::value).orElse(""), CredentialText.redact(Wording.of(event)), facts);
+        }
+
+        /// The summary that takes the place of the event.
+        Notification of(Event event, Incident incident) {
+            var single = of(event);
+            var facts = new LinkedHashMap<String, String>();
+            facts.put("incident", "incidents/" + incident.id());
+            facts.put("kind", incident.kind().name());
+            facts.put("state", incident.outcome().name());
+            facts.put("groups", Integer.toString(incident.groups().size()));
+            incident.outageMillis().ifPresent(millis -> facts.put("outage_ms", Long.toString(millis)));
+            return new Notification(this, single.id(), single.wallMillis(), incident.severity(), "INCIDENT",
+                    incident.subject(), single.node(), CredentialText.redact(incident.summary()), facts);
         }
 
         /// For what the sender observes itself, outside the log.

@@ -75,7 +75,10 @@ public final class NotificationLoop implements AutoCloseable {
     }
 
     private void deliver(State state, NotificationTarget target) {
-        var events = target.pending(state).stream().filter(entry -> entry.getKey() <= settled).toList();
+        var digest = new IncidentDigest(origin, target);
+        var events = target.pending(state).stream().takeWhile(
+                entry -> entry.getKey() <= settled && digest.isDue(state, entry.getValue(), clock.wallMillis()))
+                .toList();
         if (!events.isEmpty() || target.hasDropsToAnnounce()) {
             var delivery = new BatchDelivery(origin, journal, clock, timing, target);
             deliveries.put(target.name(), new Running(target.revision(),

@@ -48,6 +48,9 @@ final class NotifyAddCommand implements Callable<Integer> {
     @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "warning", description = "Minimum severity: info, warning, error or critical. Default: ${DEFAULT-VALUE}.")
     private HistoryCommand.Level severity;
 
+    @Option(names = "--per-incident", description = "Send one summary for each crash, drain or crash loop.")
+    private boolean perIncident;
+
     @Mixin
     private RequestOptions request;
 
@@ -60,7 +63,7 @@ final class NotifyAddCommand implements Callable<Integer> {
         if (Stream.of(url, urlFile, program).filter(Objects::nonNull).count() != 1) {
             throw new IllegalArgumentException("give one of --webhook, --webhook-file and --program");
         }
-        var spec = NotificationSpec.newBuilder().setName(name)
+        var spec = NotificationSpec.newBuilder().setName(name).setPerIncident(perIncident)
                 .setMinSeverity(Event.Severity.valueOf("SEVERITY_" + severity));
         if (program != null) {
             spec.addAllCommand(ShellWords.split(program));
@@ -70,6 +73,11 @@ final class NotifyAddCommand implements Callable<Integer> {
         try (var client = connection.open()) {
             client.notifications().set(spec.build(),
                     r -> r.setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
+            // A node of an earlier release ignores the field.
+            if (perIncident && !request.dryRun() && client.notifications().list().stream()
+                    .anyMatch(saved -> saved.getSpec().getName().equals(name) && !saved.getSpec().getPerIncident())) {
+                terminal.note("warning: the cluster is too old for --per-incident, so " + name + " gets every event");
+            }
         }
         terminal.line(request.dryRun()
                 ? "The request is valid. Nothing was changed."

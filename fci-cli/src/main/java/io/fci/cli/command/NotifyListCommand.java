@@ -66,7 +66,8 @@ final class NotifyListCommand implements Callable<Integer> {
         var table = new Table("", "NAME", "SEVERITY", "DESTINATION", "PENDING", "DROPPED", "STATE");
         for (var target : targets) {
             var spec = target.getSpec();
-            table.row(spec.getName(), spec.getMinSeverity().name().replace("SEVERITY_", "").toLowerCase(Locale.ROOT),
+            table.row(spec.getName(), spec.getMinSeverity().name().replace("SEVERITY_", "").toLowerCase(Locale.ROOT)
+                    + (spec.getPerIncident() ? ",per-incident" : ""),
                     spec.getWebhookUrl() + String.join(" ", spec.getCommandList()),
                     Integer.toString(target.getPendingCount()), Long.toString(target.getDroppedCount()),
                     target.getFailure().isEmpty() ? "ok" : "failing: " + target.getFailure());

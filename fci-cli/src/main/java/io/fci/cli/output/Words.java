@@ -4,6 +4,7 @@ import com.google.protobuf.ProtocolMessageEnum;
 import com.google.protobuf.Timestamp;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Hold;
+import io.fci.v1.IncidentSummary;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.Operation;
 import io.fci.v1.RequirementStatus;
@@ -85,6 +86,10 @@ public final class Words {
     }
 
     public static String of(Operation.State state) {
+        return word(state, "STATE_");
+    }
+
+    static String of(IncidentSummary.State state) {
         return word(state, "STATE_");
     }
 

@@ -12,12 +12,7 @@ public final class EventWriter {
                 .setName(name(event.revision(), event.index()))
                 .setRevision(event.revision())
                 .setTime(Timestamps.of(event.wallMillis()))
-                .setSeverity(switch (event.severity()) {
-                    case INFO -> io.fci.v1.Event.Severity.SEVERITY_INFO;
-                    case WARNING -> io.fci.v1.Event.Severity.SEVERITY_WARNING;
-                    case ERROR -> io.fci.v1.Event.Severity.SEVERITY_ERROR;
-                    case CRITICAL -> io.fci.v1.Event.Severity.SEVERITY_CRITICAL;
-                })
+                .setSeverity(severity(event.severity()))
                 .setReason(event.reason())
                 .setSubject(event.subject())
                 .setMessage(Wording.of(event))
@@ -27,7 +22,17 @@ public final class EventWriter {
         }
         event.node().ifPresent(node -> message.setNode(ApiNames.of(node)));
         event.operation().ifPresent(id -> message.setOperation(ApiNames.operation(id)));
+        event.incident().ifPresent(id -> message.setIncident(IncidentWriter.name(id)));
         return message.build();
+    }
+
+    static io.fci.v1.Event.Severity severity(Event.Severity severity) {
+        return switch (severity) {
+            case INFO -> io.fci.v1.Event.Severity.SEVERITY_INFO;
+            case WARNING -> io.fci.v1.Event.Severity.SEVERITY_WARNING;
+            case ERROR -> io.fci.v1.Event.Severity.SEVERITY_ERROR;
+            case CRITICAL -> io.fci.v1.Event.Severity.SEVERITY_CRITICAL;
+        };
     }
 
     /// Padded, so that names sort by order of occurrence.

@@ -10,7 +10,7 @@ public final class NotificationWriter {
     private NotificationWriter() {}
 
     public static io.fci.v1.NotificationTarget write(State state, NotificationTarget target) {
-        var spec = NotificationSpec.newBuilder().setName(target.name())
+        var spec = NotificationSpec.newBuilder().setName(target.name()).setPerIncident(target.spec().perIncident())
                 .setMinSeverity(Event.Severity.valueOf("SEVERITY_" + target.spec().minSeverity().name()));
         switch (target.spec().destination()) {
             case NotificationTarget.Webhook(var url) -> spec.setWebhookUrl(url);

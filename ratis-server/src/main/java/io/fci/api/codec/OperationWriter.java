@@ -41,6 +41,7 @@ public final class OperationWriter {
         if (!operation.isRunning()) {
             message.setEndTime(Timestamps.of(operation.course().endedWall()));
         }
+        operation.incident().ifPresent(id -> message.setIncident(IncidentWriter.name(id)));
         return message.build();
     }
 

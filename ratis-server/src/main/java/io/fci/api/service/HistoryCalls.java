@@ -6,7 +6,9 @@ import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.EventWriter;
+import io.fci.api.codec.IncidentWriter;
 import io.fci.api.codec.Timestamps;
+import io.fci.core.explain.Incidents;
 import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Names;
@@ -23,6 +25,7 @@ import java.util.TreeMap;
 /// HistoryService: what happened, as every node remembers it.
 public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBase {
     private static final int MOST_SUBJECTS = 100;
+    private static final int MAX_INCIDENTS = 200;
 
     private final UnaryCalls answers;
     private final Consensus consensus;
@@ -49,6 +52,10 @@ public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBas
             var response = ListEventsResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
                     .setNextPageToken(page.nextToken());
+            if (request.getIncludeIncidents()) {
+                Incidents.latest(state, MAX_INCIDENTS).stream().map(IncidentWriter::write)
+                        .forEach(response::addIncidents);
+            }
             return response.addAllEvents(page.items()).build();
         });
     }

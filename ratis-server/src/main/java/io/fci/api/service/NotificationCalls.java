@@ -136,7 +136,7 @@ public final class NotificationCalls extends NotificationServiceGrpc.Notificatio
         };
         return new NotificationTarget.Spec(spec.getName(), webhook
                 ? new NotificationTarget.Webhook(spec.getWebhookUrl())
-                : new NotificationTarget.Program(spec.getCommandList()), severity);
+                : new NotificationTarget.Program(spec.getCommandList()), severity, spec.getPerIncident());
     }
 
     private static StatusRuntimeException invalid(String field, String message) {

@@ -29,6 +29,7 @@ final class EventCodec {
         MessageCodec.encode(event.message(), out::setMessage, out::setCodedMessage);
         event.node().map(NodeName::value).ifPresent(out::setNode);
         event.operation().ifPresent(out::setOperation);
+        event.incident().ifPresent(out::setIncident);
         return out.build();
     }
 
@@ -47,6 +48,7 @@ final class EventCodec {
                 at.optional("node", in.hasNode(), in.getNode(), NODE), MessageCodec.decode(in.getMessage(),
                         in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message")),
                 at.natural("operation", in.hasOperation(), in.getOperation()),
-                SpecCodec.labels("facts", in.getFactsList(), at));
+                SpecCodec.labels("facts", in.getFactsList(), at),
+                at.natural("incident", in.hasIncident(), in.getIncident()));
     }
 }

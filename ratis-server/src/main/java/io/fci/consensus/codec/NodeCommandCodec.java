@@ -80,7 +80,8 @@ final class NodeCommandCodec {
         var out = EntryProto.ReportConcerns.newBuilder()
                 .setNode(c.node().value())
                 .setIncarnation(c.incarnation())
-                .addAllConcerns(c.concerns());
+                .addAllConcerns(c.concerns())
+                .addAllWithdrawn(c.withdrawn());
         c.conditions().map(ConditionsCodec::encode).ifPresent(out::setConditions);
         return out.build();
     }
@@ -89,7 +90,8 @@ final class NodeCommandCodec {
         at.known(in);
         return new Command.ReportConcerns(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
                 in.getConcernsList(),
-                at.optional("conditions", in.hasConditions(), in.getConditions(), ConditionsCodec::decode));
+                at.optional("conditions", in.hasConditions(), in.getConditions(), ConditionsCodec::decode),
+                in.getWithdrawnList());
     }
 
     static EntryProto.ReportNetworks encode(Command.ReportNetworks c) {

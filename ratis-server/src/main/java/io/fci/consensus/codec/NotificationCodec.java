@@ -61,7 +61,7 @@ final class NotificationCodec {
 
     private static NotificationProto.NotificationSpec encode(NotificationTarget.Spec spec) {
         var out = NotificationProto.NotificationSpec.newBuilder().setName(spec.name())
-                .setMinSeverity(spec.minSeverity().name());
+                .setMinSeverity(spec.minSeverity().name()).setPerIncident(spec.perIncident());
         switch (spec.destination()) {
             case NotificationTarget.Webhook(var url) -> out.setWebhookUrl(url);
             case NotificationTarget.Program(var command) ->
@@ -81,6 +81,6 @@ final class NotificationCodec {
             case DESTINATION_NOT_SET -> throw at.in("destination").wrong("missing");
         };
         return new NotificationTarget.Spec(in.getName(), destination,
-                at.in("min_severity").made(() -> Event.Severity.valueOf(in.getMinSeverity())));
+                at.in("min_severity").made(() -> Event.Severity.valueOf(in.getMinSeverity())), in.getPerIncident());
     }
 }

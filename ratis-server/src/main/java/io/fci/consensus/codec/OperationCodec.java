@@ -50,6 +50,7 @@ final class OperationCodec {
         operation.from().map(NodeName::value).ifPresent(out::setFrom);
         operation.to().map(NodeName::value).ifPresent(out::setTo);
         operation.steps().forEach(step -> out.addSteps(encode(step)));
+        operation.incident().ifPresent(out::setIncident);
         operation.outage().from().ifPresent(out::setOutageFrom);
         operation.outage().millis().ifPresent(out::setOutageMillis);
         return out.build();
@@ -94,7 +95,8 @@ final class OperationCodec {
                 at.natural("ended_wall", in.getEndedWall()), outage);
         return new Operation(at.natural("id", in.getId()), kind, about(in, at),
                 new Operation.Trigger(in.getInitiator(), cause, MessageCodec.decode(in.getMessage(),
-                        in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message"))),
+                        in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message")),
+                        at.natural("incident", in.hasIncident(), in.getIncident())),
                 route, course);
     }
 

@@ -261,7 +261,12 @@ public sealed interface Command {
     }
 
     /// Adds a target, or replaces its specification.
-    record SetNotificationTarget(NotificationTarget.Spec spec) implements OfNotifications {}
+    record SetNotificationTarget(NotificationTarget.Spec spec) implements OfNotifications {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(spec.perIncident() ? Feature.INCIDENTS : Feature.NOTIFICATIONS);
+        }
+    }
 
     record RemoveNotificationTarget(String name) implements OfNotifications {}
 
@@ -379,11 +384,16 @@ public sealed interface Command {
     /// What is worse with an incarnation of a node than it should be, instead of what was said before.
     ///
     /// @param conditions empty: the stored ones stay
-    record ReportConcerns(NodeName node, long incarnation, List<String> concerns, Optional<Conditions> conditions)
-            implements
-                Command {
+    /// @param withdrawn earlier concerns that end without being resolved, because the peer that they name is down
+    record ReportConcerns(NodeName node, long incarnation, List<String> concerns, Optional<Conditions> conditions,
+            List<String> withdrawn) implements Command {
         public ReportConcerns {
             concerns = List.copyOf(concerns);
+            withdrawn = List.copyOf(withdrawn);
+        }
+
+        public ReportConcerns(NodeName node, long incarnation, List<String> concerns, Optional<Conditions> conditions) {
+            this(node, incarnation, concerns, conditions, List.of());
         }
 
         public ReportConcerns(NodeName node, long incarnation, List<String> concerns) {
@@ -392,6 +402,9 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
+            if (!withdrawn.isEmpty()) {
+                return Optional.of(Feature.INCIDENTS);
+            }
             return conditions
                     .map(typed -> typed.warnings().isEmpty() ? Feature.TYPED_NODE_STATUS : Feature.TYPED_WARNINGS);
         }

@@ -74,6 +74,9 @@ public final class FailurePolicy {
                 c.elapsedMillis(), Optional.of(why));
         turn.event(Severity.WARNING, EventCode.RESOURCE_FAILED, group, Optional.of(c.node()),
                 MessageCode.RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
+        if (wasOnline) {
+            IncidentRules.preferDependencyAsCause(turn, group, c, why);
+        }
         var policy = policy(group, c);
         var restarts = within(resource.restarts(), turn.now(), policy.periodMillis());
         if (policy.onFailure() == ResourcePolicy.OnFailure.STAY_FAILED) {

@@ -108,7 +108,7 @@ public final class NodeReports {
         now.stream().filter(concern -> !before.contains(concern))
                 .forEach(concern -> turn.event(Severity.WARNING, EventCode.NODE_CONCERN, "nodes/" + c.node(),
                         Optional.of(c.node()), MessageCode.NODE_WARNING.of(c.node(), concern), OptionalLong.empty()));
-        before.stream().filter(concern -> !now.contains(concern))
+        before.stream().filter(concern -> !now.contains(concern) && !c.withdrawn().contains(concern))
                 .forEach(concern -> turn.event(Severity.INFO, EventCode.NODE_CONCERN_OVER, "nodes/" + c.node(),
                         Optional.of(c.node()), MessageCode.WARNING_CLEARED.of(c.node(), concern),
                         OptionalLong.empty()));

@@ -32,11 +32,12 @@ final class Operations {
     static Group begin(Turn turn, Group group, Kind kind, Cause cause, Message message, OptionalLong outageFrom) {
         long id = turn.nextOperation();
         var outage = awaySince(turn, group, outageFrom);
+        var incident = IncidentRules.ofGroupOperation(turn, group, cause);
         running(turn, group).ifPresent(
                 old -> turn.put(old.ended(new Progress.Superseded(id), turn.wall(), OptionalLong.empty())));
         var from = group.owner().map(Ownership.Owned::node);
         turn.put(new Operation(id, kind, new About.OfGroup(group.name()),
-                new Trigger(turn.principal(), cause, turn.stored(message)), new Route(from, Optional.empty()),
+                new Trigger(turn.principal(), cause, turn.stored(message), incident), new Route(from, Optional.empty()),
                 Course.begun(turn.moment(), outage)));
         boolean chosen = kind == Kind.MOVE && cause == Cause.REQUESTED && Feature.FAILBACK_LASTS.isIn(turn.state());
         return chosen ? group.withOperation(id).withSettled(turn.revision()) : group.withOperation(id);
@@ -71,8 +72,9 @@ final class Operations {
     static long begin(Turn turn, Kind kind, NodeName node, Message message) {
         long id = turn.nextOperation();
         turn.put(new Operation(id, kind, new About.OfNode(node),
-                new Trigger(turn.principal(), Cause.REQUESTED, turn.stored(message)), Route.NONE,
-                Course.begun(turn.moment(), OptionalLong.empty())));
+                new Trigger(turn.principal(), Cause.REQUESTED, turn.stored(message),
+                        IncidentRules.ofNodeOperation(turn, kind)),
+                Route.NONE, Course.begun(turn.moment(), OptionalLong.empty())));
         return id;
     }
 

@@ -11,10 +11,24 @@ import java.util.SortedMap;
 /// @param reason the name of an [EventCode]
 /// @param subject what it is about: "groups/orders", "nodes/n1", "groups/orders/resources/ip"
 /// @param node where it was seen
+/// @param incident the revision at which its incident began
 public record Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
-        Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts) {
+        Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts,
+        OptionalLong incident) {
     public Event {
         facts = Sorted.copyOf(facts);
+    }
+
+    /// Outside any incident.
+    public Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
+            Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts) {
+        this(revision, index, wallMillis, severity, reason, subject, node, message, operation, facts,
+                OptionalLong.empty());
+    }
+
+    public Event inIncident(long id) {
+        return new Event(revision, index, wallMillis, severity, reason, subject, node, message, operation, facts,
+                OptionalLong.of(id));
     }
 
     public boolean is(EventCode code) {
@@ -22,7 +36,7 @@ public record Event(long revision, int index, long wallMillis, Severity severity
     }
 
     /// Whose story it belongs to: "groups/orders" of "groups/orders/resources/ip".
-    String story() {
+    public String story() {
         int end = subject.indexOf('/', subject.indexOf('/') + 1);
         return end < 0 ? subject : subject.substring(0, end);
     }

@@ -15,7 +15,12 @@ public record NotificationTarget(Spec spec, long revision, Progress progress) {
 
     private static final String SUBJECT_PREFIX = "notifications/";
 
-    public record Spec(String name, Destination destination, Event.Severity minSeverity) {}
+    /// @param perIncident it receives one summary in place of the events of an incident
+    public record Spec(String name, Destination destination, Event.Severity minSeverity, boolean perIncident) {
+        public Spec(String name, Destination destination, Event.Severity minSeverity) {
+            this(name, destination, minSeverity, false);
+        }
+    }
 
     /// May hold secrets, so it prints none of its content.
     public sealed interface Destination {}

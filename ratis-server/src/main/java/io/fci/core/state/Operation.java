@@ -32,7 +32,13 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
     ///
     /// @param message one sentence with the facts that caused it
     /// @param initiator who asked; empty for automatic ones
-    public record Trigger(String initiator, Cause cause, Message message) {}
+    /// @param incident the revision at which its incident began
+    public record Trigger(String initiator, Cause cause, Message message, OptionalLong incident) {
+        /// Outside any incident.
+        public Trigger(String initiator, Cause cause, Message message) {
+            this(initiator, cause, message, OptionalLong.empty());
+        }
+    }
 
     /// Between which nodes a group changes hands, as far as it is known.
     public record Route(Optional<NodeName> from, Optional<NodeName> to) {
@@ -90,6 +96,10 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
         return trigger.cause();
     }
 
+    public OptionalLong incident() {
+        return trigger.incident();
+    }
+
     public Message message() {
         return trigger.message();
     }
@@ -125,6 +135,11 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
         var more = new ArrayList<>(steps());
         more.add(step);
         return with(new Course(progress(), more, course.started(), course.endedWall(), outage()));
+    }
+
+    public Operation withMessage(Message message) {
+        return new Operation(id, kind, about, new Trigger(trigger.initiator(), cause(), message, incident()), route,
+                course);
     }
 
     public Operation withTo(NodeName node) {

@@ -1,0 +1,129 @@
+package io.fci.core.rules;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.Dependencies;
+import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Operation.Cause;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.State;
+import io.fci.core.status.GroupStates;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Assigns operations and events to incidents. An incident's ID is the revision at which it began. No decision depends
+/// on it.
+public final class IncidentRules {
+    /// A failure this soon after the previous one continues its incident.
+    private static final long SERIES_MILLIS = 5 * 60_000;
+    private static final String GROUPS = "groups/";
+
+    private IncidentRules() {}
+
+    static OptionalLong ofNodeOperation(Turn turn, Operation.Kind kind) {
+        return kind == Operation.Kind.DRAIN ? begin(turn) : OptionalLong.empty();
+    }
+
+    /// Call before the group's previous operation is superseded.
+    static OptionalLong ofGroupOperation(Turn turn, Group group, Cause cause) {
+        return switch (cause) {
+            case NODE_LOST -> begin(turn);
+            case NODE_DRAINED -> group.owner().flatMap(owner -> turn.state().node(owner.node()))
+                    .flatMap(node -> node.pauseState().draining())
+                    .flatMap(drain -> operation(turn.state(), drain.operation())).map(Operation::incident)
+                    .orElse(OptionalLong.empty());
+            case RESOURCE_FAILED, REQUIREMENT_FAILED -> continued(turn, group, true).map(Operation::incident)
+                    .orElseGet(() -> begin(turn));
+            case REQUESTED, INITIAL_PLACEMENT, CONFIG_CHANGED, FAILBACK ->
+                continued(turn, group, false).map(Operation::incident).orElse(OptionalLong.empty());
+        };
+    }
+
+    private static OptionalLong begin(Turn turn) {
+        return Feature.INCIDENTS.isIn(turn.state()) ? OptionalLong.of(turn.revision()) : OptionalLong.empty();
+    }
+
+    /// The group's last operation, if its incident is not over. It lasts until the group has recovered.
+    ///
+    /// @param failing a resource is failing now
+    private static Optional<Operation> continued(Turn turn, Group group, boolean failing) {
+        return operation(turn.state(), group.operation()).filter(last -> last.incident().isPresent())
+                .filter(last -> last.isRunning() || leftDown(last) || (last.cause() == Cause.RESOURCE_FAILED
+                        && (failing || hasFailed(turn, group))
+                        && turn.now() - last.course().started().clusterTime() <= SERIES_MILLIS));
+    }
+
+    private static boolean leftDown(Operation operation) {
+        return operation.progress() instanceof Operation.Progress.Failed && operation.outage().from().isPresent()
+                && operation.outage().millis().isEmpty();
+    }
+
+    /// By the stored group, because the caller may have reset the failures in its copy.
+    private static boolean hasFailed(Turn turn, Group group) {
+        return turn.state().group(group.name()).map(GroupStates::of).filter(GroupStates.GroupState.FAILED::equals)
+                .isPresent();
+    }
+
+    /// A process often exits before a check finds that its address or disk is gone. If something that it depends on
+    /// fails before it has restarted, that failure is the cause of the outage.
+    static void preferDependencyAsCause(Turn turn, Group group, Command.ReportResource failure, Message why) {
+        if (!Feature.INCIDENTS.isIn(turn.state())) {
+            return;
+        }
+        var dependencies = Dependencies.of(group.inEffect().resources());
+        Operations.running(turn, group)
+                .filter(operation -> group.inEffect().resources().stream().map(ResourceSpec::name)
+                        .anyMatch(blamed -> blames(operation, blamed)
+                                && dependencies.providers(blamed).contains(failure.resource())))
+                .ifPresent(operation -> turn.put(
+                        operation.withMessage(MessageCode.FAILED_ON.of(failure.resource(), failure.node(), why))));
+    }
+
+    private static boolean blames(Operation operation, ResourceName resource) {
+        return operation.message() instanceof Message.Coded cause && cause.is(MessageCode.FAILED_ON)
+                && cause.arguments().getFirst().equals(Message.text(resource.value()));
+    }
+
+    /// Call at the end of a command, when all of its operations have begun.
+    public static void assignEvents(State before, Turn turn) {
+        if (turn.events().isEmpty() || !Feature.INCIDENTS.isIn(turn.state())) {
+            return;
+        }
+        turn.events().replaceAll(event -> {
+            var incident = incidentOf(event, before, turn);
+            return incident.isPresent() ? event.inIncident(incident.getAsLong()) : event;
+        });
+    }
+
+    private static OptionalLong incidentOf(Event event, State before, Turn turn) {
+        if (event.is(EventCode.NODE_LOST)) {
+            return event.severity() == Event.Severity.INFO ? OptionalLong.empty() : begin(turn);
+        }
+        var group = event.story().startsWith(GROUPS)
+                ? turn.state().group(new GroupName(event.story().substring(GROUPS.length())))
+                : Optional.<Group>empty();
+        boolean failure = event.is(EventCode.RESOURCE_FAILED) || event.is(EventCode.GROUP_FAILED);
+        return operation(turn.state(), group.map(Group::operation).orElse(event.operation()))
+                .filter(operation -> isStepOf(operation, before, turn))
+                .or(() -> group.filter(_ -> failure).flatMap(failed -> continued(turn, failed, true)))
+                .map(Operation::incident).orElse(OptionalLong.empty());
+    }
+
+    /// An operator's unrelated change during an operation is no step of it.
+    private static boolean isStepOf(Operation operation, State before, Turn turn) {
+        return before.operation(operation.id())
+                .map(earlier -> earlier.isRunning() && (turn.principal().isEmpty() || !earlier.equals(operation)))
+                .orElse(true);
+    }
+
+    private static Optional<Operation> operation(State state, OptionalLong id) {
+        return id.isEmpty() ? Optional.empty() : state.operation(id.getAsLong());
+    }
+}

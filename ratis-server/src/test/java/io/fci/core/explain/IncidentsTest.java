@@ -1,0 +1,140 @@
+package io.fci.core.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.ScenarioChanges;
+import io.fci.core.explain.Incident.Kind;
+import io.fci.core.explain.Incident.Outcome;
+import io.fci.core.state.EventCode;
+import io.fci.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class IncidentsTest {
+    private static final String CRASH = "report sql app failed \"exit 1\"";
+
+    private final List<String> script = new ArrayList<>(List.of("nodes a b c", "up a b c",
+            "group sql preferred a resources app", "online-all sql", "group web preferred a resources app",
+            "online-all web"));
+
+    private State after(String... lines) {
+        script.addAll(List.of(lines));
+        return ScenarioChanges.of(script).getLast().after();
+    }
+
+    private List<Incident> incidents(String... lines) {
+        return Incidents.latest(after(lines), 100);
+    }
+
+    private Incident only(String... lines) {
+        var all = incidents(lines);
+        assertThat(all).hasSize(1);
+        return all.getFirst();
+    }
+
+    @Test
+    void routineChangesAreNoIncidents() {
+        assertThat(incidents("move sql b", "released sql", "online-all sql", "offline web", "released web")).isEmpty();
+    }
+
+    @Test
+    void aCrashAndItsFailoversAreOneIncident() {
+        var begun = only("lost a");
+        assertThat(begun.kind()).isEqualTo(Kind.NODE_LOST);
+        assertThat(begun.subject()).isEqualTo("nodes/a");
+        assertThat(begun.outcome()).isEqualTo(Outcome.IN_PROGRESS);
+        assertThat(only("advance 1s", "online-all web").summary()).contains("not yet online: sql; back online: web");
+
+        var ended = only("advance 2s", "online-all sql");
+        assertThat(ended.id()).isEqualTo(begun.id());
+        assertThat(ended.outcome()).isEqualTo(Outcome.ENDED);
+        assertThat(ended.groups()).hasSize(2);
+        assertThat(ended.outageMillis().orElseThrow()).isBetween(3_000L, 4_000L);
+        assertThat(ended.partial()).isFalse();
+        assertThat(after().events().values().stream().dropWhile(event -> !event.is(EventCode.NODE_LOST)))
+                .allMatch(event -> event.incident().orElseThrow() == ended.id());
+    }
+
+    @Test
+    void laterEventsOfTheSameGroupsAreNotPartOfIt() {
+        after("lost a", "online-all web", "online-all sql");
+        long end = after().revision();
+
+        assertThat(after("up a", "move sql a", "released sql", "online-all sql").events().values())
+                .filteredOn(event -> event.revision() > end).isNotEmpty()
+                .allMatch(event -> event.incident().isEmpty());
+    }
+
+    @Test
+    void aSecondCrashDuringAFailoverIsAnotherIncident() {
+        var both = incidents("lost a", "up a", "lost b");
+
+        assertThat(both).extracting(Incident::subject).containsExactly("nodes/b", "nodes/a");
+        assertThat(both.getLast().summary()).contains("met another incident before recovery");
+    }
+
+    @Test
+    void theLossOfAnIdleNodeAffectsNoGroup() {
+        assertThat(only("lost c").summary()).endsWith("no running group was affected");
+    }
+
+    @Test
+    void aDrainIncludesItsMovesAndSaysWhyItFailed() {
+        var drain = only("group pinned owners a resources app", "online-all pinned", "drain a \"disk\"", "leaves sql",
+                "online-all sql", "leaves web", "online-all web");
+
+        assertThat(drain.kind()).isEqualTo(Kind.DRAIN);
+        assertThat(drain.outcome()).isEqualTo(Outcome.FAILED);
+        assertThat(drain.groups()).hasSize(2);
+        assertThat(drain.summary()).contains("the drain failed", "pinned");
+    }
+
+    @Test
+    void aCrashLoopIsOneIncidentUntilTheGroupIsStable() {
+        var loop = only(CRASH, "advance 1s", "report sql app online", "advance 1min", CRASH, "released sql",
+                "advance 2s", "online-all sql");
+        assertThat(loop.kind()).isEqualTo(Kind.RESOURCE_FAILED);
+        assertThat(loop.summary()).contains("exit 1", "2 failures", "outage 3040 ms in total");
+
+        assertThat(incidents("advance 6min", CRASH)).hasSize(2);
+    }
+
+    @Test
+    void aGroupThatIsGivenUpFailsItsIncidentUntilItRecovers() {
+        after("group pinned owners a resources app", "online-all pinned");
+        var crash = CRASH.replace("sql", "pinned");
+        var down = only(crash, "report pinned app online", crash);
+        assertThat(down.outcome()).isEqualTo(Outcome.FAILED);
+        assertThat(down.outageMillis()).as("it still lasts").isEmpty();
+
+        var cleared = only("advance 5s", "clear pinned", "online-all pinned");
+        assertThat(cleared.outcome()).isEqualTo(Outcome.ENDED);
+        assertThat(cleared.outageMillis().orElseThrow()).isGreaterThanOrEqualTo(5_000);
+    }
+
+    @Test
+    void theCauseIsTheDependencyWhicheverFailureIsReportedFirst() {
+        after("group db preferred a resources disk app<-disk", "online-all db");
+        var start = List.copyOf(script);
+        var disk = "report db disk failed \"unmounted\"";
+        var app = "report db app failed \"exit 1\"";
+
+        assertThat(only(disk, app).summary()).startsWith("disk failed on a: unmounted");
+        script.retainAll(start);
+        assertThat(only(app, disk).summary()).startsWith("disk failed on a: unmounted");
+    }
+
+    @Test
+    void anIncidentWhoseOperationsWereDroppedSaysSo() {
+        for (int i = 0; i < State.MAX_OPERATIONS; i++) {
+            script.add("group g" + i + " preferred a resources app");
+        }
+        script.add("lost a");
+        for (int i = 0; i < State.MAX_OPERATIONS; i++) {
+            script.add("online-all g" + i);
+        }
+
+        assertThat(only("online-all sql", "online-all web").partial()).isTrue();
+    }
+}
