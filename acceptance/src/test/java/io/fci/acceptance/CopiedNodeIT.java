@@ -55,6 +55,6 @@ class CopiedNodeIT {
         var mac = lab.hardwareAddress(node);
         eventually("the MAC address is recorded", LIMIT,
                 () -> lab.onClient("cat", Lab.data(node).resolve("machine").toString()),
-                ran -> ran.out().strip().equals(mac));
+                ran -> ran.out().startsWith(mac));
     }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +27,12 @@ public final class GuardVoice {
 
     private final NodeName self;
     private final Journal journal;
+    private final BooleanSupplier stranded;
     private final AtomicBoolean telling = new AtomicBoolean();
 
-    public GuardVoice(NodeName self, Journal journal) {
+    /// @param stranded see [NodeLife#isStranded]
+    public GuardVoice(NodeName self, Journal journal, BooleanSupplier stranded) {
+        this.stranded = stranded;
         this.self = self;
         this.journal = journal;
     }
@@ -41,7 +45,8 @@ public final class GuardVoice {
         if (node == null || node.guard().isEmpty()) {
             return;
         }
-        var words = words(quiet);
+        var words = words(quiet).or(() -> Optional.of("its guard has restarted and reaches no quorum")
+                .filter(_ -> stranded.getAsBoolean()));
         if (words.equals(node.quiet()) || quiet.isPositive() && words.isEmpty()
                 || !telling.compareAndSet(false, true)) {
             return;

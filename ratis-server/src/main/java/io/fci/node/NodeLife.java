@@ -47,6 +47,7 @@ public final class NodeLife implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
     private static final long DECISION_SECONDS = 10;
     private static final long HOLD_POLL_MILLIS = 50;
+    private static final long STRANDED_MILLIS = 5_000;
 
     private final NodeName self;
     private final Journal journal;
@@ -64,6 +65,7 @@ public final class NodeLife implements AutoCloseable {
     private final ReplacementPlanner replacement;
     private volatile Consumer<String> giveUp = _ -> {};
     private volatile boolean open = true;
+    private volatile OptionalLong strandedSince = OptionalLong.empty();
     /// Only by the loop: under this daemon.
     private boolean lived;
     private String loggedRefusal = "";
@@ -145,6 +147,7 @@ public final class NodeLife implements AutoCloseable {
         this.end = fatal;
         this.life = new OwnLife(self);
         surroundings.machine().flatMap(MachineRecord::formerMac).ifPresent(_ -> life.movedFromOtherMachine());
+        surroundings.machine().flatMap(MachineRecord::guardOfThisBoot).ifPresent(life::ranHere);
         this.replacement = new ReplacementPlanner(self);
         this.facts = new NodeFacts(self, networks, others, conditions, this::propose);
         this.loop = Thread.ofPlatform()
@@ -303,7 +306,9 @@ public final class NodeLife implements AutoCloseable {
         if (state.node(self).filter(node -> !surroundings.isThisMachine().test(node.joinRevision())).isPresent()) {
             return OwnLife.AGAIN_MILLIS;
         }
-        return switch (life.next(state, surroundings.decides().getAsBoolean(), now())) {
+        var deed = life.next(state, surroundings.decides().getAsBoolean(), now());
+        noteStranded(state, deed);
+        return switch (deed) {
             case Deed.Rest(var millis) -> millis;
             case Deed.Inform(var roster) -> {
                 hands.view(RosterMessages.of(roster));
@@ -311,7 +316,6 @@ public final class NodeLife implements AutoCloseable {
             }
             case Deed.Live(var incarnation, var counts) -> {
                 surroundings.coldStart().ifPresent(ColdStart::end);
-                surroundings.machine().ifPresent(MachineRecord::update);
                 counts.ifPresent(report -> propose(report, "counted-voters"));
                 life.attended(state, now()).ifPresent(report -> propose(report, "attended"));
                 replacement.next(state, incarnation, now()).ifPresent(this::replace);
@@ -363,6 +367,20 @@ public final class NodeLife implements AutoCloseable {
         };
     }
 
+    private void noteStranded(State state, Deed deed) {
+        if (deed instanceof Deed.StayOut && node(state).isUp()) {
+            strandedSince = OptionalLong.of(strandedSince.orElse(now()));
+        } else if (!(deed instanceof Deed.Inform)) {
+            strandedSince = OptionalLong.empty();
+        }
+    }
+
+    /// Whether the log has long shown this node as up although its new guard reaches no quorum. After a cold start
+    /// with a blocked lease port, no voter can declare it lost.
+    public boolean isStranded() {
+        return strandedSince.stream().anyMatch(since -> now() - since >= STRANDED_MILLIS);
+    }
+
     private void warn(State state, long incarnation, String warning) {
         if (!warning.equals(loggedRefusal)) {
             loggedRefusal = warning;
@@ -404,6 +422,7 @@ public final class NodeLife implements AutoCloseable {
                     RosterMessages.of(adoption.roster()));
             LOG.info("this node is up as incarnation {}", incarnation);
             lived = true;
+            surroundings.machine().ifPresent(machine -> machine.update(adoption.guard().uuid()));
             return Answer.YES;
         } catch (HandsRefused e) {
             return switch (e.reason()) {

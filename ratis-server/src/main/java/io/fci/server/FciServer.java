@@ -218,7 +218,7 @@ public final class FciServer implements AutoCloseable {
             var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));
             news.tell(monitor, life, losses, transfer(shared, losses), followers,
                     new Timekeeper(shared.journal(), clock),
-                    new GuardVoice(config.node(), shared.journal()), departure);
+                    new GuardVoice(config.node(), shared.journal(), life::isStranded), departure);
             open(shared, members, machine);
             http.start();
             takePart(shared, () -> {

@@ -274,7 +274,7 @@ public final class CoreRandom {
             case 7 -> new Command.MoveGroup(groupName(), maybe(this::nodeName), maybe(this::nodeName), maybeNatural(),
                     flag());
             case 8 -> new Command.GuardUp(nodeName(), text(), natural(), text(), some(this::text), some(this::text),
-                    flag(), maybe(this::teardown), natural());
+                    flag(), maybe(this::teardown), natural(), flag());
             case 9 -> new Command.NodeLost(nodeName(), natural(), evidence());
             case 10 -> new Command.ReportGuard(nodeName(), text(), maybe(this::text));
             case 11 -> new Command.Released(nodeName(), natural(), groupName(), natural(), some(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class GuardVoiceTest {
     private final Station station = new Station().up().create();
-    private final GuardVoice voice = new GuardVoice(Station.N1, station.journal);
+    private final GuardVoice voice = new GuardVoice(Station.N1, station.journal, () -> false);
 
     @AfterEach
     void close() {

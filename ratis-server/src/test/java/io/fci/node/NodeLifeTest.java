@@ -28,6 +28,7 @@ import io.fci.guard.protocol.Standing;
 import io.fci.server.Station;
 import io.fci.transport.guard.FakeHands;
 import io.fci.transport.guard.HandsRefused.Reason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -315,6 +316,19 @@ class NodeLifeTest {
             life.reach(true, List.of());
             station.passUntil("the same machine may end it", ended);
         }
+    }
+
+    @Test
+    void aNewGuardWithoutAQuorumEndsNothingButIsReported() {
+        station.up();
+        station.hands.disconnect();
+        station.life.welcome(OTHER, 0, "lan", true, List.of(), List.of());
+        station.life.reach(false, List.of("n2", "n3"));
+        station.passUntil("stranded", station.life::isStranded);
+        new GuardVoice(N1, station.journal, station.life::isStranded).look(Duration.ZERO);
+
+        station.await("reported", () -> station.journal.state().node(N1).orElseThrow().quiet().isPresent());
+        assertThat(station.journal.state().node(N1).orElseThrow().isUp()).isTrue();
     }
 
     /// All machines lost their power: nobody can say since when the group was away but this machine's own clock.

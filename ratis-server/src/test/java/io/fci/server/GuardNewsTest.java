@@ -30,7 +30,7 @@ class GuardNewsTest {
             var news = new GuardNews(new SystemClock());
             news.tell(station.monitor, station.life, station.losses, station.transfer, station.followers,
                     new Timekeeper(station.journal, station.clock),
-                    new GuardVoice(Station.N1, station.journal), station.departure);
+                    new GuardVoice(Station.N1, station.journal, () -> false), station.departure);
             long pid = station.hands.pid("orders", "web").orElseThrow();
             news.exited("orders", station.owner().epoch(), "web", pid, status, signal);
             station.await("the log knows", () -> station.resource("web").failure().isPresent());

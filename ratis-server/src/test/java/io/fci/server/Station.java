@@ -107,7 +107,7 @@ public final class Station implements AutoCloseable {
         departure = new Departure(N1, journal, hands, monitor, clock);
         followers = new Followers(N1, journal, journal, Duration.ofMillis(675));
         news.tell(monitor, life, losses, transfer, followers, new Timekeeper(journal, clock),
-                new GuardVoice(N1, journal),
+                new GuardVoice(N1, journal, life::isStranded),
                 departure);
         hands.listen(news);
     }

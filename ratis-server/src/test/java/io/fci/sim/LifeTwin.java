@@ -220,7 +220,7 @@ final class LifeTwin {
         boolean presumes = held != 0 && !world.keeps(Rule.WHAT_IS_HELD_IS_TAKEN_UP);
         if (presumes || !world.keeps(Rule.A_NEW_LIFE_WAITS_FOR_THE_LAST)) {
             var last = state().node(host.name).orElseThrow().life();
-            daemon.replica.propose(Proposal.of(new Deed.Ask(host.name, adoption.guard(), last, Optional.empty())
+            daemon.replica.propose(Proposal.of(new Deed.Ask(host.name, adoption.guard(), last, Optional.empty(), false)
                     .command(List.of(), 0)), _ -> {});
         }
         asking = true;

@@ -50,6 +50,7 @@ final class NodeCommandCodec {
                 .addAllConcerns(c.concerns())
                 .addAllNetworks(c.networks())
                 .setTunnels(c.tunnels())
+                .setOtherMachine(c.otherMachine())
                 .setEndedMillis(c.endedMillis());
         c.teardown().map(TeardownCodec::encode).ifPresent(out::setTeardown);
         return out.build();
@@ -61,7 +62,7 @@ final class NodeCommandCodec {
                 at.natural("previous_incarnation", in.getPreviousIncarnation()), in.getProfile(), in.getConcernsList(),
                 in.getNetworksList(), in.getTunnels(),
                 at.optional("teardown", in.hasTeardown(), in.getTeardown(), TeardownCodec::decode),
-                at.natural("ended_millis", in.getEndedMillis()));
+                at.natural("ended_millis", in.getEndedMillis()), in.getOtherMachine());
     }
 
     static EntryProto.ReportGuard encode(Command.ReportGuard c) {

@@ -148,13 +148,21 @@ public sealed interface Command {
     /// @param tunnels whether IPv6 tunnels can be made on the node
     /// @param teardown how it terminated the last one, where it knows
     /// @param endedMillis for how long nothing of the last one had run, as far as that is known
+    /// @param otherMachine the last one ran on another machine, so this proves only that its lease has expired
     record GuardUp(NodeName node, String guardUuid, long previousIncarnation, String profile, List<String> concerns,
-            List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis)
+            List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis, boolean otherMachine)
             implements
                 Command {
         public GuardUp {
             concerns = List.copyOf(concerns);
             networks = List.copyOf(networks);
+        }
+
+        /// From the machine that ran the last incarnation.
+        public GuardUp(NodeName node, String guardUuid, long previousIncarnation, String profile, List<String> concerns,
+                List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis) {
+            this(node, guardUuid, previousIncarnation, profile, concerns, networks, tunnels, teardown, endedMillis,
+                    false);
         }
 
         /// Of a guard that had nothing to terminate and makes no tunnels.
@@ -165,6 +173,9 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
+            if (otherMachine) {
+                return Optional.of(Feature.MACHINE_CHANGES);
+            }
             if (teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
                 return Optional.of(Feature.LOSS_REASONS);
             }

@@ -32,6 +32,8 @@ public final class OwnLife {
     private final PredecessorCheck predecessor = new PredecessorCheck();
     /// The data directory last held a lease on another machine, which may still exist.
     private boolean otherMachine;
+    /// An earlier guard that has run on this machine since it booted. The present one has removed what it left.
+    private Optional<String> localGuard = Optional.empty();
     private Optional<Guard> guard = Optional.empty();
     /// The incarnation that the guard has taken; 0: none.
     private long adopted;
@@ -108,12 +110,14 @@ public final class OwnLife {
         record CheckPredecessor(long incarnation) implements Deed {}
 
         /// The log is asked for a new life; [#asked] hears what came of it.
-        record Ask(NodeName node, Guard guard, Life last, Optional<Teardown> teardown) implements Deed {
+        record Ask(NodeName node, Guard guard, Life last, Optional<Teardown> teardown, boolean otherMachine)
+                implements
+                    Deed {
             /// @param networks that this machine's interfaces are in
             /// @param endedMillis for how long nothing of the last life had run, as far as that is known
             public Command.GuardUp command(List<String> networks, long endedMillis) {
                 return new Command.GuardUp(node, guard.uuid(), last.last(), guard.profile(), guard.concerns(), networks,
-                        guard.tunnels(), teardown, endedMillis);
+                        guard.tunnels(), teardown, endedMillis, otherMachine);
             }
         }
 
@@ -198,6 +202,11 @@ public final class OwnLife {
     /// This node's data directory last held a lease on another machine.
     public void movedFromOtherMachine() {
         otherMachine = true;
+    }
+
+    /// That guard has run on this machine since it booted.
+    public void ranHere(String guardUuid) {
+        localGuard = Optional.of(guardUuid);
     }
 
     /// The lease of the incarnation rests only on the voters of that version (L5).
@@ -325,7 +334,7 @@ public final class OwnLife {
         if (reach.isEmpty()) {
             return REST;
         }
-        if (!ours) {
+        if (!ours && (localGuard.isEmpty() || !localGuard.equals(node.guard().map(Node.Acceptor::guardUuid)))) {
             var delay = awaitPredecessor(state, node, reach.get(), now);
             if (delay.isPresent()) {
                 return delay.get();
@@ -336,7 +345,8 @@ public final class OwnLife {
         }
         return now < askNotBefore || diskStalled
                 ? REST
-                : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last()).at(state)));
+                : new Deed.Ask(self, by, node.life(), teardown.map(done -> of(done, node.life().last()).at(state)),
+                        otherMachine && !ours && Feature.MACHINE_CHANGES.isIn(state));
     }
 
     /// The log takes this node's word as proof that its last incarnation has stopped. If another guard held that

@@ -52,6 +52,9 @@ public final class NodeRules {
                             + " still takes them from its node file; run 'fci migrate' on it as root");
         }
         NodeReports.requireNetworks(c.node(), c.networks());
+        if (c.otherMachine() && awaitsFormerMachine(turn, node)) {
+            return;
+        }
         // The guard of an enrolled node gets the voters together with its incarnation.
         var counts = node.isEnrolled() ? OptionalLong.of(turn.state().voterVersion()) : OptionalLong.empty();
         var acceptor = node.guard()
@@ -81,6 +84,17 @@ public final class NodeRules {
         Severed.leave(turn);
         WaitingGroups.place(turn);
         FencingRules.reassign(turn, c.node());
+    }
+
+    /// The former machine may hang with a disk mounted. Groups that need more than an expired lease wait as after any
+    /// loss, and the node gets no incarnation until they have their proof.
+    private static boolean awaitsFormerMachine(Turn turn, Node node) {
+        if (node.isUp() && turn.state().groups().ownedBy(node.name())
+                .anyMatch(group -> !group.takeover().accepts(Proof.LEASE_OVER))) {
+            end(turn, new Loss(node.name(), node.life().last(), Proof.LEASE_OVER, MessageCode.OTHER_MACHINE.of(), 0,
+                    false));
+        }
+        return Waits.isAwaited(turn.state(), node.name(), node.life().last());
     }
 
     private static Message ended(Turn turn, Node node, Command.GuardUp c) {
@@ -147,10 +161,14 @@ public final class NodeRules {
                         MessageCode.ALL_OF.join(fenced.devices())), 0);
             }
         };
+        end(turn, loss);
+    }
+
+    private static void end(Turn turn, Loss loss) {
         down(turn, loss);
         TakeoverRules.over(turn, loss);
-        FencingRules.adjust(turn, c.node());
-        FencingRules.reassign(turn, c.node());
+        FencingRules.adjust(turn, loss.node());
+        FencingRules.reassign(turn, loss.node());
     }
 
     /// The proposer may not know that other nodes have just reported the same. A node without a daemon cannot

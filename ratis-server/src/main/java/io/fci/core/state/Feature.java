@@ -129,7 +129,9 @@ public enum Feature {
     /// warning that ends because a peer is down is not reported as cleared.
     INCIDENTS(4),
     /// A requirement may have a name.
-    REQUIREMENT_NAMES(4);
+    REQUIREMENT_NAMES(4),
+    /// A node that returns on another machine gives no proof that its former machine has stopped.
+    MACHINE_CHANGES(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -41,6 +41,8 @@ public enum MessageCode {
     NODE_UNATTENDED, NODE_ATTENDED, IS_UNATTENDED, REFUSE_OWNER_UNATTENDED,
     /// Starts and policies that wait.
     START_AWAITS_OWNER, START_AWAITS_RECOVERY, STARTS_HELD, TAKEOVER_DEFERRED, OUTSIDE_SERVICE_MAY_RUN,
+    /// Why an incarnation has ended without proof.
+    OTHER_MACHINE,
     /// Why a group may not leave its owner.
     UNTRACKED_WORK_ON,
     /// Results of requirements.

@@ -320,6 +320,7 @@ public final class Wording {
             case FENCED_BY -> "powered off by {0} with {1}";
             case NODE_PROVED_DOWN -> "node {0} is verified to be down: {1}";
             case NODE_LEFT -> "node {0} has left after a drain: {1}";
+            case OTHER_MACHINE -> "its data is now on a machine with another MAC address";
             case NODE_LOST -> "node {0} is lost: {1}";
             case NOT_A_MEMBER -> "{0} is no longer a member";
             case TARGET_REMOVED -> "group {0} cannot move to {1}, which was removed";

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +65,10 @@ public record Hardware(Map<InetAddress, String> byAddress, Set<String> all) {
 
     private static Set<String> allIn(Path kernel) {
         try (var interfaces = Files.list(kernel)) {
-            return interfaces.flatMap(each -> text(each.resolve("address")).stream())
+            return interfaces
+                    // A member of a bond shows the bond's address, which may be another member's after the next boot.
+                    .flatMap(each -> Stream.of("address", "bonding_slave/perm_hwaddr")
+                            .flatMap(name -> text(each.resolve(name)).stream()))
                     .filter(its -> its.matches("([0-9a-f]{2}:){5}[0-9a-f]{2}") && !its.equals(NONE))
                     .collect(Collectors.toSet());
         } catch (IOException e) {

@@ -43,7 +43,9 @@ public final class MemberTasks implements AutoCloseable {
     /// Call before this node sends anything to a member. Does not return on a copy of a node that runs at this address.
     public void awaitOwnAddress(MachineRecord machine, Hands guard) throws IOException, InterruptedException {
         if (machine.formerMac().isPresent()) {
-            new SameAddressCheck(directory.config(), guard).await(machine.formerMac().get());
+            var config = directory.config();
+            new SameAddressCheck(config, guard).await(machine.formerMac().get(), directory.member(config.node())
+                    .map(former -> former.addresses().contains(config.address())).orElse(true));
         }
     }
 

@@ -32,13 +32,15 @@ final class SameAddressCheck {
     /// On a copy, waits until an operator has removed the marker and the original no longer answers.
     ///
     /// @param formerMac only this address counts, because a router with proxy ARP answers for any node
-    void await(String formerMac) throws IOException, InterruptedException {
+    void await(String formerMac, boolean hasFormerAddress) throws IOException, InterruptedException {
         var marker = OriginalCheck.marker(config);
-        while (answers(formerMac)) {
+        // At another address, a known copy must reach the members, so that they go on warning of it.
+        while ((hasFormerAddress && Files.exists(marker)) || answers(formerMac)) {
             DurableFiles.write(marker, new byte[0]);
-            LOG.error("This machine is a copy of a node that runs at the same address, and stays out of the cluster."
-                    + " Turn it off, or empty its data directory and join it under another name and address:"
-                    + " node={} address={} original_mac={} marker={}", config.node(),
+            LOG.error("This machine is a copy of a node at the same address, and stays out of the cluster. Turn it off,"
+                    + " or empty its data directory and join it under another name and address. If it is the only"
+                    + " machine with this data, remove the marker: node={} address={} original_mac={} marker={}",
+                    config.node(),
                     config.address().getHostAddress(), formerMac, marker);
             while (Files.exists(marker)) {
                 Thread.sleep(MARKER_INTERVAL);
@@ -57,7 +59,9 @@ final class SameAddressCheck {
                     return true;
                 }
                 LOG.debug("The former machine did not answer for this node's address: result={}", e.getMessage());
-                probes += e.reason().saysNothing() ? 0 : 1;
+                // The link may have no carrier yet.
+                probes += e.reason().saysNothing() || e.reason() == HandsRefused.Reason.NO_INTERFACE
+                        || e.reason() == HandsRefused.Reason.TIMEOUT ? 0 : 1;
             }
             Thread.sleep(INTERVAL);
         }

@@ -54,7 +54,7 @@ class FollowersTest {
 
         // What n2 does as soon as it reads this of itself.
         heard(20);
-        new GuardVoice(N2, station.journal).look(Duration.ZERO);
+        new GuardVoice(N2, station.journal, () -> false).look(Duration.ZERO);
         station.followers.look();
         assertThat(node(N2).quiet()).isEmpty();
         station.move(N2);
@@ -72,7 +72,7 @@ class FollowersTest {
         assertThat(station.followers.concerns()).as("the node has it").isEmpty();
 
         // Its port is open again, before the leader has asked again.
-        new GuardVoice(N2, station.journal).look(Duration.ZERO);
+        new GuardVoice(N2, station.journal, () -> false).look(Duration.ZERO);
         station.followers.look();
         assertThat(node(N2).quiet()).as("who says something is not mute").isEmpty();
         station.journal.silence();

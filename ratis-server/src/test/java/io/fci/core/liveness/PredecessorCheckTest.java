@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.liveness.OwnLife.Deed;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.Takeover;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +53,36 @@ class PredecessorCheckTest {
 
         life.reach(new OwnLife.Reach(true, List.of()));
         assertThat(run(PredecessorCheck.QUESTIONS)).containsOnly(new Deed.CheckPredecessor(original));
+    }
+
+    @Test
+    void aGuardThatRestartsOnTheSameMachineDoesNotWait() {
+        life.ranHere("guard-n1");
+
+        assertThat(run(1)).singleElement().isInstanceOf(Deed.Ask.class);
+    }
+
+    @Test
+    void anotherMachineGivesNoProofToAGroupThatNeedsIt() {
+        log.create("db", Takeover.MANUAL, N1, ThreeNodeLog.N2);
+        life.movedFromOtherMachine();
+        var request = ((Deed.Ask) run(PredecessorCheck.QUESTIONS + 1).getLast()).command(List.of(), 0);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            log.decide(request);
+            assertThat(log.node(N1).isUp()).isFalse();
+            assertThat(log.state().group(new GroupName("db")).orElseThrow().waiting()).isPresent();
+        }
+        assertThat(run(1)).singleElement().isInstanceOf(Deed.RefuseLease.class);
+    }
+
+    @Test
+    void anotherMachineJoinsIfAnExpiredLeaseIsEnough() {
+        log.create("web", N1);
+        life.movedFromOtherMachine();
+        log.decide(((Deed.Ask) run(PredecessorCheck.QUESTIONS + 1).getLast()).command(List.of(), 0));
+
+        assertThat(log.owner("web").incarnation()).isGreaterThan(original);
     }
 
     @Test

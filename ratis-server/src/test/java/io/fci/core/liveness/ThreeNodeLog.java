@@ -52,11 +52,19 @@ public final class ThreeNodeLog {
     }
 
     public void create(String group, int priority, NodeName... possible) {
+        create(group, priority, Takeover.LEASE, possible);
+    }
+
+    public void create(String group, Takeover takeover, NodeName... possible) {
+        create(group, GroupSpec.DEFAULT_PRIORITY, takeover, possible);
+    }
+
+    private void create(String group, int priority, Takeover takeover, NodeName... possible) {
         var process = new ResourceKind.Process(List.of("/bin/" + group), Sorted.empty(), Optional.empty(),
                 Optional.empty(), 15);
         var spec = new GroupSpec(List.of(possible), List.of(possible), FailoverPolicy.DEFAULT,
                 List.of(new ResourceSpec(new ResourceName("main"), List.of(), ResourcePolicy.DEFAULT, process)), "",
-                Takeover.LEASE, Failback.NEVER, GroupSpec.Apart.NONE, priority);
+                takeover, Failback.NEVER, GroupSpec.Apart.NONE, priority);
         decide(new Command.CreateGroup(new GroupName(group), spec, Sorted.empty(), Group.Desired.ONLINE));
     }
 
