@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 final class NodeFacts {
     private static final long CONCERNS_MILLIS = 5_000;
     private static final long NETWORKS_MILLIS = 5_000;
+    private static final long RECENT_LOSS_MILLIS = 30_000;
     /// Links and peers return one by one after a common pause.
     private static final long AFTER_SUSPENSION_MILLIS = 3_000;
 
@@ -140,9 +141,10 @@ final class NodeFacts {
 
     /// A warning about a peer also ends when that peer is declared lost. "Cleared" would read as good news.
     private List<String> withdrawn(State state, List<String> concerns) {
-        return Feature.INCIDENTS.isIn(state) && !state.nodes().values().stream().allMatch(Node::isUp)
-                ? aboutPeers.stream().filter(concern -> !concerns.contains(concern)).toList()
-                : List.of();
+        return Feature.INCIDENTS.isIn(state) && state.nodes().values().stream().anyMatch(node -> !node.isUp()
+                && state.clusterTime() - node.lease().since().clusterTime() < RECENT_LOSS_MILLIS)
+                        ? aboutPeers.stream().filter(concern -> !concerns.contains(concern)).toList()
+                        : List.of();
     }
 
     /// Of a node that cannot hold a lease.

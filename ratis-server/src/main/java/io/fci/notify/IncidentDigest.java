@@ -4,17 +4,17 @@ import io.fci.core.explain.Incidents;
 import io.fci.core.state.Event;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.State;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Decides what a target receives for each of its events. It keeps no state, so a new leader decides the same.
 record IncidentDigest(Notification.Origin origin, NotificationTarget target) {
     /// Most incidents have ended by then. A longer wait would delay the report of a group that is down.
     static final long DELAY_MILLIS = 10_000;
 
-    /// False while the summary of the event's incident waits for the outcome. A clock that was set back ends the wait.
+    /// False while the event's summary waits for the outcome. A clock that was set back ends the wait.
     boolean isDue(State state, Event event, long wallMillis) {
-        return !isSummarised(event) || Math.abs(wallMillis - first(state, event).wallMillis()) >= DELAY_MILLIS;
+        return !isSummarised(event) || isLate(event, wallMillis) || !beginsSummary(state, event);
     }
 
     /// Empty: an earlier summary stands for the event.
@@ -22,8 +22,7 @@ record IncidentDigest(Notification.Origin origin, NotificationTarget target) {
         if (!isSummarised(event)) {
             return Optional.of(origin.of(event));
         }
-        var first = first(state, event);
-        if (!first.equals(event) && !escalates(state, event, first)) {
+        if (!beginsSummary(state, event)) {
             return Optional.empty();
         }
         return Optional.of(Incidents.of(state, event.incident().orElseThrow())
@@ -34,20 +33,31 @@ record IncidentDigest(Notification.Origin origin, NotificationTarget target) {
         return target.spec().perIncident() && event.incident().isPresent();
     }
 
-    /// Whether the incident has become more severe since its summary, such as a crash loop that is given up.
-    private boolean escalates(State state, Event event, Event first) {
-        return Math.abs(event.wallMillis() - first.wallMillis()) >= DELAY_MILLIS
-                && earlier(state, event).allMatch(other -> other.severity().compareTo(event.severity()) < 0);
+    private static boolean isLate(Event event, long wallMillis) {
+        return Math.abs(wallMillis - event.wallMillis()) >= DELAY_MILLIS;
     }
 
-    private Event first(State state, Event event) {
-        return earlier(state, event).findFirst().orElse(event);
-    }
-
-    private Stream<Event> earlier(State state, Event event) {
-        return state.events().values().stream()
-                .takeWhile(other -> other.revision() < event.revision()
-                        || (other.revision() == event.revision() && other.index() < event.index()))
-                .filter(other -> other.incident().equals(event.incident()) && target.wants(other));
+    /// The first event that this target gets does. A later one does if the last summary did not cover it and the
+    /// incident has become worse: more severe, or critical for another group.
+    private boolean beginsSummary(State state, Event event) {
+        var worst = Event.Severity.INFO;
+        var critical = new HashSet<String>();
+        Optional<Event> summarised = Optional.empty();
+        for (var each : state.events().values()) {
+            boolean last = each.revision() == event.revision() && each.index() == event.index();
+            if (last || (each.incident().equals(event.incident()) && each.revision() > target.revision()
+                    && target.wants(each))) {
+                boolean worse = (each.severity() == Event.Severity.CRITICAL && critical.add(each.story()))
+                        || each.severity().compareTo(worst) > 0;
+                boolean begins = summarised.map(earlier -> worse && isLate(earlier, each.wallMillis())).orElse(true);
+                if (last) {
+                    return begins;
+                }
+                worst = worse ? each.severity() : worst;
+                summarised = begins ? Optional.of(each) : summarised;
+            }
+        }
+        // The event has left the history, and with it the evidence of a summary.
+        return true;
     }
 }

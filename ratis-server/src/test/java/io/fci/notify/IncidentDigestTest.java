@@ -49,6 +49,17 @@ class IncidentDigestTest {
     }
 
     @Test
+    void aTargetThatIsAddedDuringAnIncidentHearsOfIt() {
+        var state = after(CRASH, "report sql app online", CRASH);
+        var last = state.events().lastEntry().getValue();
+        var added = new NotificationTarget(target.spec(), last.revision() - 1, target.progress());
+
+        assertThat(digest.notification(state, last)).isEmpty();
+        assertThat(state.events().values()).filteredOn(event -> event.revision() == last.revision())
+                .anyMatch(event -> new IncidentDigest(digest.origin(), added).notification(state, event).isPresent());
+    }
+
+    @Test
     void anIncidentThatBecomesMoreSevereIsSentAgain() {
         var sent = sent(after(CRASH, "report sql app online", "advance 1min", CRASH));
 

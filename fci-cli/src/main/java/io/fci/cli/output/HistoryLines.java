@@ -62,17 +62,28 @@ public final class HistoryLines {
                 .append(steps.size() == 1 ? " event" : " events")
                 .append(update.isAfter(start.plusSeconds(5)) ? " since " + TIME.format(start) : "").append("): ")
                 .append(incident.getMessage());
-        details(steps).forEach(event -> text.append('\n').append(DETAIL_INDENT).append(event.getMessage()));
+        details(incident, steps).forEach(detail -> text.append('\n').append(DETAIL_INDENT).append(detail));
         return new Loops.Line(update, incident.getName(), weight, text.toString(), incident.getName());
     }
 
-    /// The latest problems that the summary's cause does not stand for, oldest first.
-    private static List<Event> details(List<Event> steps) {
+    /// The worst and latest problems that the summary's cause does not stand for, oldest first.
+    private static List<String> details(IncidentSummary incident, List<Event> steps) {
         var kinds = new HashSet<String>();
-        kinds.add(steps.getFirst().getCause().isEmpty() ? Loops.kindOf(steps.getFirst()) : "");
-        return steps.reversed().stream()
-                .filter(event -> weight(event.getSeverity()) > 0 && kinds.add(Loops.kindOf(event))).limit(MAX_DETAILS)
-                .toList().reversed();
+        var first = steps.getFirst();
+        if (first.getCause().isEmpty()
+                && ShortNames.of(incident.getName()).equals(Long.toString(first.getRevision()))) {
+            kinds.add(Loops.kindOf(first));
+        }
+        var problems = steps.reversed().stream()
+                .filter(event -> weight(event.getSeverity()) > 0 && kinds.add(Loops.kindOf(event))).toList();
+        var worst = problems.stream().sorted(Comparator.comparingInt(Event::getSeverityValue).reversed())
+                .limit(MAX_DETAILS).toList();
+        var lines = new ArrayList<>(
+                problems.reversed().stream().filter(worst::contains).map(Event::getMessage).toList());
+        if (problems.size() > worst.size()) {
+            lines.add("and " + (problems.size() - worst.size()) + " more problems; see --steps");
+        }
+        return lines;
     }
 
     private static int weight(Event.Severity severity) {

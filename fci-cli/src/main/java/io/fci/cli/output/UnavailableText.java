@@ -21,7 +21,7 @@ public final class UnavailableText {
             return error.getMessage();
         }
         var lines = new ArrayList<>(
-                List.of((noQuorum ? "no quorum" : "no node could answer") + "; the last attempts:"));
+                List.of(noQuorum ? "no quorum on the nodes that answered:" : "no node could answer:"));
         endpoints.forEach(each -> lines.add("  " + each.getMessage()));
         if (error instanceof MaybeDoneException maybe) {
             lines.add("An attempt got no final answer, so the request may still have been applied. "

@@ -19,7 +19,8 @@ class HistoryLinesTest {
             .setSeverity(Event.Severity.SEVERITY_ERROR).setStartTime(time(1)).setUpdateTime(time(4)).build();
 
     private static Event event(int second, String message, Event.Severity severity, String incident) {
-        return Event.newBuilder().setTime(time(second)).setMessage(message).setSeverity(severity).setIncident(incident)
+        return Event.newBuilder().setRevision(6 + second).setTime(time(second)).setMessage(message)
+                .setSeverity(severity).setIncident(incident)
                 .build();
     }
 

@@ -1,7 +1,5 @@
 package io.fci.core.explain;
 
-import io.fci.core.state.EventCode;
-import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -29,6 +27,8 @@ record IncidentImpact(GroupName group, Result result, Optional<NodeName> node, O
         OVERTAKEN("met another incident before recovery"),
         /// An operator took it offline or deleted it.
         STOPPED("stopped on request"),
+        /// Its later operations are under another name, if it has any.
+        GONE("renamed or deleted"),
         /// It serves again, or never stopped serving.
         ONLINE("back online");
 
@@ -51,9 +51,11 @@ record IncidentImpact(GroupName group, Result result, Optional<NodeName> node, O
     }
 
     private static Result result(State state, GroupName name, Operation last) {
-        // A resource that has used up its budgets fails without another operation.
+        if (state.group(name).isEmpty() && last.progress() instanceof Progress.Failed) {
+            return Result.GONE;
+        }
         var failed = state.group(name).filter(group -> group.operation().equals(OptionalLong.of(last.id()))
-                && GroupStates.of(group) == GroupStates.GroupState.FAILED && hasFailedIn(state, group, last));
+                && GroupStates.wasGivenUpIn(state, group, last));
         if (failed.isPresent() && !last.isRunning()) {
             return GroupStates.serves(failed.get()) ? Result.DEGRADED : Result.DOWN;
         }
@@ -65,13 +67,5 @@ record IncidentImpact(GroupName group, Result result, Optional<NodeName> node, O
             case Progress.Failed _ when last.outage().millis().isPresent() -> Result.ONLINE;
             case Progress.Failed _ -> last.outage().from().isPresent() ? Result.DOWN : Result.DEGRADED;
         };
-    }
-
-    /// A failure days after a recovery does not change the outcome of that incident.
-    private static boolean hasFailedIn(State state, Group group, Operation last) {
-        return state.events().values().stream().filter(event -> event.is(EventCode.GROUP_FAILED))
-                .anyMatch(event -> event.incident().equals(last.incident())
-                        && event.wallMillis() >= last.course().started().wall()
-                        && event.subject().equals("groups/" + group.name()));
     }
 }

@@ -8,6 +8,7 @@ import io.fci.core.state.EventCode;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Message;
 import io.fci.core.state.Operation;
+import io.fci.core.state.Quota;
 import io.fci.core.state.State;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import java.util.stream.LongStream;
 /// Summarises incidents from the operations and events that the state still has.
 public final class Incidents {
     private static final int MAX_NAMES = 5;
-    private static final int MAX_CAUSE_CHARACTERS = 500;
+    private static final int MAX_DRAIN_CHARACTERS = 500;
 
     private final State state;
     private final long id;
@@ -92,18 +93,18 @@ public final class Incidents {
                 .flatMapToLong(each -> each.outageMillis().stream()).max();
         var drain = operations.stream().filter(each -> each.kind() == Operation.Kind.DRAIN).findFirst();
         boolean partial = isPartial();
-        var clauses = new ArrayList<>(List.of(brief(cause)));
+        var clauses = new ArrayList<>(List.of(brief(cause, Quota.MAX_EVENT_CHARACTERS)));
         failures().ifPresent(clauses::add);
         clauses.addAll(results(impacts));
         if (drain.map(Operation::progress).orElse(null) instanceof Operation.Progress.Failed(var why)) {
-            clauses.add("the drain failed: " + brief(why));
+            clauses.add("the drain failed: " + brief(why, MAX_DRAIN_CHARACTERS));
         } else if (impacts.isEmpty() && !partial) {
-            clauses.add("no running group was affected");
+            clauses.add(kind == Kind.DRAIN ? "no group had to move" : "it began no failover");
         }
         outage.ifPresent(millis -> clauses.add((impacts.size() > 1 ? "longest outage " : "outage ") + millis + " ms"
                 + (operations.size() > impacts.size() + drain.stream().count() ? " in total" : "")));
         if (partial) {
-            clauses.add("older steps were dropped, so this may be incomplete");
+            clauses.add("the history is full, so groups or steps may be missing");
         }
         long updated = LongStream.concat(events.stream().mapToLong(Event::wallMillis),
                 operations.stream().mapToLong(each -> each.course().endedWall())).reduce(startedWall, Math::max);
@@ -151,7 +152,7 @@ public final class Incidents {
                 : Outcome.ENDED;
     }
 
-    /// Operations are numbered without gaps, and the oldest are dropped first.
+    /// Operations are numbered without gaps. A dropped one does not say whose it was.
     private boolean isPartial() {
         if (operations.isEmpty()) {
             return hasDroppedSince(events.getFirst().wallMillis());
@@ -172,7 +173,8 @@ public final class Incidents {
         return false;
     }
 
-    private static String brief(Message message) {
-        return Wording.of(Message.text(Wording.of(message)).within(MAX_CAUSE_CHARACTERS));
+    /// A cause may quote a credential, and masking recognises only a whole one. So it is cut no sooner than its event.
+    private static String brief(Message message, int limit) {
+        return Wording.of(Message.text(Wording.of(message)).within(limit));
     }
 }

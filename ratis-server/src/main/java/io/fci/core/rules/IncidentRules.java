@@ -9,8 +9,10 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
+import io.fci.core.state.Node;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.Cause;
+import io.fci.core.state.Ownership;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
@@ -23,6 +25,7 @@ import java.util.OptionalLong;
 public final class IncidentRules {
     /// A failure this soon after the previous one continues its incident.
     private static final long SERIES_MILLIS = 5 * 60_000;
+    private static final long BURST_MILLIS = 10_000;
     private static final String GROUPS = "groups/";
 
     private IncidentRules() {}
@@ -34,7 +37,7 @@ public final class IncidentRules {
     /// Call before the group's previous operation is superseded.
     static OptionalLong ofGroupOperation(Turn turn, Group group, Cause cause) {
         return switch (cause) {
-            case NODE_LOST -> begin(turn);
+            case NODE_LOST -> sameGuardStop(turn, group).map(Operation::incident).orElseGet(() -> begin(turn));
             case NODE_DRAINED -> group.owner().flatMap(owner -> turn.state().node(owner.node()))
                     .flatMap(node -> node.pauseState().draining())
                     .flatMap(drain -> operation(turn.state(), drain.operation())).map(Operation::incident)
@@ -50,14 +53,27 @@ public final class IncidentRules {
         return Feature.INCIDENTS.isIn(turn.state()) ? OptionalLong.of(turn.revision()) : OptionalLong.empty();
     }
 
+    /// The guard of a node that stays up reports each stopped group in an entry of its own.
+    private static Optional<Operation> sameGuardStop(Turn turn, Group group) {
+        var owner = group.owner().map(Ownership.Owned::node)
+                .filter(node -> turn.state().node(node).filter(Node::isUp).isPresent());
+        return operation(turn.state(), OptionalLong.of(turn.nextOperation() - 1))
+                .filter(last -> owner.isPresent() && last.cause() == Cause.NODE_LOST && last.from().equals(owner)
+                        && last.incident().isPresent() && age(turn, last) <= BURST_MILLIS);
+    }
+
+    private static long age(Turn turn, Operation operation) {
+        return turn.now() - operation.course().started().clusterTime();
+    }
+
     /// The group's last operation, if its incident is not over. It lasts until the group has recovered.
     ///
     /// @param failing a resource is failing now
     private static Optional<Operation> continued(Turn turn, Group group, boolean failing) {
         return operation(turn.state(), group.operation()).filter(last -> last.incident().isPresent())
-                .filter(last -> last.isRunning() || leftDown(last) || (last.cause() == Cause.RESOURCE_FAILED
-                        && (failing || hasFailed(turn, group))
-                        && turn.now() - last.course().started().clusterTime() <= SERIES_MILLIS));
+                .filter(last -> last.isRunning() || leftDown(last) || wasGivenUp(turn, group, last)
+                        || (failing && age(turn, last) <= SERIES_MILLIS && (last.cause() == Cause.RESOURCE_FAILED
+                                || last.cause() == Cause.REQUIREMENT_FAILED)));
     }
 
     private static boolean leftDown(Operation operation) {
@@ -66,8 +82,8 @@ public final class IncidentRules {
     }
 
     /// By the stored group, because the caller may have reset the failures in its copy.
-    private static boolean hasFailed(Turn turn, Group group) {
-        return turn.state().group(group.name()).map(GroupStates::of).filter(GroupStates.GroupState.FAILED::equals)
+    private static boolean wasGivenUp(Turn turn, Group group, Operation last) {
+        return turn.state().group(group.name()).filter(stored -> GroupStates.wasGivenUpIn(turn.state(), stored, last))
                 .isPresent();
     }
 
@@ -79,6 +95,7 @@ public final class IncidentRules {
         }
         var dependencies = Dependencies.of(group.inEffect().resources());
         Operations.running(turn, group)
+                .filter(operation -> operation.from().equals(Optional.of(failure.node())))
                 .filter(operation -> group.inEffect().resources().stream().map(ResourceSpec::name)
                         .anyMatch(blamed -> blames(operation, blamed)
                                 && dependencies.providers(blamed).contains(failure.resource())))

@@ -1,9 +1,11 @@
 package io.fci.core.status;
 
 import io.fci.core.state.Dependencies;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
+import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
@@ -95,6 +97,14 @@ public final class GroupStates {
                 .filter(e -> e.getValue().phase() == ResourceState.Phase.STUCK)
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    /// Whether the group has failed as part of the operation's incident. A resource that has used up its budgets fails
+    /// without an operation of its own.
+    public static boolean wasGivenUpIn(State state, Group group, Operation last) {
+        return of(group) == GroupState.FAILED && state.events().reversed().values().stream()
+                .filter(event -> event.is(EventCode.GROUP_FAILED) && event.subject().equals("groups/" + group.name()))
+                .findFirst().filter(event -> event.incident().equals(last.incident())).isPresent();
     }
 
     /// Whether there is anything of it for clients: something that nothing else of it needs is online.

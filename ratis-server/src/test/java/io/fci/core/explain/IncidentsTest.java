@@ -76,7 +76,7 @@ class IncidentsTest {
 
     @Test
     void theLossOfAnIdleNodeAffectsNoGroup() {
-        assertThat(only("lost c").summary()).endsWith("no running group was affected");
+        assertThat(only("lost c").summary()).endsWith("it began no failover");
     }
 
     @Test
@@ -108,9 +108,9 @@ class IncidentsTest {
         assertThat(down.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(down.outageMillis()).as("it still lasts").isEmpty();
 
-        var cleared = only("advance 5s", "clear pinned", "online-all pinned");
+        var cleared = only("advance 6min", "clear pinned", "online-all pinned");
         assertThat(cleared.outcome()).isEqualTo(Outcome.ENDED);
-        assertThat(cleared.outageMillis().orElseThrow()).isGreaterThanOrEqualTo(5_000);
+        assertThat(cleared.outageMillis().orElseThrow()).isGreaterThanOrEqualTo(6 * 60_000);
     }
 
     @Test
