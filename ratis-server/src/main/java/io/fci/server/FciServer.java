@@ -157,87 +157,128 @@ public final class FciServer implements AutoCloseable {
             var leading = new Leading();
             var news = new GuardNews(clock);
             var shared = connect(leading, news);
-            var others = new Others(config.node(), config.peerId().toString(),
-                    shared.network());
-            var neighbours = new Neighbours(shared.guard(),
-                    new MemberMachines(config.node(), shared.journal()::state, shared.guard(), others),
-                    new Remembered(), shared.networks(),
-                    new ClusterHosts(shared.network().directory(), shared.journal()::state),
-                    new EarlyProbes(config.node(), shared.journal()::state, shared.guard(), clock,
-                            Thread::startVirtualThread));
-            var duplicates = new DuplicateClaims(shared.network().directory(),
-                    node -> shared.journal().state().node(node).filter(Node::isUp).isPresent(),
-                    // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
-                    () -> shared.journal().state().node(config.node()).isPresent() && news.holdsLease(), clock);
-            var api = serveApi(shared, news, neighbours, duplicates);
-            var metrics = exportMetrics(shared, news, api);
-            var http = serveHttp(shared, news, api, metrics);
-            var dns = answerNames(shared);
-            // The lease expires before this node's groups fail over, but not during an election.
-            dns.ifPresent(server -> server.currentWhile(() -> api.services().freshness().isCurrent()
-                    && news.holdsLease() && !shared.journal().isStalledAlone()));
-            var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), neighbours,
-                    shared.printed(), timers, ending::because));
-            SuspensionWiring.connect(news, monitor,
-                    keep(new SuspensionReporter(config.node(), shared.journal(), clock, ending::because)));
-            var publishing = publishNames(shared);
-            var followers = new Followers(config.node(), shared.journal(), shared.journal(),
-                    shared.journal().patience());
-            var rivals = keep(new Rivals(config.node(), shared.journal(), shared.guard(), clock, neighbours::whoHas,
-                    ending::because));
-            var losses = keep(new Losses(config.node(), shared.journal(), shared.journal(), shared.guard(), clock,
-                    shared.journal().answer()));
-            var members = keepMembers(shared);
-            var machine = new MachineRecord(config.data(), config.address(), Hardware.ofThisMachine());
-            var life = keepLife(shared, losses, machine,
-                    () -> Stream.of(dns.map(DnsServer::concerns).orElse(List.of()), members.concerns(),
-                            duplicates.concerns(),
-                            publishing.map(Publishing::concerns).orElse(List.of()),
-                            shared.credentials().map(Credentials::concerns).orElse(List.of()), monitor.notable(),
-                            shared.networks().concerns(), http.concerns(),
-                            followers.concerns(), rivals.concerns(), shared.journal().concerns()).flatMap(List::stream)
-                            .toList(),
-                    () -> new Conditions(monitor.overlooked(), shared.networks().isolated(),
-                            Stream.concat(NodeWarning.Kind.ADDRESS_CONFLICT.of(rivals.concerns()).stream(),
-                                    NodeWarning.Kind.DUPLICATE_NODE.of(duplicates.concerns()).stream()).toList()));
-            var departure = keep(new Departure(config.node(), shared.journal(), shared.guard(), monitor, timers));
-            shared.journal().onDiskStall(
-                    new LivenessWiring(config.node(), news, shared.guard(), shared.journal(), life, losses, clock));
-            leading.tell(losses::leading);
-            if (!config.witness()) {
-                observeHost(shared, life, others);
-            }
-            keep(new Soundness(shared.journal()::state));
-            var trimmer = keep(HeapTrimmer.start(() -> shared.journal().state().revision(), clock));
-            news.onOverdue(node -> {
-                trimmer.suspendForFailover();
-                neighbours.earlyProbes().overdue(node);
-            });
-            keep(new VoterChangeExecutor(config.node(), shared.journal(), shared.journal(), shared.journal(), clock,
-                    shared.journal().patience(), ending::because)).start();
-            var fencer = keep(new Fencer(config.node(), shared.journal(), shared.agents(), clock));
-            news.tell(monitor, life, losses, transfer(shared, losses), followers,
-                    new Timekeeper(shared.journal(), clock),
-                    new GuardVoice(config.node(), shared.journal(), life::isStranded), departure);
-            open(shared, members, machine);
-            http.start();
+            var network = observeNetwork(shared, news);
+            var listeners = serve(shared, news, network);
+            var groups = runGroups(shared, news, network);
+            var membership = keepMembership(shared, network, listeners, groups);
+            var fencer = handleFailures(shared, leading, news, network, groups, membership);
+            open(shared, membership.tasks(), membership.machine());
+            listeners.http().start();
             takePart(shared, () -> {
-                api.caughtUp();
-                if (metrics.isPresent()) {
-                    metrics.get().caughtUp();
-                }
-                dns.ifPresent(DnsServer::ready);
-                members.ready();
-                publishing.ifPresent(Publishing::ready);
-                life.ready();
+                listeners.caughtUp();
+                membership.tasks().ready();
+                groups.publishing().ifPresent(Publishing::ready);
+                membership.life().ready();
                 fencer.start();
-            }, http::nodeIsUp);
+            }, listeners.http()::nodeIsUp);
         } catch (IOException | CannotStart | StartFailed | Unusable e) {
             throw new CannotServe(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotServe(new CannotStart("this node was stopped during startup", e));
         }
+    }
+
+    /// What this node knows of the other machines on its networks.
+    private record Vicinity(Others others, Neighbours neighbours, DuplicateClaims duplicates) {}
+
+    private Vicinity observeNetwork(Shared shared, GuardNews news) {
+        var journal = shared.journal();
+        var others = new Others(config.node(), config.peerId().toString(), shared.network());
+        var neighbours = new Neighbours(shared.guard(),
+                new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
+                shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
+                new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread));
+        var duplicates = new DuplicateClaims(shared.network().directory(),
+                node -> journal.state().node(node).filter(Node::isUp).isPresent(),
+                // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
+                () -> journal.state().node(config.node()).isPresent() && news.holdsLease(), clock);
+        return new Vicinity(others, neighbours, duplicates);
+    }
+
+    /// What clients talk to.
+    private record Listeners(ApiServer api, Optional<MetricsExporter> metrics, HttpService http, Optional<DnsServer> dns) {
+        void caughtUp() {
+            api.caughtUp();
+            // A method reference would load the metrics library on a node that has none.
+            if (metrics.isPresent()) {
+                metrics.get().caughtUp();
+            }
+            dns.ifPresent(DnsServer::ready);
+        }
+    }
+
+    private Listeners serve(Shared shared, GuardNews news, Vicinity network) throws IOException, StartFailed {
+        var api = serveApi(shared, news, network.neighbours(), network.duplicates());
+        var metrics = exportMetrics(shared, news, api);
+        var http = serveHttp(shared, news, api, metrics);
+        var dns = answerNames(shared);
+        // The lease expires before this node's groups fail over, but not during an election.
+        dns.ifPresent(server -> server.currentWhile(() -> api.services().freshness().isCurrent() && news.holdsLease()
+                && !shared.journal().isStalledAlone()));
+        return new Listeners(api, metrics, http, dns);
+    }
+
+    /// What runs this node's groups, and watches their names and addresses.
+    private record GroupParts(Monitor monitor, Optional<Publishing> publishing, Rivals rivals) {}
+
+    private GroupParts runGroups(Shared shared, GuardNews news, Vicinity network) throws IOException {
+        var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), network.neighbours(),
+                shared.printed(), timers, ending::because));
+        SuspensionWiring.connect(news, monitor,
+                keep(new SuspensionReporter(config.node(), shared.journal(), clock, ending::because)));
+        return new GroupParts(monitor, publishNames(shared), keep(new Rivals(config.node(), shared.journal(),
+                shared.guard(), clock, network.neighbours()::whoHas, ending::because)));
+    }
+
+    /// What keeps this node in the cluster, and notices when others leave it.
+    private record MemberParts(Followers followers, Losses losses, MemberTasks tasks, MachineRecord machine,
+            NodeLife life) {}
+
+    private MemberParts keepMembership(Shared shared, Vicinity network, Listeners listeners, GroupParts groups) {
+        var journal = shared.journal();
+        var followers = new Followers(config.node(), journal, journal, journal.patience());
+        var losses = keep(new Losses(config.node(), journal, journal, shared.guard(), clock, journal.answer()));
+        var tasks = keepMembers(shared);
+        var machine = new MachineRecord(config.data(), config.address(), Hardware.ofThisMachine());
+        var life = keepLife(shared, losses, machine,
+                () -> Stream.of(listeners.dns().map(DnsServer::concerns).orElse(List.of()), tasks.concerns(),
+                        network.duplicates().concerns(),
+                        groups.publishing().map(Publishing::concerns).orElse(List.of()),
+                        shared.credentials().map(Credentials::concerns).orElse(List.of()), groups.monitor().notable(),
+                        shared.networks().concerns(), listeners.http().concerns(), followers.concerns(),
+                        groups.rivals().concerns(), journal.concerns()).flatMap(List::stream).toList(),
+                () -> new Conditions(groups.monitor().overlooked(), shared.networks().isolated(),
+                        Stream.concat(NodeWarning.Kind.ADDRESS_CONFLICT.of(groups.rivals().concerns()).stream(),
+                                NodeWarning.Kind.DUPLICATE_NODE.of(network.duplicates().concerns()).stream())
+                                .toList()));
+        return new MemberParts(followers, losses, tasks, machine, life);
+    }
+
+    /// Connects the guard's reports to the parts that act on them. The fencer is not started yet.
+    private Fencer handleFailures(Shared shared, Leading leading, GuardNews news, Vicinity network, GroupParts groups,
+            MemberParts members) {
+        var journal = shared.journal();
+        var life = members.life();
+        var losses = members.losses();
+        var departure = keep(new Departure(config.node(), journal, shared.guard(), groups.monitor(), timers));
+        journal.onDiskStall(new LivenessWiring(config.node(), news, shared.guard(), journal, life, losses, clock));
+        leading.tell(losses::leading);
+        if (!config.witness()) {
+            observeHost(shared, life, network.others());
+        }
+        keep(new Soundness(journal::state));
+        var trimmer = keep(HeapTrimmer.start(() -> journal.state().revision(), clock));
+        news.onOverdue(node -> {
+            trimmer.suspendForFailover();
+            network.neighbours().earlyProbes().overdue(node);
+        });
+        keep(new VoterChangeExecutor(config.node(), journal, journal, journal, clock, journal.patience(),
+                ending::because)).start();
+        var fencer = keep(new Fencer(config.node(), journal, shared.agents(), clock));
+        news.tell(groups.monitor(), life, losses, transfer(shared, losses), members.followers(),
+                new Timekeeper(journal, clock), new GuardVoice(config.node(), journal, life::isStranded), departure);
+        return fencer;
     }
 
     /// The log, which is not opened yet, and the guard, which is not called yet.
