@@ -1,22 +1,17 @@
 package io.fci.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /// The files of one class path folder. Only files that exist are cached, so the folder's size bounds the cache.
-/// `app.bundle.js` and `app.bundle.css` are `app.js` and `app.css` with all that they import.
 final class StaticFiles {
     /// No segment begins with a dot, so no path leaves the folder.
     private static final Pattern PATH = Pattern.compile("(/[A-Za-z0-9_][A-Za-z0-9_.-]*){1,8}");
-    private static final Pattern CSS_IMPORT = Pattern.compile("@import \"([^\"]+)\";");
     private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8", "mjs", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8", "txt", "text/plain; charset=utf-8", "json", HttpReply.JSON,
@@ -44,26 +39,12 @@ final class StaticFiles {
     }
 
     private Optional<HttpReply> load(String path, String type) {
-        return content(path).map(bytes -> {
+        return read(path).map(bytes -> {
             var checksum = new CRC32C();
             checksum.update(bytes);
             return HttpReply.of(200, type, bytes).with("ETag",
                     "\"" + bytes.length + "-" + Long.toHexString(checksum.getValue()) + "\"");
         });
-    }
-
-    private Optional<byte[]> content(String path) {
-        return switch (path) {
-            case "/app.bundle.js" -> Optional.of(ModuleBundle.of("/app.js", this::text).getBytes(UTF_8));
-            case "/app.bundle.css" -> Optional.of(CSS_IMPORT.matcher(text("/app.css"))
-                    .replaceAll(each -> Matcher.quoteReplacement(text("/" + each.group(1)))).getBytes(UTF_8));
-            default -> read(path);
-        };
-    }
-
-    private String text(String path) {
-        return new String(read(path).orElseThrow(() -> new IllegalStateException(folder + path + " is missing")),
-                UTF_8);
     }
 
     private Optional<byte[]> read(String path) {
