@@ -47,6 +47,7 @@ final class LivenessWiring implements DiskStallListener {
         news.on(ToDaemon.Suspended.class, m -> {
             life.suspended();
             losses.ownLeaseExpired(reason(m.reason()));
+            losses.ownLeaseSuspended(m.incarnation(), m.elapsedMillis());
         });
         news.on(ToDaemon.Resumed.class, _ -> {
             life.resumed();

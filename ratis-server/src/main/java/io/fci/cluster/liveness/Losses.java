@@ -107,6 +107,12 @@ public final class Losses implements AutoCloseable {
         }
     }
 
+    public void ownLeaseSuspended(long incarnation, long elapsedMillis) {
+        synchronized (doubts) {
+            doubts.ownLeaseSuspended(incarnation, clock.monotonicNanos() - elapsedMillis * 1_000_000);
+        }
+    }
+
     public void ownLeaseHeld() {
         synchronized (doubts) {
             doubts.ownLeaseHeld(clock.monotonicNanos());

@@ -39,6 +39,7 @@ public final class Doubts {
     private Optional<Candidacy> candidacy = Optional.empty();
     private Optional<Ended> ended = Optional.empty();
     private boolean ownLeaseExpired;
+    private Optional<Suspension> ownSuspension = Optional.empty();
     private OptionalLong sharedCauseUntil = OptionalLong.empty();
 
     /// One life of a node.
@@ -147,8 +148,16 @@ public final class Doubts {
         ownLeaseExpired |= isSharedCause(reason);
     }
 
+    private record Suspension(Subject of, long sinceNanos) {}
+
+    /// The outage of this node's groups began then. Its own acceptor does not know, because it keeps acknowledging.
+    public void ownLeaseSuspended(long incarnation, long sinceNanos) {
+        ownSuspension = Optional.of(new Suspension(new Subject(self, incarnation), sinceNanos));
+    }
+
     /// This node holds a lease again, or still.
     public void ownLeaseHeld(long now) {
+        ownSuspension = Optional.empty();
         if (ownLeaseExpired) {
             ownLeaseExpired = false;
             sharedCauseUntil = OptionalLong.of(now + SHARED_CAUSE_NANOS);
@@ -246,7 +255,12 @@ public final class Doubts {
 
     /// For how long nothing can have run under that life of a node; 0: somebody heard it a moment ago, or nobody knows.
     public long endedMillis(State state, Subject about, long now) {
-        return new Silences(state, subjects, now).endedMillis(about);
+        return endedMillis(new Silences(state, subjects, now), about);
+    }
+
+    private long endedMillis(Silences silences, Subject about) {
+        return Math.max(silences.endedMillis(about), ownSuspension.filter(own -> own.of().equals(about))
+                .map(own -> (silences.now() - own.sinceNanos()) / 1_000_000).orElse(0L));
     }
 
     /// The proposal is not under way any more, whatever became of it.
@@ -289,7 +303,7 @@ public final class Doubts {
     private Optional<Evidence> evidence(Silences silences, Subject subject, Heard heard, boolean believes) {
         var state = silences.state();
         if (heard.dead.isPresent() && believes) {
-            return heard.dead.map(dead -> new Evidence.Dead(dead.why(), silences.endedMillis(subject), dead.reason(),
+            return heard.dead.map(dead -> new Evidence.Dead(dead.why(), endedMillis(silences, subject), dead.reason(),
                     isCommon(state, subject, dead.reason(), silences.now())));
         }
         var acceptors = new TreeMap<NodeName, Long>();

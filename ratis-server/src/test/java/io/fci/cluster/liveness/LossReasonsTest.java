@@ -29,6 +29,18 @@ class LossReasonsTest {
     }
 
     @Test
+    void theOutageOfAnEndedLeaseIncludesItsSuspension() {
+        var self = ThreeNodeLog.N1;
+        losses.ownLeaseSuspended(log.incarnation(self), 20);
+        clock.advance(30_000);
+        assertThat(losses.endedMillis(self, log.incarnation(self))).isEqualTo(30_020);
+        assertThat(losses.endedMillis(N2, log.incarnation(N2))).isZero();
+
+        losses.ownLeaseHeld();
+        assertThat(losses.endedMillis(self, log.incarnation(self))).isZero();
+    }
+
+    @Test
     void anEarlierFeatureLevelGetsNoTypedReason() {
         log = new ThreeNodeLog(3);
         losses = listen();
