@@ -43,7 +43,9 @@ public record Notification(Origin origin, String id, long wallMillis, Event.Seve
             facts.put("kind", incident.kind().name());
             facts.put("state", incident.outcome().name());
             facts.put("groups", Integer.toString(incident.groups().size()));
-            incident.outageMillis().ifPresent(millis -> facts.put("outage_ms", Long.toString(millis)));
+            if (incident.outcome() == Incident.Outcome.ENDED) {
+                incident.outageMillis().ifPresent(millis -> facts.put("outage_ms", Long.toString(millis)));
+            }
             return new Notification(this, single.id(), single.wallMillis(), incident.severity(), "INCIDENT",
                     incident.subject(), single.node(), CredentialText.redact(incident.summary()), facts);
         }

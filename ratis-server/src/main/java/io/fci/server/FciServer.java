@@ -197,7 +197,8 @@ public final class FciServer implements AutoCloseable {
     }
 
     /// What clients talk to.
-    private record Listeners(ApiServer api, Optional<MetricsExporter> metrics, HttpService http, Optional<DnsServer> dns) {
+    private record Listeners(ApiServer api, Optional<MetricsExporter> metrics, HttpService http,
+            Optional<DnsServer> dns) {
         void caughtUp() {
             api.caughtUp();
             // A method reference would load the metrics library on a node that has none.

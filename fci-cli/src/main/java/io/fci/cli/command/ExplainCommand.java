@@ -47,6 +47,9 @@ public final class ExplainCommand implements Callable<Integer> {
             var explanation = client.groups().explain(group, ReadOptions.newBuilder()
                     .setConsistency(local ? Consistency.CONSISTENCY_LOCAL : Consistency.CONSISTENCY_LINEARIZABLE)
                     .build());
+            if (local) {
+                terminal.note("This is one node's last known state, which may be out of date.");
+            }
             switch (output.format()) {
                 case JSON -> terminal.line(Json.text(explanation));
                 case NAME -> explanation.getCandidatesList().stream()

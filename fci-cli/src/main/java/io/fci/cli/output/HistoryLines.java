@@ -41,6 +41,12 @@ public final class HistoryLines {
                 .forEach(lines::add);
         shown.reversed().forEach(incident -> lines.add(line(incident, steps.get(incident.getName()))));
         lines.sort(Comparator.comparing(Loops.Line::time));
+        // Lines of one millisecond must keep their order, because an arrow refers to the line above.
+        for (int i = 0; i < lines.size(); i++) {
+            var line = lines.get(i);
+            lines.set(i,
+                    new Loops.Line(line.time().plusNanos(i), line.about(), line.weight(), line.text(), line.kind()));
+        }
         return Loops.shortened(lines, TIME::format).stream().map(line -> TIME.format(line.time()) + " " + line.text())
                 .toList();
     }
@@ -58,9 +64,8 @@ public final class HistoryLines {
         var start = instant(incident.getStartTime());
         var update = instant(incident.getUpdateTime());
         var text = new StringBuilder(MARKS.get(weight)).append("incident ").append(ShortNames.of(incident.getName()))
-                .append(" (").append(Words.of(incident.getState())).append(", ").append(steps.size())
-                .append(steps.size() == 1 ? " event" : " events")
-                .append(update.isAfter(start.plusSeconds(5)) ? " since " + TIME.format(start) : "").append("): ")
+                .append(" (").append(Words.of(incident.getState()))
+                .append(update.isAfter(start.plusSeconds(5)) ? ", began " + TIME.format(start) : "").append("): ")
                 .append(incident.getMessage());
         details(incident, steps).forEach(detail -> text.append('\n').append(DETAIL_INDENT).append(detail));
         return new Loops.Line(update, incident.getName(), weight, text.toString(), incident.getName());
@@ -81,7 +86,7 @@ public final class HistoryLines {
         var lines = new ArrayList<>(
                 problems.reversed().stream().filter(worst::contains).map(Event::getMessage).toList());
         if (problems.size() > worst.size()) {
-            lines.add("and " + (problems.size() - worst.size()) + " more problems; see --steps");
+            lines.add("and " + (problems.size() - worst.size()) + " more; see --steps");
         }
         return lines;
     }

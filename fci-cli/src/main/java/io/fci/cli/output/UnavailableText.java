@@ -31,11 +31,8 @@ public final class UnavailableText {
         } else if (error instanceof NotDoneException) {
             lines.add("This request was not applied.");
         }
-        if (noQuorum) {
-            lines.add("next: 'fci status' names the missing voters" + (command.findOption("--local") == null
-                    ? ""
-                    : "; --local reads a node's last known state"));
-        }
+        lines.add("next: 'fci status' " + (noQuorum ? "names the missing voters" : "shows whether there is a quorum")
+                + (command.findOption("--local") == null ? "" : "; --local reads a node's last known state"));
         return String.join("\n", lines);
     }
 }

@@ -34,7 +34,7 @@ class HistoryLinesTest {
 
         assertThat(lines).hasSize(2);
         assertThat(lines.getFirst()).endsWith("web is created");
-        assertThat(lines.getLast()).contains("! incident 7 (failed, 3 events): the summary").endsWith("db failed on n2")
+        assertThat(lines.getLast()).contains("! incident 7 (failed): the summary").endsWith("db failed on n2")
                 .doesNotContain("n1 is lost", "db starts");
     }
 

@@ -1,5 +1,6 @@
 package io.fci.core.explain;
 
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -50,12 +51,19 @@ record IncidentImpact(GroupName group, Result result, Optional<NodeName> node, O
         return new IncidentImpact(name, result(state, name, last), last.to().or(last::from), outage);
     }
 
+    /// Of a group that failed without an operation.
+    static Optional<IncidentImpact> ofFailure(State state, Group group, long incident) {
+        return Optional.of(group).filter(_ -> GroupStates.givenUpIn(state, group).equals(OptionalLong.of(incident)))
+                .map(_ -> new IncidentImpact(group.name(), GroupStates.serves(group) ? Result.DEGRADED : Result.DOWN,
+                        Optional.empty(), OptionalLong.empty()));
+    }
+
     private static Result result(State state, GroupName name, Operation last) {
         if (state.group(name).isEmpty() && last.progress() instanceof Progress.Failed) {
             return Result.GONE;
         }
         var failed = state.group(name).filter(group -> group.operation().equals(OptionalLong.of(last.id()))
-                && GroupStates.wasGivenUpIn(state, group, last));
+                && GroupStates.givenUpIn(state, group).equals(last.incident()));
         if (failed.isPresent() && !last.isRunning()) {
             return GroupStates.serves(failed.get()) ? Result.DEGRADED : Result.DOWN;
         }

@@ -7,6 +7,7 @@ import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Quota;
 import io.fci.core.state.State;
@@ -64,8 +65,16 @@ public final class Incidents {
             return Optional.of(summarise(Kind.NODE_LOST, loss.get().subject(), loss.get().message(),
                     loss.get().wallMillis()));
         }
-        return operations.stream().findFirst().flatMap(first -> kind(first)
-                .map(kind -> summarise(kind, subject(first, kind), first.message(), first.course().started().wall())));
+        // The first operation may have been running before the failure, or may be a retry long after it.
+        var failure = events.stream().filter(event -> event.is(EventCode.RESOURCE_FAILED) && event.revision() == id)
+                .findFirst();
+        return operations.stream().findFirst()
+                .filter(first -> failure.isEmpty() || first.message().is(MessageCode.FAILED_ON))
+                .flatMap(first -> kind(first).map(
+                        kind -> summarise(kind, subject(first, kind), first.message(),
+                                first.course().started().wall())))
+                .or(() -> failure.map(
+                        event -> summarise(Kind.RESOURCE_FAILED, event.story(), event.message(), event.wallMillis())));
     }
 
     private static Optional<Kind> kind(Operation first) {
@@ -88,7 +97,7 @@ public final class Incidents {
     }
 
     private Incident summarise(Kind kind, String subject, Message cause, long startedWall) {
-        var impacts = impacts();
+        var impacts = operations.isEmpty() ? impactOfFailure(subject) : impacts();
         var outage = impacts.stream().filter(each -> each.result() == Result.ONLINE)
                 .flatMapToLong(each -> each.outageMillis().stream()).max();
         var drain = operations.stream().filter(each -> each.kind() == Operation.Kind.DRAIN).findFirst();
@@ -98,7 +107,7 @@ public final class Incidents {
         clauses.addAll(results(impacts));
         if (drain.map(Operation::progress).orElse(null) instanceof Operation.Progress.Failed(var why)) {
             clauses.add("the drain failed: " + brief(why, MAX_DRAIN_CHARACTERS));
-        } else if (impacts.isEmpty() && !partial) {
+        } else if (impacts.isEmpty() && !partial && kind != Kind.RESOURCE_FAILED) {
             clauses.add(kind == Kind.DRAIN ? "no group had to move" : "it began no failover");
         }
         outage.ifPresent(millis -> clauses.add((impacts.size() > 1 ? "longest outage " : "outage ") + millis + " ms"
@@ -121,10 +130,18 @@ public final class Incidents {
                 .sorted(Comparator.comparing(IncidentImpact::result)).toList();
     }
 
+    private List<IncidentImpact> impactOfFailure(String subject) {
+        return Optional.of(subject).filter(name -> name.startsWith("groups/"))
+                .flatMap(name -> state.group(new GroupName(name.substring("groups/".length()))))
+                .flatMap(group -> IncidentImpact.ofFailure(state, group, id)).stream().toList();
+    }
+
+    /// A series may have gone on for another reason than it began.
     private Optional<String> failures() {
         var failures = events.stream().filter(event -> event.is(EventCode.RESOURCE_FAILED)).toList();
         return Optional.of(failures.size()).filter(count -> count > 1)
-                .map(count -> (events.getFirst().revision() == id ? "" : "at least ") + count + " failures");
+                .map(count -> (events.getFirst().revision() == id ? "" : "at least ") + count + " failures, the last: "
+                        + Wording.of(failures.getLast()));
     }
 
     private static List<String> results(List<IncidentImpact> impacts) {

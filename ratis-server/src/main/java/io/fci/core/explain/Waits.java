@@ -31,7 +31,8 @@ public final class Waits {
         }
         var node = waiting.node();
         return switch (waiting.takeover()) {
-            case MANUAL -> node + " may still run it; an operator must check and confirm that " + node + " is down";
+            case MANUAL -> node + " may still run it; an operator must check and confirm that " + node + " is down"
+                    + ", unless it reports back";
             case LEASE_AND_FENCE -> node + " may still run it and must be fenced: "
                     + state.node(node).map(n -> n.fencing().job().map(job -> progress(n, job))
                             .orElseGet(() -> Wording.of(FencingReach.obstacle(n))))

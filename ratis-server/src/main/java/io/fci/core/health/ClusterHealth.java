@@ -44,7 +44,9 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
                 Subject.of(view.node()), view.wall() - suspension.elapsedMillis(),
                 "the lease of " + view.node() + " is suspended, so none of its groups runs: " + suspension.reason(),
                 "restore the contact between " + view.node() + " and the voters")));
-        all.addAll(survey.problems());
+        boolean quorumLost = view.contact() instanceof Contact.NoQuorum;
+        survey.problems().stream().filter(problem -> !(quorumLost && problem.code() == ProblemCode.QUORUM_AT_RISK))
+                .forEach(all::add);
         all.addAll(CrashLoops.of(survey.state(), view.clusterTime()));
         var problems = all.stream().filter(problem -> problem.subject().group().map(groups::test).orElse(true))
                 .sorted(Comparator.comparing(problem -> problem.code().severity())).toList();
@@ -60,7 +62,7 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
         var missing = lost.unreachable().stream().filter(state.voters()::contains).sorted().toList();
         var votes = state.voters().isEmpty()
                 ? ""
-                : " (" + state.majority() + " of " + state.voters().size() + " voters)";
+                : " (" + state.majority() + " of " + state.voters().size() + " voters are needed)";
         var cause = lost.obstacle().map(why -> ": " + why)
                 .orElse(missing.isEmpty() ? "" : ": no reply from " + Majority.list(missing, "and"));
         var remedy = missing.isEmpty() || lost.obstacle().isPresent()

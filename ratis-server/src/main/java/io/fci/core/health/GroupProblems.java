@@ -61,7 +61,10 @@ final class GroupProblems {
         switch (summary) {
             case FAILED -> add(ProblemCode.GROUP_FAILED, downSince(), "has failed" + cause(failure),
                     "find the cause in 'fci history " + name + "', correct it, and run 'fci clear " + name + "'");
-            case BLOCKED -> add(ProblemCode.GROUP_BLOCKED, downSince(), "is blocked" + cause(failure), explain());
+            case BLOCKED -> add(ProblemCode.GROUP_BLOCKED,
+                    failure.filter(each -> each.reason() == GroupFailure.Reason.OWNER_QUIET).flatMap(_ -> group.owner())
+                            .map(owner -> times.of(EventCode.GUARD_QUIET, owner.node())).orElseGet(this::downSince),
+                    "is blocked" + cause(failure), explain());
             case RECOVERING -> recovering(group.waiting().orElseThrow());
             case STARTING -> changing("starting");
             case STOPPING -> changing("stopping");

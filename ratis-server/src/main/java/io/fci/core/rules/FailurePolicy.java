@@ -74,6 +74,7 @@ public final class FailurePolicy {
                 c.elapsedMillis(), Optional.of(why));
         turn.event(Severity.WARNING, EventCode.RESOURCE_FAILED, group, Optional.of(c.node()),
                 MessageCode.RESOURCE_FAILED.of(c.resource(), c.group(), c.node(), why), facts);
+        IncidentRules.failed(turn, group);
         if (wasOnline) {
             IncidentRules.preferDependencyAsCause(turn, group, c, why);
         }

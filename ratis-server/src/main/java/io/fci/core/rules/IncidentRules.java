@@ -42,10 +42,8 @@ public final class IncidentRules {
                     .flatMap(node -> node.pauseState().draining())
                     .flatMap(drain -> operation(turn.state(), drain.operation())).map(Operation::incident)
                     .orElse(OptionalLong.empty());
-            case RESOURCE_FAILED, REQUIREMENT_FAILED -> continued(turn, group, true).map(Operation::incident)
-                    .orElseGet(() -> begin(turn));
-            case REQUESTED, INITIAL_PLACEMENT, CONFIG_CHANGED, FAILBACK ->
-                continued(turn, group, false).map(Operation::incident).orElse(OptionalLong.empty());
+            case RESOURCE_FAILED, REQUIREMENT_FAILED -> ofFailure(turn, group);
+            case REQUESTED, INITIAL_PLACEMENT, CONFIG_CHANGED, FAILBACK -> continued(turn, group, false);
         };
     }
 
@@ -66,14 +64,22 @@ public final class IncidentRules {
         return turn.now() - operation.course().started().clusterTime();
     }
 
-    /// The group's last operation, if its incident is not over. It lasts until the group has recovered.
+    private static OptionalLong ofFailure(Turn turn, Group group) {
+        var open = continued(turn, group, true);
+        return open.isPresent() ? open : begin(turn);
+    }
+
+    /// The group's incident, if that is not over. It lasts until the group has recovered.
     ///
     /// @param failing a resource is failing now
-    private static Optional<Operation> continued(Turn turn, Group group, boolean failing) {
+    private static OptionalLong continued(Turn turn, Group group, boolean failing) {
+        // By the stored group, because the caller may have reset the failures in its copy.
         return operation(turn.state(), group.operation()).filter(last -> last.incident().isPresent())
-                .filter(last -> last.isRunning() || leftDown(last) || wasGivenUp(turn, group, last)
-                        || (failing && age(turn, last) <= SERIES_MILLIS && (last.cause() == Cause.RESOURCE_FAILED
-                                || last.cause() == Cause.REQUIREMENT_FAILED)));
+                .filter(last -> last.isRunning() || leftDown(last) || (failing && age(turn, last) <= SERIES_MILLIS
+                        && (last.cause() == Cause.RESOURCE_FAILED || last.cause() == Cause.REQUIREMENT_FAILED)))
+                .map(Operation::incident).or(() -> turn.state().group(group.name())
+                        .map(stored -> GroupStates.givenUpIn(turn.state(), stored)))
+                .orElse(OptionalLong.empty());
     }
 
     private static boolean leftDown(Operation operation) {
@@ -81,10 +87,10 @@ public final class IncidentRules {
                 && operation.outage().millis().isEmpty();
     }
 
-    /// By the stored group, because the caller may have reset the failures in its copy.
-    private static boolean wasGivenUp(Turn turn, Group group, Operation last) {
-        return turn.state().group(group.name()).filter(stored -> GroupStates.wasGivenUpIn(turn.state(), stored, last))
-                .isPresent();
+    /// A failure during a start or a move makes that operation the beginning of an incident.
+    static void failed(Turn turn, Group group) {
+        Operations.running(turn, group).filter(operation -> operation.incident().isEmpty())
+                .ifPresent(operation -> begin(turn).ifPresent(id -> turn.put(operation.inIncident(id))));
     }
 
     /// A process often exits before a check finds that its address or disk is gone. If something that it depends on
@@ -120,17 +126,28 @@ public final class IncidentRules {
     }
 
     private static OptionalLong incidentOf(Event event, State before, Turn turn) {
-        if (event.is(EventCode.NODE_LOST)) {
+        if (event.is(EventCode.NODE_LOST) || event.is(EventCode.NODE_UP)) {
             return event.severity() == Event.Severity.INFO ? OptionalLong.empty() : begin(turn);
         }
         var group = event.story().startsWith(GROUPS)
                 ? turn.state().group(new GroupName(event.story().substring(GROUPS.length())))
                 : Optional.<Group>empty();
-        boolean failure = event.is(EventCode.RESOURCE_FAILED) || event.is(EventCode.GROUP_FAILED);
-        return operation(turn.state(), group.map(Group::operation).orElse(event.operation()))
-                .filter(operation -> isStepOf(operation, before, turn))
-                .or(() -> group.filter(_ -> failure).flatMap(failed -> continued(turn, failed, true)))
-                .map(Operation::incident).orElse(OptionalLong.empty());
+        // The other nodes confirm an address just after the operation that started it.
+        var step = operation(turn.state(), group.map(Group::operation).orElse(event.operation()))
+                .filter(operation -> isStepOf(operation, before, turn) || event.is(EventCode.ADDRESS_SEEN));
+        if (step.isEmpty() && group.isPresent()
+                && (event.is(EventCode.RESOURCE_FAILED) || event.is(EventCode.GROUP_FAILED))) {
+            // A resource that has used up its budgets fails without an operation.
+            return before.group(group.get().name()).map(stored -> GroupStates.givenUpIn(before, stored))
+                    .filter(OptionalLong::isPresent).orElseGet(() -> ofFailureWithoutOperation(turn, group.get()));
+        }
+        return step.map(Operation::incident).orElse(OptionalLong.empty());
+    }
+
+    private static OptionalLong ofFailureWithoutOperation(Turn turn, Group group) {
+        return operation(turn.state(), group.operation()).filter(last -> last.incident().isPresent()
+                && last.cause() == Cause.RESOURCE_FAILED && age(turn, last) <= SERIES_MILLIS).map(Operation::incident)
+                .orElseGet(() -> begin(turn));
     }
 
     /// An operator's unrelated change during an operation is no step of it.

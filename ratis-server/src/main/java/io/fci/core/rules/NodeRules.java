@@ -69,7 +69,8 @@ public final class NodeRules {
                 .map(Teardown::reason).filter(LossReason::isExpiry);
         expiry.ifPresent(reason -> InterruptionEvents.leaseEnded(turn, c.node(), reason));
         c.teardown().ifPresent(teardown -> toreDown(turn, node, teardown));
-        turn.event(Severity.INFO, EventCode.NODE_UP, "nodes/" + c.node(), Optional.of(c.node()),
+        turn.event(crashedUnnoticed(turn, node, c) ? Severity.WARNING : Severity.INFO, EventCode.NODE_UP,
+                "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UP.of(c.node(), turn.revision(), node.isUp()
                         ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last())
                         : Message.none()),
@@ -84,6 +85,13 @@ public final class NodeRules {
         Severed.leave(turn);
         WaitingGroups.place(turn);
         FencingRules.reassign(turn, c.node());
+    }
+
+    /// Without a quorum nobody could declare the node lost, so no other event reports the outage of its groups.
+    private static boolean crashedUnnoticed(Turn turn, Node before, Command.GuardUp c) {
+        return Feature.INCIDENTS.isIn(turn.state()) && before.isUp()
+                && before.guard().filter(known -> known.guardUuid().equals(c.guardUuid())).isEmpty()
+                && turn.state().groups().countOwnedBy(before.name()) > 0;
     }
 
     /// The former machine may hang with a disk mounted. Groups that need more than an expired lease wait as after any

@@ -137,6 +137,11 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
         return with(new Course(progress(), more, course.started(), course.endedWall(), outage()));
     }
 
+    public Operation inIncident(long incident) {
+        return new Operation(id, kind, about,
+                new Trigger(trigger.initiator(), cause(), message(), OptionalLong.of(incident)), route, course);
+    }
+
     public Operation withMessage(Message message) {
         return new Operation(id, kind, about, new Trigger(trigger.initiator(), cause(), message, incident()), route,
                 course);

@@ -1,11 +1,11 @@
 package io.fci.core.status;
 
 import io.fci.core.state.Dependencies;
+import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
-import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
@@ -15,6 +15,7 @@ import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -99,12 +100,14 @@ public final class GroupStates {
                 .findFirst();
     }
 
-    /// Whether the group has failed as part of the operation's incident. A resource that has used up its budgets fails
-    /// without an operation of its own.
-    public static boolean wasGivenUpIn(State state, Group group, Operation last) {
-        return of(group) == GroupState.FAILED && state.events().reversed().values().stream()
+    /// The incident in which a group that has failed was given up.
+    public static OptionalLong givenUpIn(State state, Group group) {
+        if (of(group) != GroupState.FAILED) {
+            return OptionalLong.empty();
+        }
+        return state.events().reversed().values().stream()
                 .filter(event -> event.is(EventCode.GROUP_FAILED) && event.subject().equals("groups/" + group.name()))
-                .findFirst().filter(event -> event.incident().equals(last.incident())).isPresent();
+                .findFirst().map(Event::incident).orElse(OptionalLong.empty());
     }
 
     /// Whether there is anything of it for clients: something that nothing else of it needs is online.

@@ -318,7 +318,7 @@ public final class Wording {
             case NO_HEARTBEAT -> "no heartbeat received by {0}";
             case GUARD_STOPPED_GROUPS -> "its guard stopped everything: {0}";
             case FENCED_BY -> "powered off by {0} with {1}";
-            case NODE_PROVED_DOWN -> "node {0} is verified to be down: {1}";
+            case NODE_PROVED_DOWN -> "node {0} is verified to run nothing: {1}";
             case NODE_LEFT -> "node {0} has left after a drain: {1}";
             case OTHER_MACHINE -> "its data is now on a machine with another MAC address";
             case NODE_LOST -> "node {0} is lost: {1}";

@@ -114,6 +114,16 @@ class IncidentsTest {
     }
 
     @Test
+    void aFailedStartBeginsAnIncident() {
+        var failed = only("group db owners a resources app", "report db app failed \"exit 1\"",
+                "report db app failed \"exit 2\"");
+
+        assertThat(failed.outcome()).isEqualTo(Outcome.FAILED);
+        assertThat(failed.summary()).startsWith("app of db failed on a: exit 1").contains("the last", "exit 2");
+        assertThat(only("advance 1min", "clear db", "online-all db").outcome()).isEqualTo(Outcome.ENDED);
+    }
+
+    @Test
     void theCauseIsTheDependencyWhicheverFailureIsReportedFirst() {
         after("group db preferred a resources disk app<-disk", "online-all db");
         var start = List.copyOf(script);

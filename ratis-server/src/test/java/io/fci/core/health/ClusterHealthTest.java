@@ -89,7 +89,7 @@ class ClusterHealthTest {
         var health = ObservedHealth.of(after(CRASH), lost, 0);
         assertThat(health.verdict()).isEqualTo(Verdict.NO_QUORUM);
         assertThat(health.problems().getFirst().message())
-                .isEqualTo("a cannot reach a quorum (2 of 3 voters): no reply from b and c");
+                .isEqualTo("a cannot reach a quorum (2 of 3 voters are needed): no reply from b and c");
         assertThat(health.problems().getFirst().sinceWall()).isEqualTo(ObservedHealth.WALL - 5_000);
     }
 
