@@ -224,6 +224,7 @@ public final class DaemonTwin {
             case ToDaemon.Counts m -> life.counts(m);
             case ToDaemon.Suspended m -> {
                 monitor.suspension(reason(m.reason()), m.elapsedMillis());
+                losses.ownLeaseSuspended(m);
                 losses.ownLeaseExpired(reason(m.reason()));
             }
             case ToDaemon.Resumed m -> {

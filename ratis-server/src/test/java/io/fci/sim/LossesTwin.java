@@ -58,6 +58,10 @@ final class LossesTwin {
         doubts.ownLeaseExpired(reason);
     }
 
+    void ownLeaseSuspended(ToDaemon.Suspended m) {
+        doubts.ownLeaseSuspended(m.incarnation(), host.clock.now() - m.elapsedMillis() * Timeline.MILLI);
+    }
+
     void ownLeaseHeld() {
         doubts.ownLeaseHeld(host.clock.now());
     }

@@ -27,6 +27,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.Takeover.Proof;
+import io.fci.core.status.GroupStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,7 @@ public final class TakeoverRules {
             case Intent.Run() when loss.common() -> afterCommonOutage(turn, group, loss);
             case Intent.Run() -> {
                 var begun = Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(),
-                        OptionalLong.of(awayFrom(turn, loss)));
+                        wasOnItsWay(turn, group, loss) ? OptionalLong.empty() : OptionalLong.of(awayFrom(turn, loss)));
                 Operations.step(turn, begun, Action.DETECT, loss.node().value(), Optional.empty(),
                         loss.silentMillis(), Optional.empty());
                 if (proved) {
@@ -99,6 +100,14 @@ public final class TakeoverRules {
                 }
             }
         }
+    }
+
+    /// A group may be assigned to a node that has long been silent. Its outage began when it left its previous owner.
+    private static boolean wasOnItsWay(Turn turn, Group group, Loss loss) {
+        return Feature.INCIDENTS.isIn(turn.state()) && !GroupStates.serves(group) && Operations.running(turn, group)
+                .filter(operation -> operation.outage().from().isPresent()
+                        && !operation.from().equals(Optional.of(loss.node())))
+                .isPresent();
     }
 
     private static Group withProof(Group group, Loss loss) {
