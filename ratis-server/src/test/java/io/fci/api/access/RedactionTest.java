@@ -35,7 +35,7 @@ class RedactionTest {
             Process.user Process.working_directory Process.stop_signal Process.environment_files Process.limits
             Process.memory_max Process.pid_file SystemdUnit.unit Ocf.agent Ocf.environment_files
             FileSystem.device FileSystem.directory FileSystem.type CustomResource.type
-            Requirement.unit_active Requirement.link Requirement.gateway OnlineGroup.name Exec.user
+            Requirement.name Requirement.unit_active Requirement.link Requirement.gateway OnlineGroup.name Exec.user
             Route.destination Route.gateway Route.interface
             Tcp.address Http.address Http.host Grpc.address Grpc.service Grpc.host
             NodeSpec.peer_address NodeSpec.client_address NodeSpec.second_address NodeSpec.drain_reason

@@ -137,14 +137,10 @@ class IncidentsTest {
 
     @Test
     void anIncidentWhoseOperationsWereDroppedSaysSo() {
-        for (int i = 0; i < State.MAX_OPERATIONS; i++) {
-            script.add("group g" + i + " preferred a resources app");
-        }
-        script.add("lost a");
-        for (int i = 0; i < State.MAX_OPERATIONS; i++) {
-            script.add("online-all g" + i);
-        }
+        var state = after("lost a", "online-all sql", "online-all web");
+        long first = state.operations().lastKey() - 1;
+        var trimmed = state.toBuilder().operations(state.operations().without(first)).build();
 
-        assertThat(only("online-all sql", "online-all web").partial()).isTrue();
+        assertThat(Incidents.latest(trimmed, 1)).singleElement().matches(Incident::partial);
     }
 }
