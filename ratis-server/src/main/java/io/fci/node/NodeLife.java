@@ -20,7 +20,6 @@ import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
-import io.fci.network.members.MachineRecord;
 import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -77,13 +76,20 @@ public final class NodeLife implements AutoCloseable {
     /// @param aliveMillis until when this node was alive before this daemon began, by its own clock
     /// @param isThisMachine whether the member that took this node's name at that revision is known to be this machine
     public record Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis,
-            LongPredicate isThisMachine, Optional<ColdStart> coldStart, Optional<MachineRecord> machine) {
+            LongPredicate isThisMachine, Optional<ColdStart> coldStart, Optional<MachineHistory> machine) {
         /// Of a node that never waits for other members at its start.
         public Surroundings(BooleanSupplier decides, LongUnaryOperator ended, OptionalLong aliveMillis,
                 LongPredicate isThisMachine) {
             this(decides, ended, aliveMillis, isThisMachine, Optional.empty(), Optional.empty());
         }
     }
+
+    /// Where this node's data last held a lease.
+    ///
+    /// @param changed on another machine
+    /// @param guardOfThisBoot under this guard, if the machine has not booted since
+    /// @param adopted records the guard that has taken an incarnation; must not block
+    public record MachineHistory(boolean changed, Optional<String> guardOfThisBoot, Consumer<String> adopted) {}
 
     /// Why a daemon ends itself that a newer one of its node has replaced.
     public static final class Superseded extends Exception {
@@ -146,8 +152,8 @@ public final class NodeLife implements AutoCloseable {
         this.surroundings = surroundings;
         this.end = fatal;
         this.life = new OwnLife(self);
-        surroundings.machine().flatMap(MachineRecord::formerMac).ifPresent(_ -> life.movedFromOtherMachine());
-        surroundings.machine().flatMap(MachineRecord::guardOfThisBoot).ifPresent(life::ranHere);
+        surroundings.machine().filter(MachineHistory::changed).ifPresent(_ -> life.movedFromOtherMachine());
+        surroundings.machine().flatMap(MachineHistory::guardOfThisBoot).ifPresent(life::ranHere);
         this.replacement = new ReplacementPlanner(self);
         this.facts = new NodeFacts(self, networks, others, conditions, this::propose);
         this.loop = Thread.ofPlatform()
@@ -422,7 +428,7 @@ public final class NodeLife implements AutoCloseable {
                     RosterMessages.of(adoption.roster()));
             LOG.info("this node is up as incarnation {}", incarnation);
             lived = true;
-            surroundings.machine().ifPresent(machine -> machine.update(adoption.guard().uuid()));
+            surroundings.machine().ifPresent(machine -> machine.adopted().accept(adoption.guard().uuid()));
             return Answer.YES;
         } catch (HandsRefused e) {
             return switch (e.reason()) {

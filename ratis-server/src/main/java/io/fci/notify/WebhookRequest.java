@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,28 +64,33 @@ public final class WebhookRequest {
             return failed("the HTTP client could not be started", e);
         }
         try {
-            long deadline = System.nanoTime() + timeout.toNanos();
-            for (int redirects = 0;; redirects++) {
-                // Unlike send(), this resolves the host name on another thread and within the timeout, and throws no
-                // unchecked exception for a malformed response.
-                var response = client.sendAsync(request.uri(uri).build(), HttpResponse.BodyHandlers.ofInputStream())
-                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                // Unread, because it may be endless.
-                response.body().close();
-                var next = redirect(response);
-                if (next.isEmpty() || redirects == MAX_REDIRECTS) {
-                    return judge(response);
-                }
-                uri = next.get();
-            }
+            return judge(send(client, request, uri, MAX_REDIRECTS).get(timeout.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             return failed(summary(cause, timeout), cause);
-        } catch (IOException | TimeoutException e) {
+        } catch (TimeoutException e) {
             return failed(summary(e, timeout), e);
         } finally {
             client.shutdownNow();
         }
+    }
+
+    /// Unlike send(), this resolves the host name on another thread and within the timeout, and throws no unchecked
+    /// exception for a malformed response.
+    private static CompletableFuture<HttpResponse<?>> send(HttpClient client, HttpRequest.Builder request, URI uri,
+            int redirectsLeft) {
+        return client.sendAsync(request.uri(uri).build(), HttpResponse.BodyHandlers.ofInputStream())
+                .thenCompose(response -> {
+                    try {
+                        // Unread, because it may be endless.
+                        response.body().close();
+                    } catch (IOException e) {
+                        return CompletableFuture.failedFuture(e);
+                    }
+                    return redirect(response).filter(_ -> redirectsLeft > 0)
+                            .map(next -> send(client, request, next, redirectsLeft - 1))
+                            .orElseGet(() -> CompletableFuture.completedFuture(response));
+                });
     }
 
     /// Only 307 and 308 keep the POST. Another server must not get the event or the credentials.

@@ -385,7 +385,8 @@ public final class FciServer implements AutoCloseable {
                 concerns, conditions, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis(),
                         joined -> joined <= directory.current().revision() && !directory.isRemoved(),
-                        Optional.of(shared.journal().coldStart()), Optional.of(machine)),
+                        Optional.of(shared.journal().coldStart()), Optional.of(new NodeLife.MachineHistory(
+                                machine.formerMac().isPresent(), machine.guardOfThisBoot(), machine::update))),
                 ending::because));
     }
 

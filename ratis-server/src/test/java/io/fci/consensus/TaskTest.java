@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class TaskTest {
@@ -32,7 +34,7 @@ class TaskTest {
     }
 
     @Test
-    void aPeriodicTaskRepeatsUntilItFails() throws Exception {
+    void aPeriodicTaskRepeatsUntilItFails() throws ExecutionException, InterruptedException, TimeoutException {
         try (var _ = new Task("test", failure::complete).every(Duration.ofMillis(1), () -> {
             begun.release();
             assertThat(begun.availablePermits()).isLessThan(3);
