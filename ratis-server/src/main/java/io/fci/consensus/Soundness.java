@@ -20,7 +20,7 @@ public final class Soundness implements AutoCloseable {
 
     private final Supplier<State> states;
     private final Consumer<List<String>> tell;
-    private final Task task = new Task("soundness").onPlatformThread();
+    private final BackgroundTask task = new BackgroundTask("soundness").onPlatformThread();
     private State seen = State.EMPTY;
 
     public Soundness(Supplier<State> states) {

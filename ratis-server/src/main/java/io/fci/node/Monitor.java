@@ -1,7 +1,7 @@
 package io.fci.node;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.consensus.codec.MemoCodec;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
@@ -551,6 +551,6 @@ public final class Monitor implements AutoCloseable {
     public void close() {
         open = false;
         subscription.close();
-        Task.stop(loop);
+        BackgroundTask.stop(loop);
     }
 }

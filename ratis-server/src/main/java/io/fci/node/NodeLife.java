@@ -1,8 +1,8 @@
 package io.fci.node;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.ColdStart;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
@@ -482,6 +482,6 @@ public final class NodeLife implements AutoCloseable {
     public void close() {
         open = false;
         subscription.close();
-        Task.stop(loop);
+        BackgroundTask.stop(loop);
     }
 }

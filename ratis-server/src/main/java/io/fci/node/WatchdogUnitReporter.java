@@ -1,8 +1,8 @@
 package io.fci.node;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
-import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -34,7 +34,7 @@ public final class WatchdogUnitReporter implements AutoCloseable {
     private final Journal journal;
     private final Units units;
     private final Map<GroupName, List<Started>> reported = new HashMap<>();
-    private final Task task;
+    private final BackgroundTask task;
 
     public interface Units {
         boolean hasWatchdog(String unit) throws IOException, InterruptedException;
@@ -47,14 +47,14 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         this.self = self;
         this.journal = journal;
         this.units = units;
-        this.task = new Task("watchdog units", fatal).onChange(journal, _ -> true).debounced(() -> DELAY)
+        this.task = new BackgroundTask("watchdog units", fatal).onChange(journal, _ -> true).debounced(() -> DELAY)
                 .start(DELAY, this::step);
     }
 
     private Duration step() throws InterruptedException {
         try {
             if (report(journal.state())) {
-                return Task.UNTIL_WOKEN;
+                return BackgroundTask.UNTIL_WOKEN;
             }
         } catch (IOException e) {
             LOG.debug("Units with a watchdog not reported: error={}", e.toString());

@@ -1,6 +1,6 @@
 package io.fci.notify;
 
-import io.fci.core.explain.Incidents;
+import io.fci.core.explain.IncidentSummaries;
 import io.fci.core.state.Event;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.State;
@@ -25,7 +25,7 @@ record IncidentDigest(Notification.Origin origin, NotificationTarget target) {
         if (!beginsSummary(state, event)) {
             return Optional.empty();
         }
-        return Optional.of(Incidents.of(state, event.incident().orElseThrow())
+        return Optional.of(IncidentSummaries.of(state, event.incident().orElseThrow())
                 .map(incident -> origin.of(event, incident)).orElseGet(() -> origin.of(event)));
     }
 

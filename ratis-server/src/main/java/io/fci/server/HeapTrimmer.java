@@ -1,6 +1,6 @@
 package io.fci.server;
 
-import io.fci.consensus.Task;
+import io.fci.consensus.BackgroundTask;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,7 +26,7 @@ final class HeapTrimmer implements AutoCloseable {
     private final LongSupplier revision;
     private final LongSupplier usedBytes;
     private final Runnable collector;
-    private final Task task = new Task("heap trimmer").onPlatformThread();
+    private final BackgroundTask task = new BackgroundTask("heap trimmer").onPlatformThread();
     private final AtomicInteger suspendedChecks = new AtomicInteger();
     private int busyChecks;
     private long lastRevision = -1;

@@ -8,7 +8,7 @@ import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.EventWriter;
 import io.fci.api.codec.IncidentWriter;
 import io.fci.api.codec.Timestamps;
-import io.fci.core.explain.Incidents;
+import io.fci.core.explain.IncidentSummaries;
 import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.Names;
@@ -53,7 +53,7 @@ public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBas
                     .setHeader(consensus.header(state.revision()))
                     .setNextPageToken(page.nextToken());
             if (request.getIncludeIncidents()) {
-                Incidents.latest(state, MAX_INCIDENTS).stream().map(IncidentWriter::write)
+                IncidentSummaries.latest(state, MAX_INCIDENTS).stream().map(IncidentWriter::write)
                         .forEach(response::addIncidents);
             }
             return response.addAllEvents(page.items()).build();

@@ -1,8 +1,8 @@
 package io.fci.dns.update;
 
 import io.fci.config.NodeConfig.DnsUpdate;
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.Clock;
@@ -46,7 +46,7 @@ public final class Publishing implements AutoCloseable {
     private final NameServer server;
     private final Journal journal;
     private final Clock clock;
-    private final Task task;
+    private final BackgroundTask task;
     private final Map<String, Done> done = new HashMap<>();
     private final Map<String, Done> corrected = new HashMap<>();
     private final NameLedger ledger;
@@ -70,7 +70,7 @@ public final class Publishing implements AutoCloseable {
         this.clock = clock;
         this.attempts = new Attempts(clock);
         this.ledger = new NameLedger(data, Thread.ofPlatform().daemon().name("dns-names")::start);
-        this.task = new Task("publish", fatal).onPlatformThread().onChange(journal, _ -> true);
+        this.task = new BackgroundTask("publish", fatal).onPlatformThread().onChange(journal, _ -> true);
         task.start(Duration.ZERO, this::step);
     }
 

@@ -1,7 +1,7 @@
 package io.fci.network.arp;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Deadlines;
@@ -50,7 +50,7 @@ public final class Rivals implements AutoCloseable {
     private final Hands hands;
     private final Clock clock;
     private final BiFunction<ResourceKind.Address, HandsRefused, String> whoHas;
-    private final Task task;
+    private final BackgroundTask task;
     /// When each is looked at next.
     private final Map<Sought, Long> due = new HashMap<>();
     private final Map<Sought, String> doubted = new HashMap<>();
@@ -70,7 +70,7 @@ public final class Rivals implements AutoCloseable {
         this.hands = hands;
         this.clock = clock;
         this.whoHas = whoHas;
-        this.task = new Task("rivals", fatal).every(INTERVAL, () -> look(journal.state()));
+        this.task = new BackgroundTask("rivals", fatal).every(INTERVAL, () -> look(journal.state()));
     }
 
     /// Of addresses that are online here and in use elsewhere, in words.

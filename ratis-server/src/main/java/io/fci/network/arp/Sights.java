@@ -1,7 +1,7 @@
 package io.fci.network.arp;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.command.Proposal;
@@ -51,7 +51,7 @@ public final class Sights implements AutoCloseable {
     private final Clock clock;
     private final Supplier<Hardware> hardware;
     private final Watchers watchers;
-    private final Task task;
+    private final BackgroundTask task;
     private final Map<Sought, Open> open = new HashMap<>();
     private final Set<Sought> done = new HashSet<>();
     private GroupTable seenGroups = State.EMPTY.groups();
@@ -82,7 +82,7 @@ public final class Sights implements AutoCloseable {
         this.clock = clock;
         this.watchers = watchers;
         this.hardware = hardware;
-        this.task = new Task("sights", fatal).onChange(journal, _ -> true).debounced(this::debounce);
+        this.task = new BackgroundTask("sights", fatal).onChange(journal, _ -> true).debounced(this::debounce);
         task.start(debounce(), () -> {
             look(journal.state());
             return debounce().plusMillis(pauseMillis());

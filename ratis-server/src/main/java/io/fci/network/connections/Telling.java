@@ -1,7 +1,7 @@
 package io.fci.network.connections;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
@@ -51,7 +51,7 @@ public final class Telling implements AutoCloseable {
     private final Neighbourhood neighbours;
     private final ClientReport report = new ClientReport();
     private final Map<NodeName, Listener> listeners = new ConcurrentHashMap<>();
-    private final Task task;
+    private final BackgroundTask task;
     private Set<ClientConnection> said = Set.of();
     private List<HeldAddress> held = List.of();
     private Map<NodeName, Long> incarnations = Map.of();
@@ -75,7 +75,7 @@ public final class Telling implements AutoCloseable {
         this.neighbours = new Neighbourhood(Path.of("/proc/net"));
         this.saidAt = clock.monotonicNanos();
         this.dueAt = saidAt;
-        this.task = new Task("clients", fatal).onChange(journal, _ -> true)
+        this.task = new BackgroundTask("clients", fatal).onChange(journal, _ -> true)
                 .debounced(() -> Duration.ofMillis(debounceMillis)).start(Duration.ZERO, this::step);
     }
 

@@ -2,8 +2,8 @@ package io.fci.network.members;
 
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
-import io.fci.consensus.Task;
 import io.fci.time.Clock;
 import io.fci.transport.PeerNetwork;
 import io.fci.transport.guard.Hands;
@@ -27,7 +27,7 @@ public final class MemberTasks implements AutoCloseable {
     private final MemberFileKeeper file;
     private final NodeEnrolment enrolment;
     private final Consumer<Throwable> fatal;
-    private final List<Task> tasks = new CopyOnWriteArrayList<>();
+    private final List<BackgroundTask> tasks = new CopyOnWriteArrayList<>();
 
     /// @param guardKey the guard's public key: empty until the guard has reported, "" if it has none
     public MemberTasks(Supplier<NodeConfig> nodeFile, PeerNetwork network, Journal journal,
@@ -74,7 +74,7 @@ public final class MemberTasks implements AutoCloseable {
     }
 
     private void repeat(String name, Runnable action) {
-        tasks.add(new Task(name, fatal).start(Duration.ZERO, () -> {
+        tasks.add(new BackgroundTask(name, fatal).start(Duration.ZERO, () -> {
             action.run();
             return INTERVAL;
         }));
@@ -82,6 +82,6 @@ public final class MemberTasks implements AutoCloseable {
 
     @Override
     public void close() {
-        tasks.forEach(Task::close);
+        tasks.forEach(BackgroundTask::close);
     }
 }

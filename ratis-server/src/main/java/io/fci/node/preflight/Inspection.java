@@ -1,8 +1,8 @@
 package io.fci.node.preflight;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
-import io.fci.consensus.Task;
 import io.fci.core.preflight.Candidacy;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Need;
@@ -30,7 +30,7 @@ public final class Inspection implements AutoCloseable {
     private final Clock clock;
     private final Candidacy candidacy;
     private final Queue<Need> doubted = new ConcurrentLinkedQueue<>();
-    private final Task task;
+    private final BackgroundTask task;
 
     /// @param fatal ends the process: groups would go to where they cannot run
     public Inspection(NodeName self, Journal journal, Stock stock, Clock clock, Consumer<Throwable> fatal) {
@@ -38,7 +38,7 @@ public final class Inspection implements AutoCloseable {
         this.stock = stock;
         this.clock = clock;
         this.candidacy = new Candidacy(self);
-        this.task = new Task("inspection", fatal).onChange(journal, change -> change.includes(NEWS))
+        this.task = new BackgroundTask("inspection", fatal).onChange(journal, change -> change.includes(NEWS))
                 .debounced(() -> DEBOUNCE);
         stock.follow(need -> {
             doubted.add(need);

@@ -1,8 +1,8 @@
 package io.fci.node.probe;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
-import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.preflight.ProbeSchedule;
 import io.fci.core.preflight.ProbeSchedule.Round;
@@ -35,7 +35,7 @@ public final class ProbeLoop implements AutoCloseable {
     private final Consumer<Throwable> fatal;
     /// Guarded by its own monitor.
     private final ProbeSchedule schedule;
-    private final Task task;
+    private final BackgroundTask task;
 
     /// @param fatal terminates the daemon; starts would otherwise wait for this node forever
     public ProbeLoop(NodeName self, Journal journal, GuardProbes guard, UnitStates units, PausableClock clock,
@@ -45,7 +45,7 @@ public final class ProbeLoop implements AutoCloseable {
         this.fatal = fatal;
         this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock));
         this.schedule = new ProbeSchedule(self);
-        this.task = new Task("probe", fatal).onChange(journal, change -> change.includes(TRIGGERS));
+        this.task = new BackgroundTask("probe", fatal).onChange(journal, change -> change.includes(TRIGGERS));
         units.follow(unit -> {
             synchronized (schedule) {
                 schedule.unitChanged(unit, now());

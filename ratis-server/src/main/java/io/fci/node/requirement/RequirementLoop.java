@@ -1,8 +1,8 @@
 package io.fci.node.requirement;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
-import io.fci.consensus.Task;
 import io.fci.core.command.Command;
 import io.fci.core.preflight.RequirementTracker;
 import io.fci.core.state.NodeName;
@@ -27,7 +27,7 @@ public final class RequirementLoop implements AutoCloseable {
     private final RequirementChecker checker;
     private final PausableClock clock;
     private final Consumer<Throwable> fatal;
-    private final Task task;
+    private final BackgroundTask task;
     // Guarded by this.
     private final RequirementTracker tracker;
     private final Map<NodeRequirement, Thread> checks = new HashMap<>();
@@ -47,7 +47,7 @@ public final class RequirementLoop implements AutoCloseable {
         this.clock = clock;
         this.fatal = fatal;
         this.tracker = new RequirementTracker(self);
-        this.task = new Task("requirements", fatal).onChange(journal, _ -> true);
+        this.task = new BackgroundTask("requirements", fatal).onChange(journal, _ -> true);
     }
 
     /// Call this once the node has caught up, or the replay of the log would run the programs of deleted groups.
@@ -65,7 +65,7 @@ public final class RequirementLoop implements AutoCloseable {
         if (ReportSender.commit(journal, reports) != ReportSender.Result.ACCEPTED) {
             Thread.sleep(RETRY_MILLIS);
         }
-        return reports.isEmpty() ? Task.UNTIL_WOKEN : Duration.ZERO;
+        return reports.isEmpty() ? BackgroundTask.UNTIL_WOKEN : Duration.ZERO;
     }
 
     private synchronized List<Command.ReportRequirements> followState() {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-class TaskTest {
+class BackgroundTaskTest {
     private static final long PATIENT_SECONDS = 30;
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -19,10 +19,10 @@ class TaskTest {
     @Test
     void aWakeUpDuringAStepIsNotLost() throws InterruptedException {
         var finish = new Semaphore(0);
-        try (var task = new Task("test", failure::complete).start(Duration.ZERO, () -> {
+        try (var task = new BackgroundTask("test", failure::complete).start(Duration.ZERO, () -> {
             begun.release();
             finish.acquire();
-            return Task.UNTIL_WOKEN;
+            return BackgroundTask.UNTIL_WOKEN;
         })) {
             assertThat(begun.tryAcquire(PATIENT_SECONDS, TimeUnit.SECONDS)).isTrue();
             task.wake();
@@ -35,7 +35,7 @@ class TaskTest {
 
     @Test
     void aPeriodicTaskRepeatsUntilItFails() throws ExecutionException, InterruptedException, TimeoutException {
-        try (var _ = new Task("test", failure::complete).every(Duration.ofMillis(1), () -> {
+        try (var _ = new BackgroundTask("test", failure::complete).every(Duration.ofMillis(1), () -> {
             begun.release();
             assertThat(begun.availablePermits()).isLessThan(3);
         })) {

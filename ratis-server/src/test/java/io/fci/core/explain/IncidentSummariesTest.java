@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class IncidentsTest {
+class IncidentSummariesTest {
     private static final String CRASH = "report sql app failed \"exit 1\"";
 
     private final List<String> script = new ArrayList<>(List.of("nodes a b c", "up a b c",
@@ -24,7 +24,7 @@ class IncidentsTest {
     }
 
     private List<Incident> incidents(String... lines) {
-        return Incidents.latest(after(lines), 100);
+        return IncidentSummaries.latest(after(lines), 100);
     }
 
     private Incident only(String... lines) {
@@ -141,6 +141,6 @@ class IncidentsTest {
         long first = state.operations().lastKey() - 1;
         var trimmed = state.toBuilder().operations(state.operations().without(first)).build();
 
-        assertThat(Incidents.latest(trimmed, 1)).singleElement().matches(Incident::partial);
+        assertThat(IncidentSummaries.latest(trimmed, 1)).singleElement().matches(Incident::partial);
     }
 }

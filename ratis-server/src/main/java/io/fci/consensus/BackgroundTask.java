@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
 
 /// Repeats a step on a thread of its own: after an interval, after a change of the state, or when it is woken. A
 /// wake-up during a step causes one more step. Configure it before the start, from one thread.
-public final class Task implements AutoCloseable {
+public final class BackgroundTask implements AutoCloseable {
     /// For a step that has nothing to do until the next wake-up.
     public static final Duration UNTIL_WOKEN = Duration.ofNanos(Long.MAX_VALUE);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Task.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
     /// A stuck step must not delay the daemon's exit.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
@@ -35,24 +35,24 @@ public final class Task implements AutoCloseable {
     }
 
     /// @param fatal receives the exception of a step, which ends the task
-    public Task(String name, Consumer<Throwable> fatal) {
+    public BackgroundTask(String name, Consumer<Throwable> fatal) {
         this.name = name;
         this.fatal = fatal;
     }
 
     /// For a task that the daemon can work without.
-    public Task(String name) {
+    public BackgroundTask(String name) {
         this(name, cause -> LOG.error("A background task has failed: task={}", name, cause));
     }
 
     /// For steps that compute or block in native code for long, and so would occupy a carrier of the virtual threads.
-    public Task onPlatformThread() {
+    public BackgroundTask onPlatformThread() {
         threads = Thread.ofPlatform().daemon();
         return this;
     }
 
     /// @param relevant runs on the thread that applies the log
-    public synchronized Task onChange(Journal journal, Predicate<Change> relevant) {
+    public synchronized BackgroundTask onChange(Journal journal, Predicate<Change> relevant) {
         cleanup.add(journal.follow(change -> {
             if (relevant.test(change)) {
                 wake();
@@ -62,13 +62,13 @@ public final class Task implements AutoCloseable {
     }
 
     /// Delays the step after a wake-up, so that one step handles a burst of changes.
-    public Task debounced(Supplier<Duration> delay) {
+    public BackgroundTask debounced(Supplier<Duration> delay) {
         debounce = delay;
         return this;
     }
 
     /// Runs the action after each interval.
-    public Task every(Duration interval, Runnable action) {
+    public BackgroundTask every(Duration interval, Runnable action) {
         return start(interval, () -> {
             action.run();
             return interval;
@@ -78,7 +78,7 @@ public final class Task implements AutoCloseable {
     /// Does nothing after [#close].
     ///
     /// @param delay the longest time until the first step
-    public synchronized Task start(Duration delay, Step step) {
+    public synchronized BackgroundTask start(Duration delay, Step step) {
         if (!closed) {
             var thread = threads.name(name).uncaughtExceptionHandler((_, cause) -> fatal.accept(cause))
                     .start(() -> repeat(delay, step));

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /// Summarises incidents from the operations and events that the state still has.
-public final class Incidents {
+public final class IncidentSummaries {
     private static final int MAX_NAMES = 5;
     private static final int MAX_DRAIN_CHARACTERS = 500;
 
@@ -31,7 +31,7 @@ public final class Incidents {
     private final List<Operation> operations = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
 
-    private Incidents(State state, long id) {
+    private IncidentSummaries(State state, long id) {
         this.state = state;
         this.id = id;
     }
@@ -50,10 +50,10 @@ public final class Incidents {
         var all = new TreeMap<Long, Incidents>();
         for (var operation : state.operations().values()) {
             operation.incident()
-                    .ifPresent(id -> all.computeIfAbsent(id, _ -> new Incidents(state, id)).operations.add(operation));
+                    .ifPresent(id -> all.computeIfAbsent(id, _ -> new IncidentSummaries(state, id)).operations.add(operation));
         }
         for (var event : state.events().values()) {
-            event.incident().ifPresent(id -> all.computeIfAbsent(id, _ -> new Incidents(state, id)).events.add(event));
+            event.incident().ifPresent(id -> all.computeIfAbsent(id, _ -> new IncidentSummaries(state, id)).events.add(event));
         }
         return all;
     }
