@@ -1,5 +1,6 @@
 package io.fci.cluster.leader;
 
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Elections;
 import io.fci.consensus.Journal;
 import io.fci.consensus.RaftVoters;
@@ -18,8 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -44,9 +43,7 @@ public final class VoterChangeExecutor implements AutoCloseable {
     private final RaftVoters raft;
     private final Clock clock;
     private final long patienceMillis;
-    private final Semaphore work = new Semaphore(0);
-    private final Thread thread;
-    private final Journal.Subscription subscription;
+    private final BackgroundTask task;
 
     // Used by the thread only.
     private Optional<Attempts> failed = Optional.empty();
@@ -65,17 +62,11 @@ public final class VoterChangeExecutor implements AutoCloseable {
         this.raft = raft;
         this.clock = clock;
         this.patienceMillis = Math.max(MIN_PATIENCE.toMillis(), patience.toMillis());
-        this.thread = Thread.ofVirtual().name("voter-changes").uncaughtExceptionHandler((_, e) -> fatal.accept(e))
-                .unstarted(this::run);
-        this.subscription = journal.follow(change -> {
-            if (hasWork(change.after()) && work.availablePermits() == 0) {
-                work.release();
-            }
-        });
+        this.task = new BackgroundTask("voter-changes", fatal).onChange(journal, change -> hasWork(change.after()));
     }
 
     public void start() {
-        thread.start();
+        task.start(Duration.ZERO, this::run);
     }
 
     private static boolean hasWork(State state) {
@@ -84,22 +75,12 @@ public final class VoterChangeExecutor implements AutoCloseable {
                 || membership.voters().raftVersion() != membership.voters().version();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                if (hasWork(journal.state())) {
-                    var _ = work.tryAcquire(BUSY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                } else {
-                    work.acquire();
-                }
-                var leadership = journal.leadership();
-                if (leadership.mine() && !step(leadership.term())) {
-                    Thread.sleep(RETRY_DELAY);
-                }
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped executing voter changes");
+    private Duration run() throws InterruptedException {
+        var leadership = journal.leadership();
+        if (hasWork(journal.state()) && leadership.mine() && !step(leadership.term())) {
+            Thread.sleep(RETRY_DELAY);
         }
+        return hasWork(journal.state()) ? BUSY_INTERVAL : BackgroundTask.UNTIL_WOKEN;
     }
 
     /// @return false if the step failed
@@ -182,7 +163,6 @@ public final class VoterChangeExecutor implements AutoCloseable {
 
     @Override
     public void close() {
-        subscription.close();
-        thread.interrupt();
+        task.close();
     }
 }

@@ -5,7 +5,8 @@ import io.fci.core.state.GroupName;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// A node's loss with its failovers, a drain, or a series of failures of one group. Computed by [IncidentSummaries], and never
+/// A node's loss with its failovers, a drain, or a series of failures of one group. Computed by [IncidentSummaries],
+/// and never
 /// stored.
 ///
 /// @param id the revision at which it began

@@ -43,17 +43,19 @@ public final class IncidentSummaries {
     }
 
     public static Optional<Incident> of(State state, long id) {
-        return Optional.ofNullable(collect(state).get(id)).flatMap(Incidents::summarise);
+        return Optional.ofNullable(collect(state).get(id)).flatMap(IncidentSummaries::summarise);
     }
 
-    private static SortedMap<Long, Incidents> collect(State state) {
-        var all = new TreeMap<Long, Incidents>();
+    private static SortedMap<Long, IncidentSummaries> collect(State state) {
+        var all = new TreeMap<Long, IncidentSummaries>();
         for (var operation : state.operations().values()) {
             operation.incident()
-                    .ifPresent(id -> all.computeIfAbsent(id, _ -> new IncidentSummaries(state, id)).operations.add(operation));
+                    .ifPresent(id -> all.computeIfAbsent(id, _ -> new IncidentSummaries(state, id)).operations
+                            .add(operation));
         }
         for (var event : state.events().values()) {
-            event.incident().ifPresent(id -> all.computeIfAbsent(id, _ -> new IncidentSummaries(state, id)).events.add(event));
+            event.incident()
+                    .ifPresent(id -> all.computeIfAbsent(id, _ -> new IncidentSummaries(state, id)).events.add(event));
         }
         return all;
     }
