@@ -159,6 +159,8 @@ public final class FakeCluster implements AutoCloseable {
 
     /// As long as it is set, everything but local reads is refused with it.
     public volatile Optional<StatusRuntimeException> refusal = Optional.empty();
+    /// Becomes the refusal once a watch has begun.
+    public volatile Optional<StatusRuntimeException> refusalAfterWatch = Optional.empty();
 
     /// What operations end as.
     public volatile Operation ended = operation(Operation.State.STATE_SUCCEEDED);
@@ -754,6 +756,7 @@ public final class FakeCluster implements AutoCloseable {
             if (refusal.isPresent()) {
                 caller.onError(refusal.get());
             }
+            refusal = refusalAfterWatch.or(() -> refusal);
         }
     }
 

@@ -295,6 +295,16 @@ class FciTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aWaitThatTimesOutWithoutAQuorumSaysSoFirst() {
+        cluster.ended = FakeCluster.operation(Operation.State.STATE_RUNNING);
+        cluster.refusalAfterWatch = Optional
+                .of(FakeCluster.refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "alone"));
+        assertThat(fci("move", "orders", "--timeout", "2s")).isEqualTo(8);
+        assertThat(err.toString()).startsWith("error: no quorum: the result of operation 12 is unknown");
+    }
+
+    @Test
     void onlineOfflineAndDelete() {
         assertThat(fci("online", "orders")).isZero();
         assertThat(fci("offline", "orders", "-o", "json")).isZero();
@@ -388,7 +398,8 @@ class FciTest {
                 .of(FakeCluster.refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "alone"));
         assertThat(fci("status")).isEqualTo(6);
         assertThat(out.toString()).startsWith("NO QUORUM  leader n1, revision 47."
-                + " Showing the last state known to n1 42s ago\n").contains("orders  online");
+                + " Showing the last state known to n1 42s ago\n")
+                .containsSubsequence("LAST KNOWN STATE", "orders  online");
         assertThat(err.toString()).startsWith("error: ").contains("alone").doesNotContain("\tat ");
         assertThat(fci("status", "--local")).isZero();
     }

@@ -64,21 +64,22 @@ public final class DrainCommand implements Callable<Integer> {
             if (handle.isEmpty()) {
                 terminal.line(options.dryRun()
                         ? "The request is valid. Nothing was changed."
-                        : terminal.mark(true) + now(client));
+                        : terminal.mark(true) + now(client, false));
                 return ExitCode.OK.number();
             }
             var ended = options.follow(client, handle.get(), terminal);
-            OperationResult.show(ended, terminal, options.format(), () -> terminal.mark(true) + now(client));
+            OperationResult.show(ended, terminal, options.format(), () -> terminal.mark(true) + now(client, true));
         }
         return ExitCode.OK.number();
     }
 
-    private String now(FciClient client) {
+    /// @param drained by this command; otherwise the node lists the moves of an earlier one
+    private String now(FciClient client, boolean drained) {
         var status = client.nodes().get(node).getStatus();
         var groups = status.getOwnedGroupsList().stream().map(ShortNames::of).toList();
         var moved = status.getDrain().getMovedGroupsList().stream().map(ShortNames::of).toList();
         return ShortNames.of(node) + (groups.isEmpty()
-                ? status.getDrain().getState() == DrainStatus.State.STATE_DONE && !moved.isEmpty()
+                ? drained && status.getDrain().getState() == DrainStatus.State.STATE_DONE && !moved.isEmpty()
                         ? " is drained: " + whereabouts(client, moved) + "."
                         : " takes no groups, and owns none."
                 : " takes no new groups; it keeps " + String.join(", ", groups) + ".");

@@ -7,8 +7,12 @@ import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.SlowStops;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
+import io.fci.client.FciException;
 import io.fci.client.OperationHandle;
+import io.fci.client.UnavailableException;
+import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Operation;
+import io.fci.v1.ReadOptions;
 import io.fci.v1.Step;
 import java.time.Duration;
 import java.util.Locale;
@@ -17,6 +21,8 @@ import picocli.CommandLine.Option;
 
 /// Options of every command that can start an operation, and the wait for that operation.
 public final class OperationOptions {
+    private static final Duration QUORUM_CHECK = Duration.ofSeconds(3);
+
     @Mixin
     private ConnectionOptions connection;
 
@@ -62,6 +68,27 @@ public final class OperationOptions {
         if (!waits()) {
             return handle.operation();
         }
+        try {
+            return await(client, handle, terminal);
+        } catch (WaitTimedOutException e) {
+            throw hasLostQuorum()
+                    ? new WaitTimedOutException("no quorum: the result of operation "
+                            + ShortNames.of(e.operation().getName()) + " is unknown until a quorum is back\n"
+                            + "next: 'fci status' names the missing voters", e.operation())
+                    : e;
+        }
+    }
+
+    private boolean hasLostQuorum() {
+        try (var client = connection.open(QUORUM_CHECK)) {
+            client.nodes().list(ReadOptions.getDefaultInstance());
+            return false;
+        } catch (FciException e) {
+            return e instanceof UnavailableException unavailable && unavailable.reasonIsQuorum();
+        }
+    }
+
+    private Operation await(FciClient client, OperationHandle handle, Terminal terminal) {
         showSteps(handle.operation(), terminal);
         if (format() != Format.TABLE || handle.ended()) {
             return handle.await(timeout);

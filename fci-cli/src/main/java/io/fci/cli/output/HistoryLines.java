@@ -47,7 +47,8 @@ public final class HistoryLines {
             lines.set(i,
                     new Loops.Line(line.time().plusNanos(i), line.about(), line.weight(), line.text(), line.kind()));
         }
-        return Loops.shortened(lines, TIME::format).stream().map(line -> TIME.format(line.time()) + " " + line.text())
+        return Loops.shortened(lines, TIME::format).stream().map(line -> LineWrap.hanging(
+                TIME.format(line.time()) + " " + line.text(), DETAIL_INDENT.length(), TerminalWidth.columns()))
                 .toList();
     }
 

@@ -41,6 +41,9 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             lines.addAll(attention);
         }
         lines.add("");
+        if (!quorum) {
+            lines.add("  LAST KNOWN STATE: nodes and groups below may be down now");
+        }
         lines.addAll(nodeTable());
         lines.add("");
         if (groups.isEmpty()) {
@@ -206,12 +209,14 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         var byName = groups.stream().collect(Collectors.toMap(Group::getName, Group::getStatus, (first, _) -> first));
         for (var problem : health.getProblemsList()) {
             var status = byName.getOrDefault(problem.getSubject(), GroupStatus.getDefaultInstance());
-            lines.add("  ! " + problem.getMessage() + (CHANGES.contains(problem.getCode()) ? awaited(status) : ""));
+            lines.addAll(LineWrap.after("  ! ",
+                    problem.getMessage() + (CHANGES.contains(problem.getCode()) ? awaited(status) : ""),
+                    TerminalWidth.columns()));
             var details = Stream.of(problem.hasStartTime() ? "for " + Tables.since(problem.getStartTime()) : "",
                     problem.getRemedy().isEmpty() ? "" : "next: " + problem.getRemedy()).filter(text -> !text.isEmpty())
                     .collect(Collectors.joining("; "));
             if (!details.isEmpty()) {
-                lines.add("      " + details);
+                lines.addAll(LineWrap.after("      ", details, TerminalWidth.columns()));
             }
         }
         if (health.getOmittedProblems() > 0) {

@@ -48,7 +48,7 @@ public final class Table {
                 line.append(row.get(i)).repeat(' ', starts[i + 1] - starts[i] - row.get(i).length());
             }
             if (beside) {
-                lines.addAll(wrapped(line.toString(), row.getLast(), maxWidth));
+                lines.addAll(LineWrap.after(line.toString(), row.getLast(), maxWidth));
             } else {
                 lines.add(line.toString().stripTrailing());
                 lines.addAll(below(row, fitting, maxWidth));
@@ -60,23 +60,8 @@ public final class Table {
     private List<String> below(List<String> row, int from, int maxWidth) {
         var headings = rows.getFirst();
         return IntStream.range(from, row.size()).filter(i -> !row.get(i).equals("-") && !row.equals(headings))
-                .mapToObj(i -> wrapped(indent + "    ",
+                .mapToObj(i -> LineWrap.after(indent + "    ",
                         headings.get(i).toLowerCase(Locale.ROOT) + ": " + row.get(i), maxWidth))
                 .flatMap(List::stream).toList();
-    }
-
-    /// Breaks at spaces only, so that names and addresses can be copied.
-    private static List<String> wrapped(String start, String text, int maxWidth) {
-        var lines = new ArrayList<String>();
-        var line = new StringBuilder(start);
-        for (var word : text.split(" ", -1)) {
-            if (line.length() > start.length() && line.length() + word.length() > maxWidth) {
-                lines.add(line.toString().stripTrailing());
-                line = new StringBuilder(" ".repeat(start.length()));
-            }
-            line.append(word).append(' ');
-        }
-        lines.add(line.toString().stripTrailing());
-        return lines;
     }
 }
