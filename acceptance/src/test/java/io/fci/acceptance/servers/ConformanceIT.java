@@ -358,6 +358,38 @@ class ConformanceIT {
     }
 
     @Test
+    @Order(51)
+    void aRestartNamesWhatWasKilledAndItsOutageIncludesTheDependent() {
+        var owner = gather();
+        var kill = "pkill -KILL -xf '" + SERVICE;
+        var faults = Map.of(PROCESS, kill + "process'", UNIT, kill + "unit'", OCF, kill + "ocf'",
+                ONE_SHOT, "ip route flush 192.0.2.0/24", FILE_SYSTEM, "umount /srv/data",
+                ADDRESS, "ip link set eth1 down");
+        var causes = Map.of(PROCESS, "SIGKILL", UNIT, "subject.service", OCF, "monitor",
+                ONE_SHOT, "one-shot", FILE_SYSTEM, "/srv/data", ADDRESS, "eth1");
+        repairs.addAll(List.of(() -> machines.on(owner, "rm -f /run/conformance/*; ip link set eth1 up").orFail(),
+                () -> clearFailures(ALL)));
+        machines.on(owner, "rm -f /packages/marks/*").orFail();
+        for (var type : ALL) {
+            machines.on(owner, "touch /run/conformance/" + type.dependentName() + ".hold && " + faults.get(type))
+                    .orFail();
+        }
+        awaitMarks(ALL, type -> type.dependentName() + ".stopping");
+        throughout(WINDOW, ALL, type -> assertThat(hasMark(type.dependentName() + ".stopped")).isFalse());
+        machines.on(owner, "rm /run/conformance/*").orFail();
+        awaitMarks(ALL, type -> type.dependentName() + ".stopped");
+        awaitRunningWithout("");
+
+        awaitEach(ALL, (type, deadline) -> {
+            var change = deadline.await("the outage is recorded", () -> operator.lastChange(type.group()),
+                    found -> found.has("outage"));
+            System.out.println(type.group() + ": " + change);
+            assertThat(change.get("message").getAsString()).contains(causes.get(type));
+            assertThat(Duration.parse("PT" + change.get("outage").getAsString())).isGreaterThanOrEqualTo(WINDOW);
+        });
+    }
+
+    @Test
     @Order(60)
     void aRebootStopsInDependencyOrderWaitsAndCountsNoFailure() throws IOException {
         var owner = gather();

@@ -26,6 +26,11 @@ final class Operator {
         return Seen.of(fci("status -o json").orFail().json());
     }
 
+    JsonObject lastChange(String group) {
+        return fci("get group " + group + " -o json").orFail().json().getAsJsonObject("status")
+                .getAsJsonObject("lastChange");
+    }
+
     Seen awaitOnline(List<String> groups) {
         return new Deadline().await(groups + " are online", this::status,
                 seen -> groups.stream().allMatch(seen::online));
