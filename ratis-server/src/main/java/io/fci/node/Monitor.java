@@ -96,7 +96,12 @@ public final class Monitor implements AutoCloseable {
     private volatile boolean open = true;
 
     /// What goes on record, and when it was.
-    private record Notable(String sentence, long millis) {}
+    /// @param ofLease is no longer true when the lease has ended
+    private record Notable(String sentence, long millis, boolean ofLease) {
+        Notable(String sentence, long millis) {
+            this(sentence, millis, false);
+        }
+    }
 
     /// What wakes the loop. The queue is bounded by what there is: one look; one end per step under way; one answer per
     /// report; what the guard says of leases, processes and addresses of this node.
@@ -339,6 +344,7 @@ public final class Monitor implements AutoCloseable {
             case Input.Lost() -> {
                 taking = 0;
                 early.clear();
+                notable.removeIf(Notable::ofLease);
                 upkeep.lease(OptionalLong.empty());
                 residents.retain(upkeep::has);
             }
@@ -415,7 +421,7 @@ public final class Monitor implements AutoCloseable {
                             ? ""
                             : ", and its resources kept running");
             LOG.warn("Node warning: message={}", sentence);
-            notable.add(new Notable(sentence, now()));
+            notable.add(new Notable(sentence, now(), true));
         }
         early.forEach(this::take);
         early.clear();

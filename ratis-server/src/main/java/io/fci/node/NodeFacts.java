@@ -7,9 +7,12 @@ import io.fci.core.state.LegacyText;
 import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
+import io.fci.core.state.NodeWarning.Kind;
 import io.fci.core.state.State;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +32,7 @@ final class NodeFacts {
 
     private final NodeName self;
     private final Supplier<List<String>> networks;
-    private final Supplier<List<String>> others;
+    private final Supplier<List<NodeWarning>> others;
     private final Supplier<Conditions> conditions;
     private final Reporter reporter;
     private final LeaseConcerns lease = new LeaseConcerns();
@@ -55,8 +58,8 @@ final class NodeFacts {
     }
 
     /// @param networks that this machine's interfaces are in
-    /// @param others what other parts of the node have to say, in words
-    NodeFacts(NodeName self, Supplier<List<String>> networks, Supplier<List<String>> others,
+    /// @param others the warnings of other parts of the node
+    NodeFacts(NodeName self, Supplier<List<String>> networks, Supplier<List<NodeWarning>> others,
             Supplier<Conditions> conditions, Reporter reporter) {
         this.self = self;
         this.networks = networks;
@@ -120,12 +123,14 @@ final class NodeFacts {
         var ofLease = lease.sentences(port(node), isUp, now);
         var present = conditions.get();
         var exits = present.exits().stream().map(LegacyText::concern).toList();
-        var concerns = Stream
-                .of(ofGuard, obstacle.stream().toList(), ofLease, paths.sentences(isUp), others.get(), exits)
+        var warnings = Stream.of(Kind.MACHINE_LIMITED.of(ofGuard), Kind.LEASE_WITHHELD.of(obstacle.stream().toList()),
+                Kind.LEASE_TRAFFIC.of(ofLease), paths.warnings(isUp), others.get(), Kind.RESOURCE_EXITED.of(exits))
                 .flatMap(List::stream).toList();
-        var warnings = Stream.concat(present.warnings().stream(), paths.failedPaths(isUp).stream())
-                .filter(_ -> Feature.TYPED_WARNINGS.isIn(state)).toList();
-        var typed = Optional.of(present.withWarnings(warnings)).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
+        var concerns = warnings.stream().map(NodeWarning::text).toList();
+        // Sorted, because a different order must not cause another entry.
+        var sorted = warnings.stream().filter(_ -> Feature.TYPED_WARNINGS.isIn(state))
+                .sorted(Comparator.comparing(NodeWarning::kind).thenComparing(NodeWarning::text)).distinct().toList();
+        var typed = Optional.of(present.withWarnings(sorted)).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
         boolean recorded = Set.copyOf(concerns).equals(Set.copyOf(node.concerns()))
                 && typed.map(node.health().conditions()::equals).orElse(true);
         aboutPeers.addAll(lease.silentPeers());

@@ -16,6 +16,7 @@ import io.fci.core.state.Conditions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
@@ -139,11 +140,11 @@ public final class NodeLife implements AutoCloseable {
     }
 
     /// @param networks that this machine's interfaces are in; read now and then
-    /// @param others what other parts of the node have to say, in words; must not block
+    /// @param others the warnings of other parts of the node; must not block
     /// @param conditions the warnings that rules read; must not block
     /// @param fatal ends the process: a node that nobody asks a life for would be down for ever, and look well
     public NodeLife(NodeName self, Journal journal, Hands hands, Clock clock,
-            Supplier<List<String>> networks, Supplier<List<String>> others, Supplier<Conditions> conditions,
+            Supplier<List<String>> networks, Supplier<List<NodeWarning>> others, Supplier<Conditions> conditions,
             Surroundings surroundings, Consumer<Throwable> fatal) {
         this.self = self;
         this.journal = journal;

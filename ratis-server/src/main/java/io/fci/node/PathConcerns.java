@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Turns the guard's reports of failed network paths into warnings. A short failure causes none, and a path that comes and
 /// goes keeps its warning, because every change is an entry in the log.
@@ -51,11 +50,11 @@ final class PathConcerns {
 
     /// @param isUp the paths to a node that is down say nothing about the network
     List<String> sentences(Predicate<String> isUp) {
-        return Stream.concat(problems.stream(), failedPaths(isUp).stream().map(NodeWarning::text)).toList();
+        return warnings(isUp).stream().map(NodeWarning::text).toList();
     }
 
-    List<NodeWarning> failedPaths(Predicate<String> isUp) {
-        var warnings = new ArrayList<NodeWarning>();
+    List<NodeWarning> warnings(Predicate<String> isUp) {
+        var warnings = new ArrayList<>(NodeWarning.Kind.LEASE_TRAFFIC.of(problems));
         for (int index = 0; index < PATHS.size(); index++) {
             var peers = peersBehind(index, isUp);
             if (!peers.isEmpty()) {

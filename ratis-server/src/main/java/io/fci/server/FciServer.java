@@ -25,6 +25,7 @@ import io.fci.core.state.Conditions;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeWarning;
+import io.fci.core.state.NodeWarning.Kind;
 import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
@@ -243,16 +244,16 @@ public final class FciServer implements AutoCloseable {
         var tasks = keepMembers(shared);
         var machine = new MachineRecord(config.data(), config.address(), Hardware.ofThisMachine());
         var life = keepLife(shared, losses, machine,
-                () -> Stream.of(listeners.dns().map(DnsServer::concerns).orElse(List.of()), tasks.concerns(),
-                        network.duplicates().concerns(),
-                        groups.publishing().map(Publishing::concerns).orElse(List.of()),
-                        shared.credentials().map(Credentials::concerns).orElse(List.of()), groups.monitor().notable(),
-                        shared.networks().concerns(), listeners.http().concerns(), followers.concerns(),
-                        groups.rivals().concerns(), journal.concerns()).flatMap(List::stream).toList(),
-                () -> new Conditions(groups.monitor().overlooked(), shared.networks().isolated(),
-                        Stream.concat(NodeWarning.Kind.ADDRESS_CONFLICT.of(groups.rivals().concerns()).stream(),
-                                NodeWarning.Kind.DUPLICATE_NODE.of(network.duplicates().concerns()).stream())
-                                .toList()));
+                () -> Stream.of(Kind.NAME_SERVER.of(listeners.dns().map(DnsServer::concerns).orElse(List.of())),
+                        Kind.MEMBERSHIP.of(tasks.concerns()), Kind.DUPLICATE_NODE.of(network.duplicates().concerns()),
+                        Kind.DNS_UPDATE.of(groups.publishing().map(Publishing::concerns).orElse(List.of())),
+                        Kind.CERTIFICATE.of(shared.credentials().map(Credentials::concerns).orElse(List.of())),
+                        Kind.SUPERVISION.of(groups.monitor().notable()),
+                        Kind.CLIENT_NETWORK.of(shared.networks().concerns()),
+                        Kind.HTTP_LISTENER.of(listeners.http().concerns()), Kind.FOLLOWER.of(followers.concerns()),
+                        Kind.ADDRESS_CONFLICT.of(groups.rivals().concerns()), Kind.LOG.of(journal.concerns()))
+                        .flatMap(List::stream).toList(),
+                () -> new Conditions(groups.monitor().overlooked(), shared.networks().isolated()));
         return new MemberParts(followers, losses, tasks, machine, life);
     }
 
@@ -373,7 +374,7 @@ public final class FciServer implements AutoCloseable {
                         shared.journal(), clock, ending::because)));
     }
 
-    private NodeLife keepLife(Shared shared, Losses losses, MachineRecord machine, Supplier<List<String>> concerns,
+    private NodeLife keepLife(Shared shared, Losses losses, MachineRecord machine, Supplier<List<NodeWarning>> warnings,
             Supplier<Conditions> conditions) {
         var settling = new Settling();
         var interfaces = new Interfaces(config.demoLoopback());
@@ -382,7 +383,7 @@ public final class FciServer implements AutoCloseable {
                 () -> Interfaces.forGroups(
                         shared.networks().reachable(settling.with(interfaces.working(), clock.monotonicNanos())),
                         config.network().internal(), config.address()),
-                concerns, conditions, new NodeLife.Surroundings(losses::decides,
+                warnings, conditions, new NodeLife.Surroundings(losses::decides,
                         incarnation -> losses.endedMillis(config.node(), incarnation), shared.journal().aliveMillis(),
                         joined -> joined <= directory.current().revision() && !directory.isRemoved(),
                         Optional.of(shared.journal().coldStart()), Optional.of(new NodeLife.MachineHistory(

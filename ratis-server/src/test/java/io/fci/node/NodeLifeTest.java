@@ -16,6 +16,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Life;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -64,6 +65,9 @@ class NodeLifeTest {
         station.up();
         station.life.health(health(60_000));
         station.await("a concern", () -> concerns().equals(List.of("no lease acknowledgements from n2 (UDP port 3)")));
+        var state = station.journal.state();
+        assertThat(NodeWarning.ofConcerns(state, state.node(N1).orElseThrow())).extracting(NodeWarning::kind)
+                .containsExactly(NodeWarning.Kind.LEASE_TRAFFIC);
         station.life.health(health(61_000));
         station.life.health(health(10));
         quiet();

@@ -16,6 +16,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.GroupSpec.FailoverPolicy;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -99,7 +100,8 @@ public final class Station implements AutoCloseable {
         // It has listened for a while.
         clock.advance(2_000);
         life = new NodeLife(N1, journal, hands, clock, () -> List.of("10.77.0.0/24"),
-                monitor::notable, () -> new Conditions(monitor.overlooked(), List.of()),
+                () -> NodeWarning.Kind.SUPERVISION.of(monitor.notable()),
+                () -> new Conditions(monitor.overlooked(), List.of()),
                 new NodeLife.Surroundings(() -> true,
                         incarnation -> losses.endedMillis(N1, incarnation), OptionalLong.empty(), _ -> true),
                 faults::add);

@@ -6,6 +6,7 @@ import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
@@ -35,6 +36,8 @@ public final class NodeWriter {
                 .addAllConcerns(node.concerns())
                 .addAllConcerns(node.quiet().filter(_ -> node.isUp()).stream().toList())
                 .addAllNetworks(node.networks());
+        NodeWarning.ofConcerns(state, node)
+                .forEach(each -> status.addWarningsBuilder().setCode(each.kind().name()).setMessage(each.text()));
         switch (node.life()) {
             case Life.Never() -> status.setState(NodeStatus.State.STATE_JOINING);
             case Life.Up(var incarnation) -> status.setState(NodeStatus.State.STATE_UP).setIncarnation(incarnation);
