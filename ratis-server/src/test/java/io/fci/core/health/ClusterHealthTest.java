@@ -113,11 +113,13 @@ class ClusterHealthTest {
         var legacy = List.of("group sql is online here, but b has 10.77.0.50",
                 "the first network path to b has failed");
         assertThat(codes(decide(state, new Command.ReportConcerns(A, incarnation, legacy)))).isEmpty();
+        var degrading = List.of(NodeWarning.Kind.ADDRESS_CONFLICT, NodeWarning.Kind.FIRST_PATH_FAILED,
+                NodeWarning.Kind.SECOND_PATH_FAILED, NodeWarning.Kind.DUPLICATE_NODE);
         for (var kind : NodeWarning.Kind.values()) {
             var text = List.of("any words");
             var warned = decide(state, new Command.ReportConcerns(A, incarnation, text,
                     Optional.of(Conditions.NONE.withWarnings(kind.of(text)))));
-            assertThat(codes(warned)).as("%s", kind).hasSize(1);
+            assertThat(codes(warned)).as("%s", kind).hasSize(degrading.contains(kind) ? 1 : 0);
         }
 
         var older = decide(state.atLevel(3), new Command.ReportConcerns(A, incarnation, legacy));
