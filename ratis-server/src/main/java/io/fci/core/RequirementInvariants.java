@@ -50,7 +50,7 @@ final class RequirementInvariants {
                 .isPresent();
         require(broken, stays
                 ? withResult(group, owner, false).noneMatch(NodeRequirement::strict)
-                : withResult(group, owner, true).count() == group.spec().nodeRequirements().size(),
+                : withResult(group, owner, true).count() == mandatory(group).count(),
                 "group " + group.name() + " starts on " + owner.node() + ", which does not pass its requirements");
         // The same command may go on to move a required group.
         require(broken, group.spec().requiredGroups().stream().allMatch(name -> isOnline(after, name)
@@ -70,8 +70,12 @@ final class RequirementInvariants {
         return state.group(name).flatMap(Group::owner).map(Ownership.Owned::epoch);
     }
 
+    private static Stream<NodeRequirement> mandatory(Group group) {
+        return group.spec().nodeRequirements().stream().filter(requirement -> !requirement.isPreference());
+    }
+
     private static Stream<NodeRequirement> withResult(Group group, Ownership.Owned owner, boolean passing) {
-        return group.spec().nodeRequirements().stream().filter(requirement -> {
+        return mandatory(group).filter(requirement -> {
             var result = group.requirements().resultsOf(owner.node()).get(group.spec().requires().indexOf(requirement));
             return result != null && result.revision() > owner.incarnation() && result.passing() == passing;
         });

@@ -530,7 +530,7 @@ public final class CoreRandom {
             default -> way instanceof HealthCheck.Exec
                     ? new NodeRequirement.Program(List.of(text(), text()), maybe(this::text))
                     : new NodeRequirement.Endpoint(way);
-        }, natural(), natural(), number(), number(), flag(), maybe(this::text));
+        }, natural(), natural(), number(), number(), flag(), maybe(this::text), number());
     }
 
     private Optional<RequirementResult.Failure> requirementFailure() {

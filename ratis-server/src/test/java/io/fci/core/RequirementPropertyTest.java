@@ -43,7 +43,8 @@ class RequirementPropertyTest {
     private static final int COMMANDS = 300;
     private static final int TRIES = 40;
     private static final List<String> REQUIRES = List.of("eth1", "eth1", "eth1!", "eth2,eth1!", "eth1,eth1!",
-            "group:sql", "group:sql,eth1", "group:mail", "eth2,group:files");
+            "group:sql", "group:sql,eth1", "group:mail", "eth2,group:files", "eth1*20", "eth1*20,eth2*5",
+            "eth1*5,eth2!");
 
     @Property(tries = TRIES, shrinking = ShrinkingMode.OFF)
     void everyStepKeepsTheInvariantsAndCanBeExplained(@ForAll long seed) {

@@ -135,12 +135,13 @@ final class Words {
                 order.stream().map(resources::get).toList(), "", takeover, failback, apart, priority, requires);
     }
 
-    /// eth1,eth2!,group:db: a link, a link that is required strictly, and a group.
+    /// eth1,eth2!,eth3*20,group:db: a link, a link that is required strictly, one with a weight, and a group.
     static List<GroupRequirement> requirements(String word) {
         return Arrays.stream(word.split(",", -1)).<GroupRequirement>map(each -> each.startsWith("group:")
                 ? new GroupRequirement.OnlineGroup(new GroupName(each.substring("group:".length())))
-                : new NodeRequirement(new NodeRequirement.Link(each.replace("!", "")), 1_000, 3_000, 3, 2,
-                        each.endsWith("!")))
+                : new NodeRequirement(new NodeRequirement.Link(each.replaceFirst("[!*].*", "")), 1_000, 3_000, 3, 2,
+                        each.endsWith("!"), Optional.empty(),
+                        each.contains("*") ? Integer.parseInt(each.substring(each.indexOf('*') + 1)) : 0))
                 .toList();
     }
 

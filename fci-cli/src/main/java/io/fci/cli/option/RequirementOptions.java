@@ -32,6 +32,10 @@ public final class RequirementOptions {
     @Option(names = "--requires-strict", description = "Stop the group if no node passes, instead of leaving it on its owner.")
     private boolean strict;
 
+    @Option(names = "--requires-weight", paramLabel = "N", description = "Only prefer the nodes that pass, by this"
+            + " weight from 1 to 1000. A failing node can still run the group.")
+    private int weight;
+
     public boolean isGiven() {
         return !requirements.isEmpty() || !user.isEmpty() || hasSettings();
     }
@@ -59,7 +63,7 @@ public final class RequirementOptions {
     }
 
     private Requirement settings() {
-        var settings = Requirement.newBuilder().setStrict(strict);
+        var settings = Requirement.newBuilder().setStrict(strict).setWeight(weight);
         Optional.ofNullable(interval).map(ProcessOptions::protobuf).ifPresent(settings::setInterval);
         Optional.ofNullable(timeout).map(ProcessOptions::protobuf).ifPresent(settings::setTimeout);
         Optional.ofNullable(failures).ifPresent(settings::setFailures);

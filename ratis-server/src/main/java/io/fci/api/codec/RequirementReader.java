@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 /// Reads `placement.requires`, and fills in the defaults.
 final class RequirementReader {
     private static final int MAX_PASSES = 1_000;
+    private static final int MAX_WEIGHT = 1_000;
     /// Half of a message to the guard.
     private static final int MAX_COMMAND_BYTES = 128 << 10;
 
@@ -51,7 +52,14 @@ final class RequirementReader {
                         ? Numbers.within(field + ".passes", "pass threshold of the check", given.getPasses(), 1,
                                 MAX_PASSES)
                         : NodeRequirement.PASSES,
-                given.getStrict(), name(field + ".name", given.getName()));
+                given.getStrict(), name(field + ".name", given.getName()), weight(field + ".weight", given));
+    }
+
+    private static int weight(String field, Requirement given) {
+        if (given.getWeight() != 0 && given.getStrict()) {
+            throw Malformed.field(field, "a requirement with a weight never stops the group, so it cannot be strict");
+        }
+        return Numbers.within(field, "weight of the check", given.getWeight(), 0, MAX_WEIGHT);
     }
 
     private static Optional<String> name(String field, String given) {
@@ -70,7 +78,7 @@ final class RequirementReader {
         if (!given.toBuilder().clearGroup().build().equals(Requirement.getDefaultInstance())) {
             throw Malformed.field(field,
                     "a required group only orders starts; leave out interval, timeout, failures, passes and strict,"
-                            + " and give it no name");
+                            + " and give it no name or weight");
         }
         return new GroupRequirement.OnlineGroup(name);
     }

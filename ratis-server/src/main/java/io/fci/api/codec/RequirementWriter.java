@@ -24,7 +24,8 @@ final class RequirementWriter {
                 out.getGroupBuilder().setName(ApiNames.of(group)).setAnywhere(true);
             case NodeRequirement check -> target(check.target(), out.setInterval(Durations.of(check.intervalMillis()))
                     .setTimeout(Durations.of(check.timeoutMillis())).setFailures(check.failures())
-                    .setPasses(check.passes()).setStrict(check.strict()).setName(check.name().orElse("")));
+                    .setPasses(check.passes()).setStrict(check.strict()).setName(check.name().orElse(""))
+                    .setWeight(check.weight()));
         }
         return out.build();
     }

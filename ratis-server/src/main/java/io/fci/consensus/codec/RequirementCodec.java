@@ -41,7 +41,7 @@ final class RequirementCodec {
     private static SpecProto.NodeRequirement encodeCheck(NodeRequirement check) {
         var out = SpecProto.NodeRequirement.newBuilder().setIntervalMillis(check.intervalMillis())
                 .setTimeoutMillis(check.timeoutMillis()).setFailures(check.failures()).setPasses(check.passes())
-                .setStrict(check.strict());
+                .setStrict(check.strict()).setWeight(check.weight());
         check.name().ifPresent(out::setName);
         switch (check.target()) {
             case NodeRequirement.Endpoint endpoint -> out.setEndpoint(HealthCodec.encode(endpoint.asCheck()));
@@ -69,7 +69,7 @@ final class RequirementCodec {
         return new NodeRequirement(target, at.natural("interval_millis", in.getIntervalMillis()),
                 at.natural("timeout_millis", in.getTimeoutMillis()), at.natural("failures", in.getFailures()),
                 at.natural("passes", in.getPasses()), in.getStrict(),
-                at.optional("name", in.hasName(), in.getName(), At::text));
+                at.optional("name", in.hasName(), in.getName(), At::text), at.natural("weight", in.getWeight()));
     }
 
     private static NodeRequirement.Endpoint decode(SpecProto.HealthCheck in, At at) {

@@ -41,6 +41,8 @@ public record Finding(Rule rule, Message words, String remedy) {
         APART(true),
         /// It runs a group that should not run beside this one: other nodes come first.
         BESIDE(false),
+        /// It fails a requirement that has a weight: other nodes come first.
+        PREFERENCE_FAILED(false),
         /// It owns the group.
         CURRENT_OWNER(false),
         /// It owned it last, so it goes there first when it starts and nobody says where.

@@ -64,8 +64,9 @@ public final class Placement {
                 .filter(node -> eligible(state, group.name(), group.spec(), node))
                 .stream()
                 .toList());
+        var home = order.stream().findFirst();
         order.addAll(bestFirst(state, group.name(), group.spec(), order));
-        return order;
+        return Preferences.ranked(state, group.name(), group.spec(), order, home);
     }
 
     /// After a failed resource: the next node in rotation, so that every node gets its turn. After a lost node: the
@@ -155,8 +156,13 @@ public final class Placement {
         return candidates;
     }
 
-    /// Nodes beside whose groups it should not run come after all others, in the same order.
+    /// Preferences outrank every other order.
     private static List<NodeName> lastResortsLast(State state, GroupName group, GroupSpec spec, List<NodeName> order) {
+        return Preferences.ranked(state, group, spec, neighboursLast(state, group, spec, order), Optional.empty());
+    }
+
+    /// Nodes beside whose groups it should not run come after all others, in the same order.
+    private static List<NodeName> neighboursLast(State state, GroupName group, GroupSpec spec, List<NodeName> order) {
         if (!spec.apart().soft()) {
             return order;
         }

@@ -50,10 +50,10 @@ public final class RequirementResults {
         state.group(name).filter(group -> group.spec().mayRunOn(node.name())).ifPresent(group -> {
             var checked = spec.nodeRequirements().stream().filter(each -> group.spec().indexOfCheck(each) >= 0)
                     .toList();
-            failures(state, group, node.name(), checked.stream())
-                    .map(failed -> failed.as(MessageCode.FAILS_REQUIREMENT))
-                    .forEach(words -> findings.add(new Finding(Rule.REQUIREMENT_FAILED, words, "")));
-            checked.stream().filter(each -> of(state, group, node.name(), each).isEmpty())
+            failures(state, group, node.name(), checked.stream()).forEach(failed -> findings.add(
+                    new Finding(failed.requirement().isPreference() ? Rule.PREFERENCE_FAILED : Rule.REQUIREMENT_FAILED,
+                            failed.as(MessageCode.FAILS_REQUIREMENT), "")));
+            checked.stream().filter(each -> !each.isPreference() && of(state, group, node.name(), each).isEmpty())
                     .map(each -> MessageCode.REQUIREMENT_UNKNOWN.of(each.description()))
                     .forEach(words -> findings.add(new Finding(Rule.REQUIREMENT_UNKNOWN, words, "")));
         });
@@ -86,8 +86,14 @@ public final class RequirementResults {
                 .findAny().isPresent();
     }
 
-    /// The requirement that the owner of a running group fails; a strict one if there is one. It is in the past tense,
-    /// because the reason for a move is still shown after the node has recovered.
+    /// Whether the owner fails no requirement but preferences.
+    public static boolean ownerQualifies(State state, Group group) {
+        return failures(state, group, group.owner().orElseThrow().node(), group.spec().nodeRequirements().stream())
+                .allMatch(failed -> failed.requirement().isPreference());
+    }
+
+    /// The requirement that the owner of a running group fails; the strictest if there are several. It is in the past
+    /// tense, because the reason for a move is still shown after the node has recovered.
     public static Optional<Message> ownerFailure(State state, Group group) {
         return ownerFailure(state, group, MessageCode.FAILED_REQUIREMENT);
     }
@@ -96,23 +102,27 @@ public final class RequirementResults {
         return group.owner()
                 .filter(owner -> !group.spec().requires().isEmpty() && owner.intent() instanceof Ownership.Intent.Run)
                 .flatMap(owner -> failures(state, group, owner.node(),
-                        group.spec().nodeRequirements().stream().sorted(Comparator.comparing(each -> !each.strict())))
+                        group.spec().nodeRequirements().stream()
+                                .sorted(Comparator.comparing((NodeRequirement each) -> !each.strict())
+                                        .thenComparing(NodeRequirement::isPreference)))
                         .findFirst().map(failed -> MessageCode.NODE_IS.of(owner.node(), failed.as(code))));
     }
 
     /// Why the group stays on an owner that fails a requirement.
     public static Optional<Message> warning(State state, Group group) {
         return ownerFailure(state, group, MessageCode.FAILS_REQUIREMENT)
-                .map(failure -> hold(state, group).orElse(whyNoMove(state, group.spec())).of(failure));
+                .map(failure -> hold(state, group).orElse(whyNoMove(state, group)).of(failure));
     }
 
-    private static MessageCode whyNoMove(State state, GroupSpec spec) {
+    private static MessageCode whyNoMove(State state, Group group) {
+        var spec = group.spec();
         if (!spec.startsByItself()) {
             return MessageCode.STAYS_AT_PRIORITY_ZERO;
         }
-        return StartOrder.firstNotOnline(state, spec).isPresent()
-                ? MessageCode.STAYS_FOR_REQUIRED_GROUP
-                : MessageCode.STAYS_WITHOUT_STANDBY;
+        if (StartOrder.firstNotOnline(state, spec).isPresent()) {
+            return MessageCode.STAYS_FOR_REQUIRED_GROUP;
+        }
+        return ownerQualifies(state, group) ? MessageCode.STAYS_UNTIL_BETTER_NODE : MessageCode.STAYS_WITHOUT_STANDBY;
     }
 
     /// How an operator keeps the group on its owner, even against a strict requirement.

@@ -6,6 +6,7 @@ import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.Preferences;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event.Severity;
@@ -118,7 +119,9 @@ public final class RequirementRules {
     private static void leave(Turn turn, Group group, Message why, Command command) {
         var state = turn.state();
         var owner = group.owner().orElseThrow();
-        var target = Placement.best(state, group.name(), group.spec(), List.of(owner.node()))
+        var target = (RequirementResults.ownerQualifies(state, group)
+                ? Preferences.better(state, group)
+                : Placement.best(state, group.name(), group.spec(), List.of(owner.node())))
                 .filter(_ -> group.spec().startsByItself());
         // A required group that is still starting may never come online, and this group could then start nowhere.
         boolean canMove = target.isPresent() && StartOrder.firstNotOnline(state, group.spec()).isEmpty();

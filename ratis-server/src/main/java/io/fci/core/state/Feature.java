@@ -130,6 +130,8 @@ public enum Feature {
     INCIDENTS(4),
     /// A requirement may have a name.
     REQUIREMENT_NAMES(4),
+    /// A requirement may have a weight, with which it only ranks the nodes.
+    PREFERENCES(4),
     /// A node that returns on another machine gives no proof that its former machine has stopped.
     MACHINE_CHANGES(4);
 

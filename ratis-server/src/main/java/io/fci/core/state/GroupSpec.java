@@ -165,6 +165,7 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
                 requires.stream().map(each -> each instanceof NodeRequirement check && check.name().isPresent()
                         ? Feature.REQUIREMENT_NAMES
                         : Feature.REQUIREMENTS),
+                nodeRequirements().stream().filter(NodeRequirement::isPreference).map(_ -> Feature.PREFERENCES),
                 suspendLimitMillis.stream().mapToObj(_ -> Feature.SUSPENSION)).flatMap(features -> features)
                 .max(Comparator.comparingInt(Feature::level));
     }

@@ -43,6 +43,8 @@ public enum MessageCode {
     START_AWAITS_OWNER, START_AWAITS_RECOVERY, STARTS_HELD, TAKEOVER_DEFERRED, OUTSIDE_SERVICE_MAY_RUN,
     /// Why an incarnation has ended without proof.
     OTHER_MACHINE,
+    /// Why a group stays on an owner that fails a preference.
+    STAYS_UNTIL_BETTER_NODE,
     /// Why a group may not leave its owner.
     UNTRACKED_WORK_ON,
     /// Results of requirements.

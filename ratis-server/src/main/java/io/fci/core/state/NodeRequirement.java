@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 /// @param passes consecutive successful checks before a failing node passes
 /// @param strict a failing owner stops the group even if no other node can take it
 /// @param name replaces the description of the target
+/// @param weight above 0 for a preference: a failing node stays eligible, and ranks lower by this much
 public record NodeRequirement(Target target, long intervalMillis, long timeoutMillis, int failures, int passes,
-        boolean strict, Optional<String> name) implements GroupRequirement, Comparable<NodeRequirement> {
+        boolean strict, Optional<String> name, int weight) implements GroupRequirement, Comparable<NodeRequirement> {
     public static final long INTERVAL_MILLIS = 1_000;
     public static final int PASSES = 2;
     private static final int MAX_DESCRIPTION = 120;
@@ -21,12 +22,16 @@ public record NodeRequirement(Target target, long intervalMillis, long timeoutMi
             .comparing(NodeRequirement::sortKey, Arrays::compare).thenComparingLong(NodeRequirement::intervalMillis)
             .thenComparingLong(NodeRequirement::timeoutMillis).thenComparingInt(NodeRequirement::failures)
             .thenComparingInt(NodeRequirement::passes).thenComparing(NodeRequirement::strict)
-            .thenComparing(requirement -> requirement.name().orElse(""));
+            .thenComparing(requirement -> requirement.name().orElse("")).thenComparingInt(NodeRequirement::weight);
 
-    /// Without a name.
+    /// Without a name or a weight.
     public NodeRequirement(Target target, long intervalMillis, long timeoutMillis, int failures, int passes,
             boolean strict) {
-        this(target, intervalMillis, timeoutMillis, failures, passes, strict, Optional.empty());
+        this(target, intervalMillis, timeoutMillis, failures, passes, strict, Optional.empty(), 0);
+    }
+
+    public boolean isPreference() {
+        return weight > 0;
     }
 
     /// What is checked.

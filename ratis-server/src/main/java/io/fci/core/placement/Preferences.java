@@ -1,0 +1,71 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.RequirementResult;
+import io.fci.core.state.State;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Ranks nodes by the requirements that have a weight. A node's penalty is the weight of those that it does not pass.
+public final class Preferences {
+    private Preferences() {}
+
+    public static boolean areIn(GroupSpec spec) {
+        return of(spec).findAny().isPresent();
+    }
+
+    private static Stream<NodeRequirement> of(GroupSpec spec) {
+        return spec.requires().isEmpty()
+                ? Stream.empty()
+                : spec.nodeRequirements().stream().filter(NodeRequirement::isPreference);
+    }
+
+    /// The lowest penalty first; otherwise the order stays.
+    ///
+    /// @param incumbent loses its place only for a known failure
+    static List<NodeName> ranked(State state, GroupName name, GroupSpec spec, List<NodeName> order,
+            Optional<NodeName> incumbent) {
+        return state.group(name).filter(_ -> areIn(spec))
+                .map(group -> order.stream().sorted(Comparator.comparingInt(
+                        node -> penalty(state, group, node, incumbent.filter(node::equals).isPresent()))).toList())
+                .orElse(order);
+    }
+
+    /// Whether the node's penalty is no higher than that of the group's owner.
+    static boolean isNoWorse(State state, Group group, NodeName node) {
+        return penalty(state, group, node, false) <= ownerPenalty(state, group);
+    }
+
+    /// The node to which a running group moves, because it has a lower penalty than the owner. A group that an operator
+    /// or a resource failure has sent to its owner stays until one of the two nodes changes.
+    public static Optional<NodeName> better(State state, Group group) {
+        var owner = group.owner().orElseThrow();
+        long settled = group.history().settled().orElse(owner.epoch());
+        return Placement.best(state, group.name(), group.spec(), List.of(owner.node()))
+                .filter(node -> penalty(state, group, node, false) < ownerPenalty(state, group))
+                .filter(node -> Failbacks.backSince(state.nodes().get(node), group) > settled
+                        || results(state, group, owner.node())
+                                .anyMatch(result -> !result.passing() && result.revision() > settled)
+                        || results(state, group, node)
+                                .anyMatch(result -> result.passing() && result.revision() > settled));
+    }
+
+    private static Stream<RequirementResult> results(State state, Group group, NodeName node) {
+        return of(group.spec()).flatMap(each -> RequirementResults.of(state, group, node, each).stream());
+    }
+
+    private static int ownerPenalty(State state, Group group) {
+        return penalty(state, group, group.owner().orElseThrow().node(), true);
+    }
+
+    private static int penalty(State state, Group group, NodeName node, boolean unknownPasses) {
+        return of(group.spec()).filter(each -> !RequirementResults.of(state, group, node, each)
+                .map(RequirementResult::passing).orElse(unknownPasses)).mapToInt(NodeRequirement::weight).sum();
+    }
+}
