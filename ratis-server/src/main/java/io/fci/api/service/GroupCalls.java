@@ -42,6 +42,7 @@ import io.fci.v1.ListGroupsRequest;
 import io.fci.v1.ListGroupsResponse;
 import io.fci.v1.MoveGroupRequest;
 import io.fci.v1.MoveGroupResponse;
+import io.fci.v1.Notice;
 import io.fci.v1.Operation;
 import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.RenameGroupResponse;
@@ -53,9 +54,11 @@ import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /// GroupService: each call reads a request, has one command decided and writes what came of it.
@@ -177,21 +180,29 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void createGroup(CreateGroupRequest request, StreamObserver<CreateGroupResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.group("group.name", request.getGroup().getName());
-            var done = mutations.run(request, attempt -> create(attempt, name, request.getGroup()));
+            var warnings = new AtomicReference<List<Notice>>(List.of());
+            var done = mutations.run(request, attempt -> create(attempt, name, request.getGroup(), warnings));
             var response = CreateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setGroup(WrittenObject.created(done, name));
+            if (response.getGroup().hasStatus()) {
+                response.getGroupBuilder().getStatusBuilder().addAllSpecWarnings(warnings.get());
+            }
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
         });
     }
 
-    private Done create(Mutations.Attempt attempt, GroupName name, io.fci.v1.Group group) {
+    private Done create(Mutations.Attempt attempt, GroupName name, io.fci.v1.Group group,
+            AtomicReference<List<Notice>> warnings) {
         var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
         var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
                 reader.labels("group.labels", group), desired);
         return limits.admit(consensus.journal().state(), name, Footprint.of(command.spec(), command.labels()), () -> {
-            site.require(command.spec(), Optional.empty());
+            site.require(command.spec(), Optional.empty(), desired);
+            if (desired == Group.Desired.OFFLINE) {
+                warnings.set(site.wire().warnings(command.spec()));
+            }
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
             return attempt.submit(command.withLacks(lacks), Optional.empty());
         });

@@ -158,7 +158,7 @@ final class GroupUpdate {
     private SortedMap<NodeName, List<Lack>> check(State state, Group stored, GroupSpec spec) {
         var before = stored.spec();
         if (checked == null || !checked.before().equals(before) || !checked.after().equals(spec)) {
-            site.require(spec, Optional.of(before));
+            site.require(spec, Optional.of(before), stored.desired());
             boolean mayGetOwner = stored.owner().isEmpty() && !before.hasSameResourcesAndNodes(spec);
             checked = new Checked(before, spec, mayGetOwner ? site.nodes().lacks(state, name, spec) : Sorted.empty());
         }

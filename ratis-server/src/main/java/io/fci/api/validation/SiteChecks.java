@@ -1,6 +1,7 @@
 package io.fci.api.validation;
 
 import io.fci.api.call.Statuses;
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.v1.ErrorReason;
 import java.util.Optional;
@@ -8,11 +9,11 @@ import java.util.Optional;
 /// What is wrong with a group that the rules of the cluster cannot know: the zone it answers for, the wire, and what nodes have installed.
 public record SiteChecks(ServedZone zone, OcfCheck agents, WireCheck wire, LackProbe nodes) {
     /// @param before what the group is now, if there is one
-    public void require(GroupSpec spec, Optional<GroupSpec> before) {
+    public void require(GroupSpec spec, Optional<GroupSpec> before, Group.Desired desired) {
         zone.requireInside(spec, before);
         agents.objections(spec, before).findFirst().ifPresent(sentence -> {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, sentence, "field", OcfCheck.FIELD);
         });
-        wire.requireFree(spec);
+        wire.requireFree(spec, desired == Group.Desired.ONLINE);
     }
 }

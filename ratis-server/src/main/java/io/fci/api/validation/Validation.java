@@ -11,12 +11,14 @@ import io.fci.core.Cluster;
 import io.fci.core.command.Refusal;
 import io.fci.core.placement.Placement;
 import io.fci.core.state.Footprint;
+import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
 import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
+import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.ValidateGroupResponse;
 import io.fci.v1.ValidateGroupResponse.Objection;
 import java.util.ArrayList;
@@ -63,10 +65,12 @@ public final class Validation {
             SizeLimits.objection(state, name, size)
                     .or(() -> Cluster.overQuota(state, name, looked.spec(), group.getLabelsMap()))
                     .ifPresent(refusal -> objections.add(of(refusal, "")));
-            objections.addAll(whole(name, looked.spec()));
+            boolean starts = starts(state, name, group);
+            objections.addAll(whole(name, looked.spec(), starts));
             if (objections.isEmpty()) {
                 places(state, name, looked.spec(), response);
                 response.addAllSpecWarnings(GroupWriter.warnings(looked.spec()));
+                response.addAllSpecWarnings(starts ? List.of() : site.wire().warnings(looked.spec()));
             }
         }
         return response.addAllObjections(objections).build();
@@ -84,7 +88,15 @@ public final class Validation {
         }
     }
 
-    private List<Objection> whole(GroupName name, GroupSpec spec) {
+    /// A definition without a desired state leaves that of a stored group as it is.
+    private static boolean starts(State state, GroupName name, Group group) {
+        var desired = group.getSpec().getDesiredState();
+        return desired == DesiredState.DESIRED_STATE_UNSPECIFIED
+                ? state.group(name).filter(stored -> stored.desired() == Desired.OFFLINE).isEmpty()
+                : desired != DesiredState.DESIRED_STATE_OFFLINE;
+    }
+
+    private List<Objection> whole(GroupName name, GroupSpec spec, boolean starts) {
         var objections = new ArrayList<Objection>();
         var state = consensus.barrier();
         Cluster.objections(state, name, spec)
@@ -99,8 +111,10 @@ public final class Validation {
         var wire = site.wire();
         wire.withoutInterface(spec).forEach(sentence -> objections
                 .add(of(ErrorReason.ERROR_REASON_INVALID_FIELD, WireCheck.INTERFACE, sentence)));
-        wire.conflicts(spec).forEach(conflict -> objections.add(of(ErrorReason.ERROR_REASON_ADDRESS_IN_USE,
-                "spec.resources.ip_address.address", conflict.sentence())));
+        if (starts) {
+            wire.conflicts(spec).forEach(conflict -> objections.add(of(ErrorReason.ERROR_REASON_ADDRESS_IN_USE,
+                    "spec.resources.ip_address.address", conflict.sentence())));
+        }
         return objections;
     }
 

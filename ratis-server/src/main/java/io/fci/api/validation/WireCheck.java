@@ -7,6 +7,8 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.v1.ErrorReason;
+import io.fci.v1.Notice;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Refuses a new address that somebody outside the cluster has. The same question is asked again at each start; here it is
@@ -23,13 +25,25 @@ public final class WireCheck {
         this.probe = probe;
     }
 
-    void requireFree(GroupSpec spec) {
+    /// @param starts false for a group that stays offline, which may be prepared while another system has its address
+    void requireFree(GroupSpec spec, boolean starts) {
         withoutInterface(spec).findFirst().ifPresent(sentence -> {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, sentence, "field", INTERFACE);
         });
-        conflicts(spec).findFirst().ifPresent(conflict -> {
-            throw Statuses.of(ErrorReason.ERROR_REASON_ADDRESS_IN_USE, conflict.sentence(), "address", conflict.ip());
-        });
+        if (starts) {
+            conflicts(spec).findFirst().ifPresent(conflict -> {
+                throw Statuses.of(ErrorReason.ERROR_REASON_ADDRESS_IN_USE, conflict.sentence(), "address",
+                        conflict.ip());
+            });
+        }
+    }
+
+    /// The conflicts of a group that stays offline. They do not advise removing an address that is in use.
+    public List<Notice> warnings(GroupSpec spec) {
+        return conflicts(spec).map(conflict -> Notice.newBuilder().setReason("ADDRESS_IN_USE")
+                .setMessage("address " + conflict.ip() + " is in use on the network; the group will start only after"
+                        + " its present holder has released it")
+                .build()).toList();
     }
 
     /// Addresses that are to be on interfaces which no possible node has, in words.

@@ -38,14 +38,14 @@ class WireCheckTest {
     @Test
     void anAddressThatAnswersOnTheWireIsRefusedWithWhoHasIt() {
         var check = new WireCheck(consensus, address -> Optional.of(address.ip() + " is in use by 02:00:00:00:00:99"));
-        var refused = catchThrowableOfType(StatusRuntimeException.class, () -> check.requireFree(spec));
+        var refused = catchThrowableOfType(StatusRuntimeException.class, () -> check.requireFree(spec, true));
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.ALREADY_EXISTS);
         assertThat(refused).hasMessageContaining("02:00:00:00:00:99");
     }
 
     @Test
     void aFreeAddressPasses() {
-        assertThatCode(() -> new WireCheck(consensus, AddressProbe.NONE).requireFree(spec))
+        assertThatCode(() -> new WireCheck(consensus, AddressProbe.NONE).requireFree(spec, true))
                 .doesNotThrowAnyException();
     }
 
@@ -58,9 +58,9 @@ class WireCheckTest {
             journal.decide(Proposal.of(new Command.CreateGroup(ORDERS, spec, Sorted.empty(), Desired.ONLINE)));
             return Optional.of("in use");
         });
-        assertThatCode(() -> check.requireFree(spec)).as("created while it was asked")
+        assertThatCode(() -> check.requireFree(spec, true)).as("created while it was asked")
                 .doesNotThrowAnyException();
-        assertThatCode(() -> check.requireFree(spec)).as("created before").doesNotThrowAnyException();
+        assertThatCode(() -> check.requireFree(spec, true)).as("created before").doesNotThrowAnyException();
         assertThat(asked).hasValue(1);
     }
 }
