@@ -34,7 +34,7 @@ final class NodeRanking {
         boolean ranked = !priorities.getFirst().equals(priorities.getLast());
         if (nodes == 1) {
             head.report(CHANGED,
-                    "one file does not rank the nodes, so the group may run on any node and does not fail back;"
+                    "one file does not rank the nodes, so the group may run on any node and has none to fail back to;"
                             + " import every node's file, or set preferred_nodes");
         } else {
             spec.getPlacementBuilder().addAllPossibleNodes(names).addAllPreferredNodes(ranked ? names : List.of());

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class NotifyScriptMapper {
     private static final int SCRIPT_SECONDS = 30;
     private static final String ON_RELEASE = "runs only on an owner that gives the group up, never at boot or on a standby; a move waits for it, up to "
-            + SCRIPT_SECONDS + " s";
+            + SCRIPT_SECONDS + " s; FCI then kills any daemon that it has started";
 
     private final List<String> master = new ArrayList<>();
     private final List<String> backup = new ArrayList<>();
@@ -42,7 +42,9 @@ final class NotifyScriptMapper {
     }
 
     private void collect(ConfigDirective block, int priority) {
-        hook(block, "notify_master", "runs once the addresses are up, for at most " + SCRIPT_SECONDS + " s")
+        hook(block, "notify_master",
+                "runs once the addresses are up, for at most " + SCRIPT_SECONDS
+                        + " s; a daemon that it starts is killed when the group stops")
                 .ifPresent(call -> master.add(bounded(call)));
         var onBackup = hook(block, "notify_backup", ON_RELEASE);
         onBackup.ifPresent(call -> backup.add(bounded(call)));

@@ -4,6 +4,7 @@ import static io.fci.cli.keepalived.ImportNote.Result.CHANGED;
 import static io.fci.cli.keepalived.ImportNote.Result.LOST;
 
 import io.fci.v1.Requirement;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 /// @param user empty for root
 record ScriptCall(List<String> command, String user) {
     static final Pattern USER = Pattern.compile("\\w[\\w.-]{0,31}");
+    private static final Pattern ADDRESS = Pattern
+            .compile("\\d+(\\.\\d+){3}|(?<![\\w.:])\\p{XDigit}{0,4}(:\\p{XDigit}{0,4}){2,7}");
     private static final String QUOTES = "\"'";
     private static final Pattern QUOTED = Pattern.compile("\\\\.|'[^']*'|\"[^\"]*\"");
     private static final Pattern SHELL_SYNTAX = Pattern
@@ -100,6 +103,17 @@ record ScriptCall(List<String> command, String user) {
 
     Requirement.Exec exec() {
         return Requirement.Exec.newBuilder().addAllCommand(command).setUser(user).build();
+    }
+
+    /// Whether an argument contains one of the addresses, in any spelling.
+    boolean namesAny(List<InetAddress> addresses) {
+        return command.stream().flatMap(word -> ADDRESS.matcher(word).results()).anyMatch(found -> {
+            try {
+                return addresses.contains(InetAddress.ofLiteral(found.group()));
+            } catch (IllegalArgumentException notAnAddress) {
+                return false;
+            }
+        });
     }
 
     /// Whether it is within the cluster's limits for a command.

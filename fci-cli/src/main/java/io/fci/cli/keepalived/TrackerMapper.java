@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// Maps one node's `track_*` lists to requirements. Without a weight a failure means FAULT, which is `strict`.
 final class TrackerMapper {
-    private static final int MAX_REQUIREMENTS = 16;
+    static final int MAX_REQUIREMENTS = 16;
     private static final int MAX_WEIGHT = 254;
 
     private final VrrpUnit unit;
@@ -42,11 +42,6 @@ final class TrackerMapper {
                     TrackerDefinitions.link(entry.interfaceName(0)), List.of(entry)));
         }
         unit.instances().forEach(mapper::implicitLinks);
-        var weighted = mapper.requirements.entrySet().stream().filter(each -> !each.getKey().getStrict()).toList();
-        if (weighted.size() > 1) {
-            weighted.forEach(each -> each.getValue().report(CHANGED,
-                    "FCI does not add up weights: a standby must pass every check"));
-        }
         return mapper.requirements;
     }
 
@@ -138,18 +133,15 @@ final class TrackerMapper {
                     ? Optional.of(
                             "keepalived skips a weighted check in a member of a sync group; FCI moves the group when it fails")
                     : ranking.caveat(weight)).ifPresent(caveat -> entry.report(CHANGED, caveat));
-            if (!check.hasLink()
-                    && unit.blocks().stream().anyMatch(each -> !each.all("notify", "notify_master").isEmpty())) {
-                entry.report(CHANGED,
-                        "must pass before the group starts; if a notify script starts what it checks, make it a health check");
-            }
+            check.setWeight(Math.abs(weight));
         }
         if (settings.reversed().stream().map(each -> each.words().getLast())
                 .filter(word -> word.matches("(no)?reverse"))
                 .findFirst().filter("reverse"::equals).isPresent()) {
             check.setExec(ScriptCall.testing(check.build()).negated().exec());
         }
-        add(entry.report(MAPPED, check.getStrict() ? "a strict requirement" : "a requirement"), check.build());
+        add(entry.report(MAPPED, check.getStrict() ? "a strict requirement" : "a requirement with a weight"),
+                check.build());
     }
 
     private void add(ConfigDirective entry, Requirement requirement) {

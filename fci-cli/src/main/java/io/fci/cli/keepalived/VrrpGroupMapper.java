@@ -58,8 +58,14 @@ final class VrrpGroupMapper {
         var ranking = new NodeRanking(units);
         var shared = new HashSet<>(units.getFirst().interfaces());
         units.forEach(unit -> shared.retainAll(unit.interfaces()));
-        var versions = ranking.units().stream().map(unit -> version(unit, ranking, shared)).toList();
+        var checks = new LinkedHashMap<String, Map<Requirement, ConfigDirective>>();
+        ranking.units()
+                .forEach(unit -> checks.put(unit.node().name(), TrackerMapper.map(unit, ranking, local(unit, shared))));
+        var joined = PerNodeChecks.joined(checks);
+        var versions = ranking.units().stream()
+                .map(unit -> version(unit, ranking, local(unit, shared), joined.get(unit.node().name()))).toList();
         var chosen = versions.getFirst();
+        reportChecksOfOwnAddresses(chosen);
         versions.stream().skip(1).forEach(other -> compare(chosen, other));
         if (chosen.addresses().isEmpty() && chosen.hooks().isEmpty()) {
             report(units, LOST, "no group is written, because it has no address or notify script that can be imported");
@@ -88,12 +94,33 @@ final class VrrpGroupMapper {
         return Optional.of(group.build());
     }
 
-    private Version version(VrrpUnit unit, NodeRanking ranking, Set<String> sharedInterfaces) {
+    /// The interface names that not all nodes share.
+    private static Set<String> local(VrrpUnit unit, Set<String> shared) {
         var local = new HashSet<>(unit.interfaces());
-        local.removeAll(sharedInterfaces);
+        local.removeAll(shared);
+        return local;
+    }
+
+    private static void reportChecksOfOwnAddresses(Version version) {
+        var own = version.addresses().stream().map(address -> address.prefix().ip()).toList();
+        version.requirements().forEach((check, entry) -> {
+            if (!ScriptCall.testing(check).namesAny(own)) {
+                return;
+            }
+            if (check.getStrict()) {
+                entry.report(LOST, "uses the group's own address, so no node can pass it while the group is stopped,"
+                        + " and the group would never start; check the node's own address instead");
+            } else {
+                entry.report(CHANGED, "uses the group's own address, so all nodes pass or fail it together and it"
+                        + " never moves the group; check the node's own address instead");
+            }
+        });
+    }
+
+    private Version version(VrrpUnit unit, NodeRanking ranking, Set<String> local,
+            Map<Requirement, ConfigDirective> requirements) {
         var mapped = VirtualAddressMapper.map(unit, local, addresses);
         var routeKeys = VirtualRouteMapper.map(unit, local, mapped, routes);
-        var requirements = TrackerMapper.map(unit, ranking, local);
         return new Version(unit, mapped, routeKeys, requirements,
                 NotifyScriptMapper.map(unit, ranking.units().getFirst().priority(), requirements.keySet()));
     }

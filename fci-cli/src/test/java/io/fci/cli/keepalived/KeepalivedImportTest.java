@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,40 @@ class KeepalivedImportTest {
                 .containsExactly(Requirement.newBuilder()
                         .setExec(new ScriptCall(List.of("/usr/bin/env", "killall", "-0", "haproxy"), "nobody").exec())
                         .setInterval(Durations.fromMillis(500)).setTimeout(Durations.fromMillis(500)).setFailures(2)
-                        .setPasses(3).setName("proxy").build());
+                        .setPasses(3).setName("proxy").setWeight(20).build());
+    }
+
+    @Test
+    void aCheckOfTheNodesOwnAddressRunsEachNodesCommand() throws Exception {
+        var files = new ArrayList<String>();
+        for (int node = 1; node <= 2; node++) {
+            files.add("n" + node + "=" + Files.writeString(directory.resolve("own" + node), """
+                    vrrp_script own { script "/bin/echo 10.0.0.1%d 'a b'" }
+                    vrrp_instance v { virtual_ipaddress { 10.0.0.1 }
+                    track_script { own }
+                    }
+                    """.formatted(node).replace("{ ", "{\n").replace(" }", "\n}")));
+        }
+        var imported = KeepalivedImport.of(files);
+        assertThat(imported.count(LOST)).isZero();
+        var checks = imported.groups().getFirst().getSpec().getPlacement().getRequiresList();
+        assertThat(checks).extracting(Requirement::getName).containsExactly("own");
+        var check = new ProcessBuilder(checks.getFirst().getExec().getCommandList());
+        check.environment().put("FCI_NODE", "n2");
+        assertThat(check.start().getInputStream()).hasContent("10.0.0.12 a b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.1, http://10.0.0.1:80/, 0, 1", "10.0.0.1, http://10.0.0.1/, -20, 0",
+            "10.0.0.1, http://10.0.0.12/, 0, 0", "fd00::1, http://[FD00:0::1]:80/, 0, 1"})
+    void aStrictCheckOfTheGroupsOwnAddressIsLost(String address, String url, int weight, int lost) throws Exception {
+        var file = Files.writeString(directory.resolve("vip"), """
+                vrrp_script vip { script "/usr/bin/curl %s" }
+                vrrp_instance v { virtual_ipaddress { %s }
+                track_script { vip weight %d }
+                }
+                """.formatted(url, address, weight).replace("{ ", "{\n").replace(" }", "\n}"));
+        assertThat(KeepalivedImport.of(List.of(file.toString())).count(LOST)).isEqualTo(lost);
     }
 
     @ParameterizedTest
@@ -69,7 +103,7 @@ class KeepalivedImportTest {
             virtual_routes { blackhole 10.1.0.0/16 } | lost: blackhole
             virtual_ipaddress { fe80::1/64 }         | lost: fe80::1/64
             @n2 virtual_ipaddress { 10.0.0.9 }       | lost: 10.0.0.9: the address or its routes are missing or different on node n1
-            @n1 track_script { s }                   | lost: s: the check is missing or different on node n2
+            @n1 track_script { s }                   | changed: s: differs between the nodes
             @n3 priority 1                           | lost: @
             @n1 interface a;@n2 interface b          | changed: interface: the nodes use different interface names
             };virtual_server 10.0.0.1 80 { }         | lost: virtual_server
