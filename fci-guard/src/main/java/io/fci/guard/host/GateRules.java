@@ -9,6 +9,7 @@ import io.fci.guard.linux.SystemCallException;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +42,28 @@ final class GateRules {
     private static final List<Change> RENEW_FILTER = leases(false).flatMap(GateRules::replace).toList();
 
     private GateRules() {}
+
+    /// Where the table of frames sees them.
+    enum Hook {
+        EGRESS("""
+                meta protocol arp arp saddr ip @vips4 counter drop
+                meta protocol ip ip saddr @vips4 counter drop
+                meta protocol ip6 ip6 saddr @vips6 counter drop
+                """),
+        /// For kernels before 5.16. The kernel cannot answer a request that it has not received, and the table of
+        /// packets holds back neighbour advertisements.
+        INGRESS("meta protocol arp arp operation request arp daddr ip @vips4 counter drop");
+
+        private final String rules;
+
+        Hook(String rules) {
+            this.rules = rules;
+        }
+
+        private String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /// The table of packets, closed, in place of whatever was there under its name.
     ///
@@ -91,7 +114,7 @@ final class GateRules {
     }
 
     /// The table of frames, closed, and hooked to no link yet but the loopback, where it is renewed.
-    static String frames(Collection<InetAddress> covered, GateTimes times) {
+    static String frames(Collection<InetAddress> covered, GateTimes times, Hook hook) {
         return """
                 add table netdev fci_gate
                 delete table netdev fci_gate
@@ -102,29 +125,27 @@ final class GateRules {
                     %s
                     chain leaving {
                         %s @lease accept
-                        meta protocol arp arp saddr ip @vips4 counter drop
-                        meta protocol ip ip saddr @vips4 counter drop
-                        meta protocol ip6 ip6 saddr @vips6 counter drop
+                        %s
                     }
                 }
                 """.formatted(sets(covered), renewal(times), times.isEmpty() ? "" : """
                 chain loopback {
-                    type filter hook egress device "lo" priority 0; policy accept;
+                    type filter hook %s device "lo" priority 0; policy accept;
                     %s
                 }
-                """.formatted(toRenewal(times)), LEASED);
+                """.formatted(hook.word(), toRenewal(times)), LEASED, hook.rules);
     }
 
     /// Hooks the table of frames to links. Named by the link's number, which no other link of this machine ever has.
-    static String hooks(Collection<Link> links) {
+    static String hooks(Collection<Link> links, Hook hook) {
         return links.stream().map(link -> """
                 table netdev fci_gate {
                     chain link%d {
-                        type filter hook egress device "%s" priority 0; policy accept;
+                        type filter hook %s device "%s" priority 0; policy accept;
                         jump leaving
                     }
                 }
-                """.formatted(link.index(), link.name())).collect(Collectors.joining());
+                """.formatted(link.index(), hook.word(), link.name())).collect(Collectors.joining());
     }
 
     private static String sets(Collection<InetAddress> covered) {

@@ -33,6 +33,7 @@ final class GateTables {
     private final List<String> concerns = new ArrayList<>();
     private volatile boolean frames = true;
     private volatile GateTimes times;
+    private GateRules.Hook hook = GateRules.Hook.EGRESS;
     private long restored = Long.MIN_VALUE;
 
     /// Closed, over what an earlier guard left behind.
@@ -55,16 +56,26 @@ final class GateTables {
             return;
         }
         try {
-            hooked.clear();
-            hookNew(GateRules.frames(covered, times));
+            loadFrames();
         } catch (IOException e) {
-            // Kernels before 5.16, or built without it.
             frames = false;
             var concern = "the kernel gate cannot filter frames (" + e.getMessage()
                     + "): if the guard hangs, the node still answers ARP and NDP for its virtual IPs";
             concerns.add(concern);
             log.warn("Kernel gate cannot filter frames, so a frozen node still answers ARP and NDP",
                     "error", e.getMessage());
+        }
+    }
+
+    private void loadFrames() throws IOException {
+        hooked.clear();
+        try {
+            hook = GateRules.Hook.EGRESS;
+            hookNew(GateRules.frames(covered, times, hook));
+        } catch (IOException e) {
+            hook = GateRules.Hook.INGRESS;
+            hookNew(GateRules.frames(covered, times, hook));
+            log.info("Kernel gate has no egress hook, so it filters incoming ARP requests", "error", e.getMessage());
         }
     }
 
@@ -91,7 +102,7 @@ final class GateTables {
                 return;
             }
             try {
-                nft.load(before + GateRules.hooks(fresh));
+                nft.load(before + GateRules.hooks(fresh, hook));
                 fresh.forEach(link -> hooked.add(link.index()));
                 return;
             } catch (IOException e) {

@@ -48,6 +48,44 @@ final class GateInNamespace {
         prolongsWithoutAChange(tables);
         opensClosesAndComesBack(tables, notes);
         leavesOthersInPeace(notes);
+        answersNoArpWithoutAnEgressHook();
+    }
+
+    /// As on Linux 5.15.
+    private static void answersNoArpWithoutAnEgressHook() throws Exception {
+        var older = Files.createTempFile("nft", ".sh");
+        try (var netlink = NfTables.open()) {
+            Files.writeString(older, "#!/bin/sh\nsed 's/hook egress/hook missing/' | exec "
+                    + NftCommand.find().orElseThrow().program() + " \"$@\"\n");
+            assertThat(older.toFile().setExecutable(true)).isTrue();
+            Shell.run("sh", "-ec", "ip link del 'odd;name'; ip link set one up; ip link set two up;"
+                    + " ip address add 10.1.2.3/24 dev one");
+            var times = GateTimes.upTo(LEASE_NANOS);
+            var tables = new GateTables(new NftCommand(older), RouteNetlink.open(), List.of(V4), times, _ -> {});
+            assertThat(tables.concerns()).isEmpty();
+            assertThat(rules()).contains("hook ingress").doesNotContain("hook egress");
+            assertThat(arpProbeIsAnswered()).as("closed").isFalse();
+
+            netlink.apply(GateRules.open(true), 60_000);
+            assertThat(arpProbeIsAnswered()).as("open").isTrue();
+            assertThat(new GateRenewal(netlink, times).prolongs(300, true)).as("renewed by a packet").isTrue();
+            Deadline.until("it closed by itself", 5_000, () -> GateRules.left(netlink, true) < 0);
+            assertThat(arpProbeIsAnswered()).as("expired").isFalse();
+        } finally {
+            Files.delete(older);
+        }
+    }
+
+    private static boolean arpProbeIsAnswered() throws Exception {
+        return Shell.run("python3", "-c", """
+                import select, socket
+                link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806))
+                link.bind(("two", 0x806))
+                mac = link.getsockname()[4]
+                link.send(b"\\xff" * 6 + mac + bytes.fromhex("0806 0001 0800 0604 0001") + mac + bytes(10)
+                          + socket.inet_aton("10.1.2.3"))
+                print(bool(select.select([link], [], [], 0.5)[0]))
+                """).strip().equals("True");
     }
 
     /// They are made here, as not every kernel has the module whose answers they are.
