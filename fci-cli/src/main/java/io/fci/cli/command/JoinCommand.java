@@ -77,7 +77,10 @@ public final class JoinCommand implements Callable<Integer> {
 
     private static String read(InputStream in, String source) {
         try {
-            return new String(in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8);
+            // Windows editors and PowerShell add a byte-order mark, or save UTF-16.
+            var bytes = in.readNBytes(2 * MAX_TOKEN_BYTES);
+            boolean wide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+            return new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read the token from " + source + ": " + e.getMessage(), e);
         }

@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -57,6 +58,19 @@ public final class OutputFiles {
         }
         used.add(file);
         return file;
+    }
+
+    /// Puts warnings about a start into the node's log and before the process's own output.
+    void warn(Path file, List<String> warnings) {
+        for (var warning : warnings) {
+            log.warn("Invalid line in an environment file", "line", warning);
+            try {
+                Files.writeString(file, "fci: " + warning + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND,
+                        LinkOption.NOFOLLOW_LINKS);
+            } catch (IOException e) {
+                log.warn("Cannot write to an output file", "file", file, "error", e);
+            }
+        }
     }
 
     /// Removes what nobody has written to for long.

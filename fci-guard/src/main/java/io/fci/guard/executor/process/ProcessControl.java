@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +46,7 @@ public final class ProcessControl {
     /// Said by a service manager alone.
     private static final Set<String> OF_SERVICES = Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID");
     private static final int NOBODY = 65_534;
+    private static final int MAX_WARNINGS = 10;
     private static final int KILL = 9;
     private static final long KILL_NANOS = 5_000_000_000L;
 
@@ -70,10 +72,12 @@ public final class ProcessControl {
             Function<Child, Signalable> as, Authorizer authorizer) throws IOException, RefusedException {
         var of = open.id();
         var user = user(request.user());
-        var given = given(request);
+        var warnings = new CopyOnWriteArrayList<String>();
+        var given = given(request, warnings);
         var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
         var invocation = command(request, user, given);
         var output = outputs.prepare(of.group(), request.resource());
+        outputs.warn(output, warnings);
         // One start at a time within a group's epoch: two of the same resource must not both find it free.
         synchronized (open) {
             steps.requireFree(open, request.resource());
@@ -278,6 +282,12 @@ public final class ProcessControl {
     /// What a program is given besides the usual. Files go before what was specified, and what the guard and the daemon say goes before both.
     /// Refused when a file is missing that it needs: whoever starts it would only say that there is no such file.
     public Map<String, String> given(HandsRequest.Spawn request) throws IOException, RefusedException {
+        return given(request, new CopyOnWriteArrayList<>());
+    }
+
+    /// @param warnings about the environment files; filled by another thread
+    private Map<String, String> given(HandsRequest.Spawn request, List<String> warnings)
+            throws IOException, RefusedException {
         var program = request.argv().getFirst();
         var files = request.terms().environmentFiles();
         var said = lookout.look(List.of(program, request.directory(), files), at -> {
@@ -290,7 +300,11 @@ public final class ProcessControl {
             var variables = new TreeMap<String, String>();
             for (var file : files) {
                 at.accept(file.replaceFirst("^-", ""));
-                variables.putAll(EnvironmentFiles.read(List.of(file)));
+                variables.putAll(EnvironmentFiles.read(List.of(file), warning -> {
+                    if (warnings.size() < MAX_WARNINGS) {
+                        warnings.add(warning);
+                    }
+                }));
             }
             return variables;
         });

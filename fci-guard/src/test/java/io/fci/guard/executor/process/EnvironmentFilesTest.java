@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.guard.host.RefusedException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,9 +18,38 @@ class EnvironmentFilesTest {
     @TempDir
     Path home;
 
+    private final List<String> warnings = new ArrayList<>();
+
+    private Map<String, String> parse(String text) {
+        return EnvironmentFiles.parse(text, warnings::add);
+    }
+
+    @Test
+    void filesAreReadAsEditorsSaveThem() throws Exception {
+        var file = home.resolve("saved.env");
+        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            for (var end : List.of("\n", "\r\n", "\r")) {
+                Files.writeString(file, "\uFEFFA=zoë\nB=one \\\ntwo\n".replace("\n", end), charset);
+                assertThat(EnvironmentFiles.read(List.of(file.toString()), warnings::add))
+                        .isEqualTo(Map.of("A", "zoë", "B", "one two"));
+            }
+        }
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aDamagedValueIsReportedWithItsLineButWithoutItsText() throws Exception {
+        var file = Files.writeString(home.resolve("latin1.env"), "# ë\nA='1\n2'\nSECRET=zoë\nOPEN=\"x\nB=1\n",
+                StandardCharsets.ISO_8859_1);
+        EnvironmentFiles.read(List.of(file.toString()), warnings::add);
+        assertThat(warnings).satisfiesExactly(
+                first -> assertThat(first).startsWith(file + ":4: the value of SECRET").doesNotContain("=zo"),
+                second -> assertThat(second).startsWith(file + ":5: the value of OPEN"));
+    }
+
     @Test
     void commentsAndLinesWithoutAnAssignmentAreLeftOut() {
-        assertThat(EnvironmentFiles.parse("""
+        assertThat(parse("""
                 # COLOR=red
                   ; COLOR=blue
 
@@ -26,12 +57,14 @@ class EnvironmentFilesTest {
                 COLOR=green # no comment
                 2ND=x
                 export B=x
-                """)).isEqualTo(Map.of("COLOR", "green # no comment"));
+                """)).isEqualTo(Map.of("COLOR", "green # no comment", "B", "x"));
+        assertThat(warnings).extracting(warning -> warning.substring(0, 10)).containsExactly("4: ignored",
+                "6: ignored");
     }
 
     @Test
     void anUnquotedValueKeepsWhatIsWithinAndLosesTheBlanksAround() {
-        assertThat(EnvironmentFiles.parse("""
+        assertThat(parse("""
                 A =  one  "two"\t\r
                 B=a\\ b\\\\c\\"
                 C=first \\
@@ -45,7 +78,7 @@ class EnvironmentFilesTest {
 
     @Test
     void aValueInSingleQuotesIsItself() {
-        assertThat(EnvironmentFiles.parse("""
+        assertThat(parse("""
                 A= ' $x \\n "
                 second '\s
                 B=''
@@ -54,7 +87,7 @@ class EnvironmentFilesTest {
 
     @Test
     void aValueInDoubleQuotesHasTheEscapesOfAShell() {
-        assertThat(EnvironmentFiles.parse("""
+        assertThat(parse("""
                 A="a \\"b\\" \\$x \\` \\\\ \\n \\
                 on
                 end "
