@@ -27,6 +27,7 @@ public record UnitFiles(Path root) {
             "run/systemd/generator.late");
     private static final Pattern POSTGRESQL = Pattern.compile("postgresql@([^-]+)-(.+)\\.service");
     private static final Pattern TRUE = Pattern.compile("1|yes|y|true|t|on", Pattern.CASE_INSENSITIVE);
+    private static final int MAX_INSTANCES = 3;
     private static final int MAX_FILE_BYTES = 256 << 10;
 
     /// Refuses a unit that is missing or masked, that systemd would start by itself, or that keeps no process running.
@@ -62,7 +63,7 @@ public record UnitFiles(Path root) {
             return problem + "name its timer: " + stem(unit) + ".timer";
         }
         return problem + (find(stem(unit) + "@.service").isPresent()
-                ? "name an instance: " + stem(unit) + "@INSTANCE.service"
+                ? "name an instance: " + instances(unit)
                 : "use a process with remain_after_exit");
     }
 
@@ -86,11 +87,28 @@ public record UnitFiles(Path root) {
             }
         }
         for (var generated : wantedIn(GENERATED)) {
-            if (generated.endsWith(name) || generated.endsWith(unit)) {
+            if (!generated.endsWith(name) && !generated.endsWith(unit)) {
+                continue;
+            }
+            var parent = stem(generated.getParent().getFileName().toString());
+            // Debian's tools start a PostgreSQL cluster that is marked "auto" even without its parent unit.
+            if (!parent.endsWith(".service") || POSTGRESQL.matcher(unit).matches()) {
                 throw lacking(resource, "has " + unit + " enabled by a generator, so it starts at boot; on every node: "
                         + generatorRemedy(unit));
             }
+            if (wantedIn(DIRECTORIES).stream().anyMatch(link -> link.endsWith(parent))) {
+                throw lacking(resource, "has " + parent + " enabled, which would start " + unit
+                        + " at boot; on every node: systemctl disable --now " + parent);
+            }
         }
+    }
+
+    /// The instances that a generator has attached to this unit, or else a placeholder.
+    private String instances(String unit) throws IOException {
+        var prefix = stem(unit) + "@";
+        var found = wantedIn(GENERATED).stream().map(link -> link.getFileName().toString())
+                .filter(name -> name.startsWith(prefix)).distinct().limit(MAX_INSTANCES).toList();
+        return found.isEmpty() ? prefix + "INSTANCE.service" : String.join(" or ", found);
     }
 
     /// `systemctl disable` has no effect on the links of a generator.

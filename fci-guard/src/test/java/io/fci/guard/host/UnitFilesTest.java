@@ -99,6 +99,19 @@ class UnitFilesTest {
     }
 
     @Test
+    void aGeneratedInstanceStartsAtBootOnlyIfItsParentIsEnabled() throws IOException {
+        var unit = "postfix@-.service";
+        var parent = Files.writeString(packaged.resolve("postfix.service"), "[Service]\nType=oneshot");
+        want("run/systemd/generator/postfix.service.wants",
+                Files.writeString(packaged.resolve("postfix@.service"), "[Service]"), unit);
+        assertThat(lack("postfix.service")).endsWith("name an instance: " + unit);
+        assertThat(lack(unit)).isEmpty();
+
+        want("etc/systemd/system/multi-user.target.wants", parent, "postfix.service");
+        assertThat(lack(unit)).endsWith("systemctl disable --now postfix.service");
+    }
+
+    @Test
     void anAliasIsJudgedByItsTarget() throws IOException {
         var file = Files.writeString(packaged.resolve("mariadb@.service"), "[Service]");
         Files.createSymbolicLink(packaged.resolve("mysql@.service"), file.getFileName());
