@@ -14,6 +14,7 @@ import io.fci.guard.host.Machine;
 import io.fci.guard.host.WitnessMachine;
 import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.linux.BootClock;
+import io.fci.guard.linux.LibcVersion;
 import io.fci.guard.linux.PipeEnd;
 import io.fci.guard.linux.Scheduling;
 import io.fci.guard.linux.Self;
@@ -63,6 +64,10 @@ public final class Guard {
     private Guard() {}
 
     public static void main(String[] args) {
+        if (!LibcVersion.isSupported()) {
+            StderrLog.error("FCI needs glibc 2.34 or newer");
+            System.exit(MISCONFIGURED);
+        }
         try {
             run(args);
         } catch (SettingsException e) {
@@ -290,7 +295,8 @@ public final class Guard {
         }
         try {
             var device = WatchdogDevice.arm(wanted.device(), wanted.timeoutSeconds());
-            Watchdog.uncovered(profile, device.timeoutSeconds()).ifPresent(concerns::add);
+            Watchdog.uncovered(profile, Watchdog.resetSeconds(device.identity(), device.timeoutSeconds()))
+                    .ifPresent(concerns::add);
             if (device.neverStops()) {
                 concerns.add(
                         "the watchdog '" + device.identity() + "' cannot be stopped (nowayout): when this node stops,"

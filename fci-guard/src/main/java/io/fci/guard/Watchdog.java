@@ -29,6 +29,11 @@ interface Watchdog {
     /// Everything is stopped, verified, and this guard ends: the machine need not restart.
     void disarm() throws IOException;
 
+    /// Intel's TCO timer resets the machine only at its second expiry, and its driver reports the first.
+    static int resetSeconds(String identity, int timeoutSeconds) {
+        return identity.equals("iTCO_wdt") ? 2 * timeoutSeconds : timeoutSeconds;
+    }
+
     /// The machine restarts at most H + W after the renewal that the last lease counts from; so it is in time when that is
     /// within D + M, also if it is one that the kernel emulates with a steered clock. A sentence for people when it is not.
     static Optional<String> uncovered(Profile profile, int timeoutSeconds) {

@@ -60,7 +60,8 @@ class WatchdogTest {
 
     @Test
     void coverIsClaimedOnlyWhereTheMachineRestartsInTime() {
-        assertThat(Watchdog.uncovered(Profile.SAFE, 4)).isEmpty();
+        assertThat(Watchdog.uncovered(Profile.SAFE, Watchdog.resetSeconds("Software Watchdog", 4))).isEmpty();
+        assertThat(Watchdog.uncovered(Profile.SAFE, Watchdog.resetSeconds("iTCO_wdt", 4))).isPresent();
         assertThat(Watchdog.uncovered(Profile.SAFE, 5)).hasValueSatisfying(
                 why -> assertThat(why).contains("up to 6058 ms", "profile safe", "after 5000 ms"));
         assertThat(Watchdog.uncovered(Profile.WAN, 8)).isEmpty();

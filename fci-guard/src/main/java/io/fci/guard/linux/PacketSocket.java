@@ -12,6 +12,7 @@ import java.util.Optional;
 /// Raw frames on one link. Opening is cheap, closing waits for the kernel (7 to 15 ms): keep them. One thread at a time.
 public final class PacketSocket implements AutoCloseable {
     private static final int AF_PACKET = 17;
+    private static final int RECEIVE_BUFFER = 8;
     private static final int RECEIVE_BUFFER_FORCE = 33;
     /// More than a thousand frames: who asks for hundreds of addresses hears as many others do the same.
     private static final int BUFFER_BYTES = 1 << 20;
@@ -42,7 +43,7 @@ public final class PacketSocket implements AutoCloseable {
     private void prepare(boolean filters) throws SystemCallException {
         try {
             buffer.set(JAVA_INT, 0, BUFFER_BYTES);
-            Sockets.option(socket, Sockets.SOL_SOCKET, RECEIVE_BUFFER_FORCE, buffer.asSlice(0, 4));
+            enlarge(buffer.asSlice(0, 4));
             if (filters) {
                 // All that a machine receives over IPv6 would come here otherwise.
                 Sockets.filter(socket, FrameFilter.neighbourDiscovery());
@@ -50,6 +51,18 @@ public final class PacketSocket implements AutoCloseable {
         } catch (SystemCallException e) {
             close();
             throw e;
+        }
+    }
+
+    /// Root of a user namespace may not exceed the host's limit.
+    private void enlarge(MemorySegment bytes) throws SystemCallException {
+        try {
+            Sockets.option(socket, Sockets.SOL_SOCKET, RECEIVE_BUFFER_FORCE, bytes);
+        } catch (SystemCallException e) {
+            if (e.errno() != SystemCallException.EPERM) {
+                throw e;
+            }
+            Sockets.option(socket, Sockets.SOL_SOCKET, RECEIVE_BUFFER, bytes);
         }
     }
 
