@@ -51,6 +51,12 @@ public final class CertificateAuthority {
     /// @param previous the certificate that the new one replaces
     public X509Certificate issue(NodeName node, PublicKey nodeKey, List<InetAddress> addresses,
             Optional<X509Certificate> previous, Instant now) {
-        return CertificateSigner.node(certificate, key, node.value(), nodeKey, addresses, previous, now);
+        return issue(node, nodeKey, addresses, List.of(), previous, now);
+    }
+
+    /// With further DNS names, which a host adds to its own certificate.
+    public X509Certificate issue(NodeName node, PublicKey nodeKey, List<InetAddress> addresses, List<String> dnsNames,
+            Optional<X509Certificate> previous, Instant now) {
+        return CertificateSigner.node(certificate, key, node.value(), nodeKey, addresses, dnsNames, previous, now);
     }
 }

@@ -70,11 +70,12 @@ public final class CertificateSigner {
 
     /// @param previous its alternative names are kept, because clients may connect by them
     static X509Certificate node(X509Certificate issuer, PrivateKey issuerKey, String name, PublicKey key,
-            List<InetAddress> addresses, Optional<X509Certificate> previous, Instant now) {
+            List<InetAddress> addresses, List<String> dnsNames, Optional<X509Certificate> previous, Instant now) {
         try {
             var names = new LinkedHashSet<GeneralName>();
             addresses.forEach(address -> names.add(new GeneralName(GeneralName.iPAddress, address.getHostAddress())));
             names.add(new GeneralName(GeneralName.dNSName, name));
+            dnsNames.forEach(each -> names.add(new GeneralName(GeneralName.dNSName, each)));
             if (previous.isPresent()) {
                 Optional.ofNullable(GeneralNames.fromExtensions(
                         new JcaX509CertificateHolder(previous.get()).getExtensions(), Extension.subjectAlternativeName))

@@ -4,6 +4,7 @@ import io.fci.config.DurableFiles;
 import io.fci.config.NodeConfig;
 import io.fci.setup.ca.CertificateAuthority;
 import io.fci.setup.ca.CertificateChain;
+import io.fci.setup.ca.DnsNames;
 import io.fci.setup.ca.PemText;
 import io.fci.setup.ca.RenewalPolicy;
 import io.fci.time.Clock;
@@ -67,7 +68,11 @@ public final class CertificateRenewal {
                 ? Optional.of(CertificateAuthority.read(files.ca(), files.caKey().get()))
                 : Optional.<CertificateAuthority>empty();
         var issuers = authority.isPresent() ? List.of(authority.get().certificate()) : PemFile.certificates(files.ca());
-        var reason = RenewalPolicy.reason(current, config.addresses(), issuers, now);
+        var names = authority.isEmpty() || DnsNames.areConstrainedBy(PemFile.certificates(files.ca()))
+                ? List.<String>of()
+                : DnsNames.ofThisNode(config);
+        var missing = DnsNames.missing(current, names).map(name -> "it lacks the name " + name);
+        var reason = RenewalPolicy.reason(current, config.addresses(), issuers, now).or(() -> missing);
         if (reason.isEmpty()) {
             return;
         }
@@ -75,7 +80,8 @@ public final class CertificateRenewal {
             throw new IOException(files.certificate() + " must hold only the node's certificate");
         }
         var renewed = authority.isPresent()
-                ? authority.get().issue(config.node(), current.getPublicKey(), config.addresses(), Optional.of(current),
+                ? authority.get().issue(config.node(), current.getPublicKey(), config.addresses(), names,
+                        Optional.of(current),
                         now)
                 : remote.orElseThrow().sign(current.getPublicKey(), config.addresses());
         var defect = RenewalPolicy.reason(renewed, config.addresses(), issuers, now);

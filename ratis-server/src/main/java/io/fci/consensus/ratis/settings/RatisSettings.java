@@ -55,7 +55,8 @@ public final class RatisSettings {
                 ? admission
                 : (builder, types) -> new NoVotes().customize(admission.customize(builder, types), types));
         network.credentials().ifPresent(each -> GrpcConfigKeys.TLS.setConf(parameters,
-                new GrpcTlsConfig(each.keys(), each.trust(), true)));
+                GrpcTlsConfig.newBuilder().setKeyManager(each.keys()).setTrustManager(each.trust()).setMutualTls(true)
+                        .setProtocols("TLSv1.3").build()));
         return parameters;
     }
 
