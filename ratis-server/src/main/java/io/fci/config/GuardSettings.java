@@ -73,7 +73,7 @@ public final class GuardSettings {
 
     /// The lease port is the guard's own and not counted.
     private static int lowestPort(NodeConfig.Ports ports) {
-        return Math.min(ports.dns(), Math.min(ports.api(), ports.raft()));
+        return Math.min(ports.servesDns() ? ports.dns() : ports.api(), Math.min(ports.api(), ports.raft()));
     }
 
     private static String lines(Map<String, String> settings) {

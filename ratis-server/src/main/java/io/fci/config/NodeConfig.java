@@ -116,9 +116,11 @@ public record NodeConfig(Identity identity, Directories directories, Network net
     /// @param daemonUid ordinary user the daemon runs as; empty: the guard's own
     /// @param fenceAgents directory of the programs that turn other nodes off; root's, like the programs in it
     /// @param stopSeconds how long the groups may take to stop in order when this node is told to end
-    public record Programs(OptionalInt daemonUid, Path fenceAgents, int stopSeconds, LogLevel logLevel) {
+    /// @param outputToJournal the output of resources is also sent to journald
+    public record Programs(OptionalInt daemonUid, Path fenceAgents, int stopSeconds, LogLevel logLevel,
+            boolean outputToJournal) {
         public static final Programs DEFAULT = new Programs(OptionalInt.empty(), DEBIAN_FENCE_AGENTS, STOP_SECONDS,
-                LogLevel.INFO);
+                LogLevel.INFO, false);
     }
 
     /// The lowest severity that the daemon and the guard log.
@@ -128,14 +130,25 @@ public record NodeConfig(Identity identity, Directories directories, Network net
 
     /// The same on every node, because a node tells its peers' ports from its own.
     ///
+    /// @param dns [#OFF] if the nodes run no name server
     /// @param http may differ between nodes; empty: this node has no HTTP listener
     public record Ports(int api, int raft, int lease, int dns, OptionalInt http) {
         public static final Ports DEFAULT = new Ports(7400, 7401, 7402, 53);
+        public static final int OFF = 0;
         /// What `fci init` writes. A file without the key opens no HTTP port.
         public static final int USUAL_HTTP = 7403;
 
         public Ports(int api, int raft, int lease, int dns) {
             this(api, raft, lease, dns, OptionalInt.empty());
+        }
+
+        public boolean servesDns() {
+            return dns != OFF;
+        }
+
+        /// As in the node file.
+        public String dnsText() {
+            return servesDns() ? Integer.toString(dns) : "off";
         }
 
         /// host:port of each service of the node at this address.

@@ -32,7 +32,7 @@ public final class NodeFile {
             "", List.of("cluster", "node", "nodes", "data", "run", "ports", "zone", "profile", "lease", "self_fence",
                     "self_fence_confirmed", "tls", "cluster_key", "insecure", "daemon_uid", "demo_loopback", "watchdog",
                     "fence_agents", "dns_update", "dns_listen", "internal_networks", "stop_time", "log_level",
-                    "address", "second_address", "witness", "peers_at", "guard_key", "http_hosts"),
+                    "address", "second_address", "witness", "peers_at", "guard_key", "http_hosts", "output_to_journal"),
             "cluster", List.of("name", "id"),
             "ports", List.of("api", "raft", "lease", "dns", "http"),
             "lease", List.of("renew_ms", "lease_ms", "reaction_ms"),
@@ -104,7 +104,7 @@ public final class NodeFile {
                 .ifPresent(
                         ports -> KEYS.get("ports").forEach(key -> errors.check(() -> ports.number(key, 1, 65_535)))));
         errors.check(() -> path(top, "data"), () -> path(top, "run"), () -> ports(top), () -> internalNetworks(top),
-                () -> httpHosts(top),
+                () -> httpHosts(top), () -> top.flag("output_to_journal"),
                 () -> top.flag("demo_loopback"), () -> zone(top), () -> dnsListen(top), () -> DnsUpdateFile.read(top),
                 () -> profile(top), () -> selfFence(top, hostname), () -> watchdog(top),
                 () -> optionalPath(top, "cluster_key"),
@@ -135,7 +135,7 @@ public final class NodeFile {
                 new NodeConfig.Security(tls, optionalPath(top, "cluster_key"), top.flag("insecure"),
                         Optional.of(guardKey)),
                 new NodeConfig.Programs(top.number("daemon_uid", 1, Integer.MAX_VALUE), fenceAgents(top),
-                        stopSeconds(top), logLevel(top)));
+                        stopSeconds(top), logLevel(top), top.flag("output_to_journal")));
     }
 
     private static NodeConfig.Identity identity(Section top) throws NodeFileException {
@@ -240,7 +240,7 @@ public final class NodeFile {
         var ports = new Ports(given.number("api", 1, 65_535).orElse(Ports.DEFAULT.api()),
                 given.number("raft", 1, 65_535).orElse(Ports.DEFAULT.raft()),
                 given.number("lease", 1, 65_535).orElse(Ports.DEFAULT.lease()),
-                given.number("dns", 1, 65_535).orElse(Ports.DEFAULT.dns()), given.number("http", 1, 65_535));
+                dnsPort(given), given.number("http", 1, 65_535));
         var numbers = List.of(ports.api(), ports.raft(), ports.lease(), ports.dns());
         if (new TreeSet<>(numbers).size() < numbers.size()) {
             throw top.refuse("ports", "must be four different numbers, not api " + ports.api() + ", raft "
@@ -250,6 +250,12 @@ public final class NodeFile {
             throw given.refuse("http", "must differ from the other ports, not be " + ports.http().getAsInt());
         }
         return ports;
+    }
+
+    private static int dnsPort(Section ports) throws NodeFileException {
+        return ports.text("dns", "a number from 1 to 65535, or off").filter("off"::equals).isPresent()
+                ? Ports.OFF
+                : ports.number("dns", 1, 65_535).orElse(Ports.DEFAULT.dns());
     }
 
     private static List<String> httpHosts(Section top) throws NodeFileException {

@@ -38,6 +38,9 @@ final class NodeFileRules {
     }
 
     private static void checkDnsListen(Section top, NodeConfig config) throws NodeFileException {
+        if (!config.ports().servesDns() && !config.dns().listen().isEmpty()) {
+            throw top.refuse("dns_listen", "is given, but ports.dns is off; remove it");
+        }
         var seen = new HashSet<>(config.nodes().values());
         for (var address : config.dns().listen()) {
             if (!seen.add(address)) {

@@ -31,6 +31,7 @@ final class AddressAgent implements Agent {
     private final Surroundings surroundings;
     private final Clock clock;
     private volatile Optional<ProbePort> probePort = Optional.empty();
+    private volatile Optional<NodeProbePorts> nodePorts = Optional.empty();
     private volatile boolean resumed;
 
     AddressAgent(Hands hands, GroupClaim claim, String resource, ResourceKind.Address kind,
@@ -68,8 +69,16 @@ final class AddressAgent implements Agent {
 
     private void answerProbes() throws AgentFailed {
         if (kind.clients().probePort().isPresent() && probePort.filter(ProbePort::isOpen).isEmpty()) {
-            probePort = Optional.of(ProbePort.open(address(), kind.clients().probePort().getAsInt()));
+            closeProbePorts();
+            int port = kind.clients().probePort().getAsInt();
+            probePort = Optional.of(ProbePort.open(address(), port));
+            nodePorts = Optional.of(new NodeProbePorts(hands, claim, surroundings.ownAddresses(), port));
         }
+    }
+
+    private void closeProbePorts() {
+        nodePorts.ifPresent(NodeProbePorts::close);
+        probePort.ifPresent(ProbePort::close);
     }
 
     /// The port was open in the daemon that has ended.
@@ -80,7 +89,7 @@ final class AddressAgent implements Agent {
 
     @Override
     public void leave() {
-        probePort.ifPresent(ProbePort::close);
+        closeProbePorts();
     }
 
     @Override
@@ -90,7 +99,7 @@ final class AddressAgent implements Agent {
 
     @Override
     public void stop() throws HandsRefused {
-        probePort.ifPresent(ProbePort::close);
+        closeProbePorts();
         connections.endWithAddress();
     }
 

@@ -27,6 +27,11 @@ public interface Surroundings {
         return false;
     }
 
+    /// The addresses of this node itself.
+    default List<InetAddress> ownAddresses() {
+        return List.of();
+    }
+
     /// The hosts whose traffic the routes of a group must not change. Does not block.
     default List<InetAddress> clusterHosts() {
         return List.of();

@@ -15,6 +15,7 @@ import io.fci.cluster.liveness.Losses;
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeFileWatcher;
+import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.Soundness;
 import io.fci.consensus.ratis.RaftJournal;
@@ -69,6 +70,7 @@ import io.fci.node.requirement.RequirementLoop;
 import io.fci.notify.DeliveryTiming;
 import io.fci.notify.Notification;
 import io.fci.notify.NotificationLoop;
+import io.fci.resource.logs.JournalForwarder;
 import io.fci.resource.logs.OutputService;
 import io.fci.resource.logs.Outputs;
 import io.fci.resource.logs.Printed;
@@ -189,7 +191,8 @@ public final class FciServer implements AutoCloseable {
         var neighbours = new Neighbours(shared.guard(),
                 new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
-                new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread));
+                new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
+                config.addresses());
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -227,6 +230,10 @@ public final class FciServer implements AutoCloseable {
     private GroupParts runGroups(Shared shared, GuardNews news, Vicinity network) throws IOException {
         var monitor = keep(new Monitor(config.node(), shared.journal(), shared.guard(), network.neighbours(),
                 shared.printed(), timers, ending::because));
+        if (config.programs().outputToJournal()) {
+            keep(new BackgroundTask("output-to-journal").onPlatformThread().start(Duration.ZERO,
+                    new JournalForwarder(config.data(), JournalForwarder.SOCKET)));
+        }
         SuspensionWiring.connect(news, monitor,
                 keep(new SuspensionReporter(config.node(), shared.journal(), clock, ending::because)));
         return new GroupParts(monitor, publishNames(shared), keep(new Rivals(config.node(), shared.journal(),
@@ -356,7 +363,7 @@ public final class FciServer implements AutoCloseable {
     }
 
     private Optional<DnsServer> answerNames(Shared shared) throws IOException {
-        if (config.witness()) {
+        if (config.witness() || !config.ports().servesDns()) {
             return Optional.empty();
         }
         var addresses = Stream.concat(shared.network().listenAddresses().stream(), config.dns().listen().stream())

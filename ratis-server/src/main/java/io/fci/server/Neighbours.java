@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
-        ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes) implements AddressProbe, Surroundings {
+        ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
+        List<InetAddress> ownAddresses) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override

@@ -34,7 +34,7 @@ final class JoinerFile {
         var entries = new ArrayList<String>();
         if (!ports.equals(Ports.DEFAULT)) {
             entries.add("api: " + ports.api() + ", raft: " + ports.raft() + ", lease: " + ports.lease() + ", dns: "
-                    + ports.dns());
+                    + ports.dnsText());
         }
         http.ifPresent(port -> entries.add("http: " + port));
         setIf(file, !entries.isEmpty(), "ports", "{" + String.join(", ", entries) + "}");

@@ -48,6 +48,9 @@ final class SetupOptions {
         if (!text("--http-port").orElse("off").matches("off|[1-9][0-9]{0,4}")) {
             throw Kind.INVALID.because("--http-port must be a port number or off");
         }
+        if (!text("--dns-port").orElse("off").matches("off|[0-9]{1,5}")) {
+            throw Kind.INVALID.because("--dns-port must be a port number or off");
+        }
         if (!text("--self-fence").orElse("kill").matches("kill|reboot")) {
             throw Kind.INVALID.because("--self-fence must be kill or reboot; for a watchdog, set self_fence and"
                     + " watchdog in the configuration file afterwards");
@@ -112,7 +115,7 @@ final class SetupOptions {
         requireSame("--api-port", text("--api-port"), config.ports().api());
         requireSame("--raft-port", text("--raft-port"), config.ports().raft());
         requireSame("--lease-port", text("--lease-port"), config.ports().lease());
-        requireSame("--dns-port", text("--dns-port"), config.ports().dns());
+        requireSame("--dns-port", text("--dns-port"), config.ports().dnsText());
         requireSame("--http-port", text("--http-port"),
                 config.ports().http().stream().mapToObj(Integer::toString).findAny().orElse("off"));
         requireSame("--insecure", text("--insecure").map(_ -> true), config.security().insecure());

@@ -177,8 +177,8 @@ public final class LocalValidation {
     }
 
     private CheckResult dns() {
-        return config.witness()
-                ? CheckId.DNS.skipped(config.node(), "a witness serves no DNS")
+        return config.witness() || !config.ports().servesDns()
+                ? CheckId.DNS.skipped(config.node(), config.witness() ? "a witness serves no DNS" : "ports.dns is off")
                 : machine.dns(config.ports().dns(), ZoneQuery
                         .error(new InetSocketAddress(config.address(), config.ports().dns()), config.dns().zone()));
     }
@@ -249,7 +249,7 @@ public final class LocalValidation {
         if (config.witness()) {
             return settings;
         }
-        settings.put("ports.dns", Integer.toString(config.ports().dns()));
+        settings.put("ports.dns", config.ports().dnsText());
         settings.put("zone", config.dns().zone());
         settings.put("dns_update.zone", config.dns().update().map(NodeConfig.DnsUpdate::zone).orElse("unset"));
         settings.put(SettingsChecks.SELF_FENCE, config.selfFencing().action().name().toLowerCase(Locale.ROOT));

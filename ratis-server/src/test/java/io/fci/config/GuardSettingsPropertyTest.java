@@ -33,7 +33,8 @@ class GuardSettingsPropertyTest {
                 new NodeConfig.Network(new Ports(7400, 7401, 7402, dnsPort), List.of(), false),
                 NodeConfig.Dns.of("fci.test"), Profile.LAN, NodeConfig.SelfFencing.KILL,
                 new NodeConfig.Security(Optional.empty(), Optional.of(Path.of("/etc/fci/cluster.key")), true),
-                new NodeConfig.Programs(uid, programs.fenceAgents(), programs.stopSeconds(), programs.logLevel()));
+                new NodeConfig.Programs(uid, programs.fenceAgents(), programs.stopSeconds(), programs.logLevel(),
+                        false));
     }
 
     private static Properties loaded(String text) throws IOException {

@@ -35,8 +35,9 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--lease-port", paramLabel = "PORT", description = "UDP port of the leases on all nodes. Default: 7402.")
     private Integer leasePort;
 
-    @Option(names = "--dns-port", paramLabel = "PORT", description = "Port of the name server on all nodes. Default: 53.")
-    private Integer dnsPort;
+    @Option(names = "--dns-port", paramLabel = "PORT|off", description = "Port of the name server on all nodes."
+            + " Default: 53.")
+    private String dnsPort;
 
     @Option(names = "--insecure", description = "Use no TLS and no keys. Anybody who reaches a node then controls the cluster.")
     private boolean insecure;

@@ -16,6 +16,22 @@ public final class ReachOptions {
             "--ip6"}, paramLabel = "ADDRESS/LEN", description = "Virtual IP with its prefix length, such as 10.77.0.50/24. Repeatable.")
     private List<String> addresses = new ArrayList<>();
 
+    @Option(names = "--interface", paramLabel = "NAME", description = "Interface of the virtual IPs, by name or by"
+            + " network. Default: the one in their subnet.")
+    private String iface = "";
+
+    @Option(names = "--allow-foreign-subnet", description = "With --interface, accept virtual IPs outside the nodes'"
+            + " subnets, as in a routed network.")
+    private boolean foreign;
+
+    @Option(names = "--no-conflict-check", description = "Do not ask the network whether a virtual IP is in use."
+            + " Needed behind proxy ARP.")
+    private boolean noConflictCheck;
+
+    @Option(names = "--probe-port", paramLabel = "PORT", description = "TCP port that accepts connections on the owner"
+            + " only, for a load balancer's health check.")
+    private Integer probePort;
+
     @Option(names = "--route", paramLabel = "'ROUTE'", converter = RouteConverter.class, description = "Route that moves with a virtual IP: "
             + RouteConverter.FORM + ". It belongs to the address in the gateway's subnet, or else to the first of its"
             + " family. Repeatable.")
@@ -35,7 +51,19 @@ public final class ReachOptions {
     private List<String> aliases = new ArrayList<>();
 
     public boolean isGiven() {
-        return !addresses.isEmpty() || networkName != null || !routes.isEmpty() || source;
+        return !addresses.isEmpty() || networkName != null || !routes.isEmpty() || source || hasSettings();
+    }
+
+    private boolean hasSettings() {
+        return !settings().build().equals(IpAddress.getDefaultInstance());
+    }
+
+    private IpAddress.Builder settings() {
+        var settings = IpAddress.newBuilder().setInterface(iface).setAllowForeignSubnet(foreign);
+        if (noConflictCheck) {
+            settings.setConflictCheck(false);
+        }
+        return probePort == null ? settings : settings.setProbePort(probePort);
     }
 
     /// @throws IllegalArgumentException when one of them needs another one; in one sentence
@@ -43,9 +71,13 @@ public final class ReachOptions {
         if (source && addresses.isEmpty()) {
             throw new IllegalArgumentException("--source requires --ip");
         }
+        if (hasSettings() && addresses.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--interface, --allow-foreign-subnet, --no-conflict-check and --probe-port require --ip");
+        }
         var routesByAddress = routes.stream().collect(Collectors.groupingBy(this::addressFor));
         for (var address : addresses) {
-            instance.address(IpAddress.newBuilder().setAddress(address)
+            instance.address(settings().setAddress(address)
                     .addAllRoutes(routesByAddress.getOrDefault(address, List.of()))
                     .setSource(source && sameFamily(address).getFirst().equals(address)).build());
         }

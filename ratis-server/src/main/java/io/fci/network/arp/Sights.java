@@ -123,7 +123,10 @@ public final class Sights implements AutoCloseable {
             var said = ask(state, due);
             var here = hardware.get();
             for (var each : due) {
-                judge(each, here, said.getOrDefault(each.address(), Map.of()));
+                var onLink = new HashMap<>(said.getOrDefault(each.address(), Map.of()));
+                onLink.keySet().removeIf(peer -> state.node(peer)
+                        .filter(node -> !each.isVisibleTo(node, state.nodes().get(self))).isPresent());
+                judge(each, here, onLink);
             }
             task.wake();
         }

@@ -52,13 +52,16 @@ public final class PortReservation implements AutoCloseable {
                 Thread.ofPlatform().daemon().start(() -> accept(server));
             }
             // Only root could test a port below 1024.
-            if (!config.witness() && FileOwners.isRoot()) {
+            if (!config.witness() && config.ports().servesDns() && FileOwners.isRoot()) {
                 port = config.ports().dns();
                 new DatagramSocket(new InetSocketAddress(address, port)).close();
             }
         } catch (IOException e) {
             throw Kind.PRECONDITION.because("cannot use port " + port + " of " + address.getHostAddress() + " ("
-                    + e.getMessage() + "); stop the program that has it. If that is FCI: systemctl stop fci");
+                    + e.getMessage() + "); stop the program that has it. If that is FCI: systemctl stop fci"
+                    + (port == config.ports().dns()
+                            ? ". To keep another name server, use 'fci init --dns-port off' or ports.dns: off"
+                            : ""));
         }
     }
 
