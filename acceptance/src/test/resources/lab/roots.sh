@@ -15,8 +15,16 @@ fetched() { # NAME MMDEBSTRAP-ARGUMENTS, with ARCHIVE where its path stands
 }
 
 # Small enough to be the initial RAM disk of an emulated machine.
-debian_root() {
-  fetched bookworm-nginx --variant=minbase --include=systemd-sysv,dbus,iproute2,nftables,busybox,nginx-light bookworm ARCHIVE
+debian_root() { # amd64|arm64
+  local packages=iproute2,nftables,busybox
+  if [ "$1" = amd64 ]; then
+    fetched bookworm-guest --variant=minbase --include="$packages,systemd,kmod,lvm2,e2fsprogs" bookworm ARCHIVE
+    return
+  fi
+  # Unpacked only, because configuring would need an emulator.
+  packages+=,base-files,bash,dash,coreutils,diffutils,util-linux,bsdutils,mount,hostname,sed,grep,findutils,libc-bin
+  fetched trixie-guest-arm64 --variant=extract --architectures=arm64 --skip=check/qemu \
+    --include="$packages,systemd,openjdk-25-jre-headless" trixie ARCHIVE "deb http://deb.debian.org/debian trixie main"
 }
 
 # Only systemd and what FCI needs, from another suite: for what depends on the version of systemd.
@@ -61,6 +69,7 @@ server_root() (
 )
 
 # Unpacked only: what a kernel's package does to a machine that boots from a disk is not needed.
-debian_kernel() { # SUITE
-  fetched "kernel-$1" --variant=extract --include=linux-image-cloud-amd64 "$1" ARCHIVE "deb http://deb.debian.org/debian $1 main"
+debian_kernel() { # SUITE ARCHITECTURE
+  fetched "kernel-$1-$2" --variant=extract --architectures="$2" --skip=check/qemu --include="linux-image-cloud-$2" \
+    "$1" ARCHIVE "deb http://deb.debian.org/debian $1 main"
 }

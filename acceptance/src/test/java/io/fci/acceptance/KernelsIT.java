@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A node from its package on the kernels of Debian's releases, each booted in an emulated machine. The emulated
 /// CPU lacks AVX, which every build machine has. A boot takes minutes, so CI's rotation leaves this class out.
@@ -25,18 +25,20 @@ class KernelsIT {
     private static final Path LAB = ROOT.resolve("acceptance/src/test/resources/lab");
 
     /// An emulated machine is some thirty times slower than this one.
-    private static Shell.Ran booted(String suite) throws IOException {
+    /// Its clock counts instructions, so the host's speed and load cannot make a timeout of FCI expire.
+    private static Shell.Ran booted(String directory, String suite) throws IOException {
         Root.needed();
-        try (var _ = Turn.taken(); var packages = Files.newDirectoryStream(ROOT.resolve("target"), "fci_*.deb")) {
+        try (var _ = Turn.taken(); var packages = Files.newDirectoryStream(ROOT.resolve(directory), "fci_*.deb")) {
             return Shell.run(Map.of(), Duration.ofMinutes(15), List.of(LAB.resolve("kernel").toString(),
-                    packages.iterator().next().toString(), suite, LAB.resolve("one-node.sh").toString())).orFail();
+                    packages.iterator().next().toString(), suite, LAB.resolve("one-node.sh").toString(), "-icount",
+                    "shift=0,sleep=off")).orFail();
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bookworm", "trixie"})
-    void anInstanceComesOnlineAndAnswers(String suite) throws IOException {
-        var said = booted(suite).out();
+    @CsvSource({"target, bookworm", "target, trixie", "target/arm64, trixie"})
+    void anInstanceComesOnlineAndAnswers(String directory, String suite) throws IOException {
+        var said = booted(directory, suite).out();
         assertThat(said).contains("web is online", "the page of web", "memory.max:67108864", "pids.max:20")
                 .endsWith("exit 0\n")
                 .doesNotContain("kernel gate");
@@ -44,7 +46,7 @@ class KernelsIT {
 
     @Test
     void aKernelThatIsTooOldIsRefusedInOneSentence() throws IOException {
-        assertThat(booted("bullseye").out()).containsPattern(
+        assertThat(booted("target", "bullseye").out()).containsPattern(
                 "FCI needs Linux 5\\.14 or newer \\(cgroup\\.kill\\): kernel=5\\.10\\..*\n(.*\n)*exit 78\n$");
     }
 }
