@@ -111,8 +111,8 @@ final class VrrpGroupMapper {
                 entry.report(LOST, "uses the group's own address, so no node can pass it while the group is stopped,"
                         + " and the group would never start; check the node's own address instead");
             } else {
-                entry.report(CHANGED, "uses the group's own address, so all nodes pass or fail it together and it"
-                        + " never moves the group; check the node's own address instead");
+                entry.report(CHANGED, "uses the group's own address, so it cannot tell the nodes apart, and may"
+                        + " move the group for nothing; check the node's own address instead");
             }
         });
     }

@@ -22,7 +22,8 @@ public final class Deadlines {
     /// as things are.
     public static OptionalLong next(State state) {
         var starts = state.groups().withUnmetRequirements()
-                .flatMapToLong(group -> StartOrder.deadline(state, group).stream());
+                .flatMapToLong(group -> LongStream.concat(StartOrder.deadline(state, group).stream(),
+                        Preferences.move(state, group).stream().mapToLong(Preferences.Move::due)));
         var events = state.suspensions().pending().stream().mapToLong(Interruption::due);
         return LongStream.concat(all(state), LongStream.concat(starts, events)).min();
     }

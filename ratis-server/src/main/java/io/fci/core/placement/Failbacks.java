@@ -59,7 +59,7 @@ public final class Failbacks {
 
     /// A node that is lost again and again would take its groups along each time. So each loss after the first doubles the time for which it
     /// has to be back. Whoever resumes it says that it is mended.
-    private static Return back(Node node, Group group, long stable) {
+    static Return back(Node node, Group group, long stable) {
         long since = node.lease().since().clusterTime();
         long opened = node.pauseState() instanceof PauseState.Open open ? open.since() : 0;
         int losses = (int) node.lease().losses().stream().filter(lost -> since - lost < DAY && lost > opened).count();

@@ -5,6 +5,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.Ownership;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.State;
 import java.util.Comparator;
@@ -42,18 +43,42 @@ public final class Preferences {
         return penalty(state, group, node, false) <= ownerPenalty(state, group);
     }
 
-    /// The node to which a running group moves, because it has a lower penalty than the owner. A group that an operator
-    /// or a resource failure has sent to its owner stays until one of the two nodes changes.
-    public static Optional<NodeName> better(State state, Group group) {
+    /// @param due cluster time in milliseconds
+    public record Move(NodeName to, long due) {}
+
+    /// The move of a running group whose owner fails only preferences, to a node with a lower penalty. A group that an
+    /// operator or a resource failure has sent to its owner stays until one of the two nodes changes.
+    public static Optional<Move> move(State state, Group group) {
+        if (!areIn(group.spec()) || !mayMove(state, group)) {
+            return Optional.empty();
+        }
         var owner = group.owner().orElseThrow();
         long settled = group.history().settled().orElse(owner.epoch());
+        boolean ownerChanged = results(state, group, owner.node())
+                .anyMatch(result -> !result.passing() && result.revision() > settled);
         return Placement.best(state, group.name(), group.spec(), List.of(owner.node()))
                 .filter(node -> penalty(state, group, node, false) < ownerPenalty(state, group))
-                .filter(node -> Failbacks.backSince(state.nodes().get(node), group) > settled
-                        || results(state, group, owner.node())
-                                .anyMatch(result -> !result.passing() && result.revision() > settled)
+                .filter(node -> ownerChanged || Failbacks.backSince(state.nodes().get(node), group) > settled
                         || results(state, group, node)
-                                .anyMatch(result -> result.passing() && result.revision() > settled));
+                                .anyMatch(result -> result.passing() && result.revision() > settled))
+                .map(node -> new Move(node, stableAt(state, group, node)));
+    }
+
+    private static boolean mayMove(State state, Group group) {
+        return group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run).isPresent()
+                && group.spec().startsByItself() && RequirementResults.ownerQualifies(state, group)
+                && RequirementResults.hold(state, group).isEmpty()
+                && StartOrder.firstNotOnline(state, group.spec()).isEmpty();
+    }
+
+    /// A node that has just begun to pass may only have reported before the owner, and one that is lost again and again
+    /// must not take the group down with it each time.
+    private static long stableAt(State state, Group group, NodeName node) {
+        long passed = of(group.spec()).flatMapToLong(each -> RequirementResults.of(state, group, node, each)
+                .filter(RequirementResult::passing).stream().mapToLong(result -> result.since().clusterTime()
+                        + each.intervalMillis() * each.passes() + each.timeoutMillis()))
+                .max().orElse(0);
+        return Math.max(passed, Failbacks.back(state.nodes().get(node), group, 0).due());
     }
 
     private static Stream<RequirementResult> results(State state, Group group, NodeName node) {

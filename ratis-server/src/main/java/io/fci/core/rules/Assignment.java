@@ -70,7 +70,7 @@ final class Assignment {
         var since = group.history().settled();
         boolean moved = !group.lastOwner().equals(Optional.of(node));
         var cause = Operations.running(turn, group).map(Operation::cause);
-        boolean sent = moved && cause.equals(Optional.of(Cause.REQUESTED));
+        boolean sent = (moved || Preferences.areIn(group.spec())) && cause.equals(Optional.of(Cause.REQUESTED));
         boolean failed = moved && cause.equals(Optional.of(Cause.RESOURCE_FAILED))
                 && (Preferences.areIn(group.spec()) || group.lastOwner()
                         .flatMap(turn.state()::node).filter(last -> Failbacks.backSince(last, group) > since.orElse(0))

@@ -99,6 +99,15 @@ public final class RequirementRules {
         }
     }
 
+    /// Begins the moves that waited for a better node to prove stable.
+    static void due(Turn turn, Command command) {
+        for (var name : turn.state().groups().withUnmetRequirements().map(Group::name).toList()) {
+            var group = turn.group(name);
+            Preferences.move(turn.state(), group).flatMap(_ -> RequirementResults.ownerFailure(turn.state(), group))
+                    .ifPresent(why -> leave(turn, group, why, command));
+        }
+    }
+
     private static SortedSet<Group> affected(State before, State after) {
         var groups = new TreeSet<>(Placement.BY_PRIORITY);
         if (!before.nodes().equals(after.nodes())) {
@@ -120,7 +129,7 @@ public final class RequirementRules {
         var state = turn.state();
         var owner = group.owner().orElseThrow();
         var target = (RequirementResults.ownerQualifies(state, group)
-                ? Preferences.better(state, group)
+                ? Preferences.move(state, group).filter(move -> move.due() <= turn.now()).map(Preferences.Move::to)
                 : Placement.best(state, group.name(), group.spec(), List.of(owner.node())))
                 .filter(_ -> group.spec().startsByItself());
         // A required group that is still starting may never come online, and this group could then start nowhere.

@@ -13,6 +13,7 @@ public final class TimeRules {
         HoldRules.due(turn);
         DeferredStarts.due(turn);
         Retries.due(turn);
+        RequirementRules.due(turn, c);
         FailbackRules.due(turn, c.windows());
     }
 }

@@ -14,7 +14,7 @@ public record NodeWarning(Kind kind, String text) {
         LEASE_WITHHELD,
         /// Renewals were late, went unanswered or could not be exchanged.
         LEASE_TRAFFIC,
-        NAME_SERVER, DNS_UPDATE, HTTP_LISTENER, CERTIFICATE, MEMBERSHIP, CLIENT_NETWORK, FOLLOWER, LOG,
+        NAME_SERVER, DNS_UPDATE, HTTP_LISTENER, PROBE_PORT, CERTIFICATE, MEMBERSHIP, CLIENT_NETWORK, FOLLOWER, LOG,
         /// A resource was stopped by force, or ran without a daemon.
         SUPERVISION,
         RESOURCE_EXITED,
