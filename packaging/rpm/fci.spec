@@ -7,7 +7,8 @@
 
 Name:        fci
 Version:     %{fci_version}
-Release:     1
+# The time of the build, so that a package with a newer Java runtime is an upgrade.
+Release:     %{fci_release}
 Summary:     Failover cluster instances for Linux
 License:     LicenseRef-Proprietary
 Packager:    %{fci_maintainer}
@@ -58,5 +59,5 @@ if [ "$1" -eq 0 ]; then set -- remove; else set -- upgrade; fi
 %{_mandir}/man?/*
 
 %changelog
-* %{fci_date} %{fci_maintainer} - %{fci_version}-1
+* %{fci_date} %{fci_maintainer} - %{fci_version}-%{fci_release}
 - See /usr/share/doc/fci/CHANGELOG.md.

@@ -16,8 +16,7 @@
   vars:
     configured: "{{ fci_found.results | selectattr('stat.exists') | map(attribute='item') | list }}"
     witnesses: >-
-      {{ fci_nodes | map('extract', hostvars) | selectattr('fci_witness', 'defined') | selectattr('fci_witness')
-         | map(attribute='inventory_hostname') | list }}
+      [{% for node in fci_nodes if hostvars[node].fci_witness | default(false) | bool %}"{{ node }}",{% endfor %}]
 
 - name: Start a member that is stopped
   ansible.builtin.systemd:
@@ -36,7 +35,7 @@
 - name: Join the cluster
   when: inventory_hostname not in fci_configured and inventory_hostname != fci_sponsor
   vars:
-    fci_kind: "{{ ['--witness'] if fci_witness else [] }}"
+    fci_kind: "{{ ['--witness'] if fci_witness | bool else [] }}"
   block:
     - name: Create a token
       ansible.builtin.command:

@@ -19,6 +19,7 @@
         dest: "{{ fci_directory }}/"
         mode: "0600"
       loop: "{{ fci_group_files }}"
+      diff: false
 
     - name: Compare them with the cluster
       ansible.builtin.command:

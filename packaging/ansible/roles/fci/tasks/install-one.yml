@@ -4,18 +4,15 @@
   vars:
     fci_file: "{{ ('/var/cache/fci-package/' ~ fci_package | basename) | quote }}"
     fci_format: "{{ fci_package[-3:] }}"
+    fci_marker: /var/cache/fci-package/installed
     # Commands instead of modules, which need Python bindings that a minimal machine lacks.
-    fci_is_installed:
-      deb: >-
-        test "$(dpkg-query -W -f '${Status} ${Version}' fci)"
-        = "install ok installed $(dpkg-deb -f {{ fci_file }} Version)"
-      rpm: rpm -q "$(rpm -qp {{ fci_file }})"
     fci_installer:
-      deb: apt-get
-      rpm: dnf
+      deb: apt-get install -y --reinstall
+      rpm: dnf install -y
   block:
-    - name: Check the installed version
-      ansible.builtin.shell: "{{ fci_is_installed[fci_format] }}"
+    # The version says too little: a package that is rebuilt with a newer Java runtime keeps it.
+    - name: Check whether this file is installed
+      ansible.builtin.shell: command -v fci && sha256sum < {{ fci_file }} | cmp - {{ fci_marker }}
       register: fci_installed
       changed_when: false
       failed_when: false
@@ -31,7 +28,8 @@
       delay: 4
 
     - name: Install the package
-      ansible.builtin.command: "{{ fci_installer[fci_format] }} install -y {{ fci_file }}"
+      ansible.builtin.shell: >-
+        {{ fci_installer[fci_format] }} {{ fci_file }} && sha256sum < {{ fci_file }} > {{ fci_marker }}
       environment:
         DEBIAN_FRONTEND: noninteractive
       when: fci_installed.rc != 0
