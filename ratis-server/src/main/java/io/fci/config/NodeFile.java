@@ -102,7 +102,8 @@ public final class NodeFile {
                 .ifPresent(files -> REQUIRED_TLS_KEYS.forEach(key -> errors.check(() -> checkPem(files, key)))));
         errors.check(() -> top.section("ports")
                 .ifPresent(
-                        ports -> KEYS.get("ports").forEach(key -> errors.check(() -> ports.number(key, 1, 65_535)))));
+                        ports -> KEYS.get("ports").forEach(key -> errors.check(
+                                key.equals("dns") ? () -> dnsPort(ports) : () -> ports.number(key, 1, 65_535)))));
         errors.check(() -> path(top, "data"), () -> path(top, "run"), () -> ports(top), () -> internalNetworks(top),
                 () -> httpHosts(top), () -> top.flag("output_to_journal"),
                 () -> top.flag("demo_loopback"), () -> zone(top), () -> dnsListen(top), () -> DnsUpdateFile.read(top),

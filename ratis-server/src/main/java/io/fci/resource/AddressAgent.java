@@ -31,7 +31,7 @@ final class AddressAgent implements Agent {
     private final Surroundings surroundings;
     private final Clock clock;
     private volatile Optional<ProbePort> probePort = Optional.empty();
-    private volatile Optional<NodeProbePorts> nodePorts = Optional.empty();
+    private volatile Runnable closeNodePort = () -> {};
     private volatile boolean resumed;
 
     AddressAgent(Hands hands, GroupClaim claim, String resource, ResourceKind.Address kind,
@@ -72,12 +72,12 @@ final class AddressAgent implements Agent {
             closeProbePorts();
             int port = kind.clients().probePort().getAsInt();
             probePort = Optional.of(ProbePort.open(address(), port));
-            nodePorts = Optional.of(new NodeProbePorts(hands, claim, surroundings.ownAddresses(), port));
+            closeNodePort = surroundings.openNodeProbePort(claim, resource, port);
         }
     }
 
     private void closeProbePorts() {
-        nodePorts.ifPresent(NodeProbePorts::close);
+        closeNodePort.run();
         probePort.ifPresent(ProbePort::close);
     }
 

@@ -7,35 +7,60 @@ import io.fci.transport.guard.HandsRefused;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens an address's probe port on the node's own addresses too, because some load balancers probe the machine. The
-/// kernel gate does not cover those addresses, so the port closes while the group has no lease.
-final class NodeProbePorts implements AutoCloseable {
+/// Opens probe ports on the node's own addresses, because some load balancers probe the machine. The kernel gate does
+/// not cover those addresses, so a port is open only while a group that uses it has its lease. Thread-safe.
+public final class NodeProbePorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProbePorts.class);
     private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final int MAX_WARNINGS = 3;
 
     private final Hands guard;
-    private final GroupClaim claim;
     private final List<InetAddress> addresses;
-    private final int port;
-    private final List<ProbePort> open = new ArrayList<>();
+    private final Map<Use, Boolean> leased = new ConcurrentHashMap<>();
+    private final Map<Integer, List<ProbePort>> open = new HashMap<>();
+    private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
     private final BackgroundTask task = new BackgroundTask("node-probe-ports");
-    private boolean leased;
-    private boolean closed;
 
-    NodeProbePorts(Hands guard, GroupClaim claim, List<InetAddress> addresses, int port) {
+    private record Use(GroupClaim claim, String resource, int port) {}
+
+    public NodeProbePorts(Hands guard, List<InetAddress> addresses) {
         this.guard = guard;
-        this.claim = claim;
         this.addresses = addresses;
-        this.port = port;
-        follow(true);
-        task.every(INTERVAL, () -> follow(holdsLease()));
+        task.start(BackgroundTask.UNTIL_WOKEN, this::followLeases);
     }
 
-    private boolean holdsLease() {
+    /// @return ends this use of the port
+    public Runnable use(GroupClaim claim, String resource, int port) {
+        var use = new Use(claim, resource, port);
+        leased.put(use, true);
+        update();
+        task.wake();
+        return () -> {
+            leased.remove(use);
+            update();
+        };
+    }
+
+    /// The ports that another program has.
+    public List<String> warnings() {
+        return failures.values().stream().limit(MAX_WARNINGS).toList();
+    }
+
+    private Duration followLeases() {
+        leased.keySet().forEach(use -> leased.replace(use, holdsLease(use.claim())));
+        update();
+        return leased.isEmpty() ? BackgroundTask.UNTIL_WOKEN : INTERVAL;
+    }
+
+    private boolean holdsLease(GroupClaim claim) {
         try {
             return guard.left(claim).isPositive();
         } catch (HandsRefused e) {
@@ -44,29 +69,34 @@ final class NodeProbePorts implements AutoCloseable {
         }
     }
 
-    /// A port that is taken is not tried again: its owner could lose it during a restart.
-    private synchronized void follow(boolean lease) {
-        if (closed || lease == leased) {
-            return;
-        }
-        leased = lease;
-        open.forEach(ProbePort::close);
-        open.clear();
-        for (var address : lease ? addresses : List.<InetAddress>of()) {
-            try {
-                open.add(ProbePort.open(address, port));
-            } catch (AgentFailed e) {
-                LOG.warn("Probe port answers only on the virtual IP: group={} error={}", claim.group(), e.getMessage());
+    private synchronized void update() {
+        var wanted = leased.entrySet().stream().filter(Map.Entry::getValue).map(each -> each.getKey().port()).toList();
+        for (var port : List.copyOf(open.keySet())) {
+            if (!wanted.contains(port)) {
+                open.remove(port).forEach(ProbePort::close);
+                failures.remove(port);
             }
         }
+        wanted.forEach(port -> open.computeIfAbsent(port, this::listen));
+    }
+
+    /// A port that is taken is not tried again: its program could lose it during a restart.
+    private List<ProbePort> listen(int port) {
+        var listeners = new ArrayList<ProbePort>();
+        for (var address : addresses) {
+            try {
+                listeners.add(ProbePort.open(address, port));
+            } catch (AgentFailed e) {
+                failures.put(port, e.getMessage() + "; the port answers only on the virtual IP");
+            }
+        }
+        return listeners;
     }
 
     @Override
     public void close() {
-        synchronized (this) {
-            follow(false);
-            closed = true;
-        }
         task.close();
+        leased.clear();
+        update();
     }
 }

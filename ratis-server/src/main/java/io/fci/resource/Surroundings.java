@@ -1,6 +1,7 @@
 package io.fci.resource;
 
 import io.fci.core.state.ResourceKind;
+import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
 import java.net.InetAddress;
@@ -27,9 +28,11 @@ public interface Surroundings {
         return false;
     }
 
-    /// The addresses of this node itself.
-    default List<InetAddress> ownAddresses() {
-        return List.of();
+    /// Opens a probe port on the node's own addresses too.
+    ///
+    /// @return closes it
+    default Runnable openNodeProbePort(GroupClaim claim, String resource, int port) {
+        return () -> {};
     }
 
     /// The hosts whose traffic the routes of a group must not change. Does not block.

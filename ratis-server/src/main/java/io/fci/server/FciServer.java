@@ -70,6 +70,7 @@ import io.fci.node.requirement.RequirementLoop;
 import io.fci.notify.DeliveryTiming;
 import io.fci.notify.Notification;
 import io.fci.notify.NotificationLoop;
+import io.fci.resource.NodeProbePorts;
 import io.fci.resource.logs.JournalForwarder;
 import io.fci.resource.logs.OutputService;
 import io.fci.resource.logs.Outputs;
@@ -192,7 +193,7 @@ public final class FciServer implements AutoCloseable {
                 new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
-                config.addresses());
+                keep(new NodeProbePorts(shared.guard(), config.addresses())));
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -255,6 +256,7 @@ public final class FciServer implements AutoCloseable {
                         Kind.MEMBERSHIP.of(tasks.concerns()), Kind.DUPLICATE_NODE.of(network.duplicates().concerns()),
                         Kind.DNS_UPDATE.of(groups.publishing().map(Publishing::concerns).orElse(List.of())),
                         Kind.CERTIFICATE.of(shared.credentials().map(Credentials::concerns).orElse(List.of())),
+                        Kind.PROBE_PORT.of(network.neighbours().probePorts().warnings()),
                         Kind.SUPERVISION.of(groups.monitor().notable()),
                         Kind.CLIENT_NETWORK.of(shared.networks().concerns()),
                         Kind.HTTP_LISTENER.of(listeners.http().concerns()), Kind.FOLLOWER.of(followers.concerns()),

@@ -9,7 +9,9 @@ import io.fci.network.arp.EarlyProbes;
 import io.fci.network.arp.MemberMachines;
 import io.fci.network.connections.ClientNetworks;
 import io.fci.network.connections.Remembered;
+import io.fci.resource.NodeProbePorts;
 import io.fci.resource.Surroundings;
+import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
         ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
-        List<InetAddress> ownAddresses) implements AddressProbe, Surroundings {
+        NodeProbePorts probePorts) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override
@@ -83,5 +85,10 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
     @Override
     public boolean takeEarlyProbe(ResourceKind.Address address) {
         return earlyProbes.takeFree(address);
+    }
+
+    @Override
+    public Runnable openNodeProbePort(GroupClaim claim, String resource, int port) {
+        return probePorts.use(claim, resource, port);
     }
 }

@@ -82,6 +82,12 @@ class NodeFileTest {
     }
 
     @Test
+    void theNameServerCanBeTurnedOff() throws Exception {
+        assertThat(read(GOOD + "ports: {dns: off}\n").ports().servesDns()).isFalse();
+        assertThat(read(GOOD).ports().servesDns()).isTrue();
+    }
+
+    @Test
     void deepNestingCyclesAndNoBreakSpacesAreNamed() {
         refused("a: " + "[".repeat(5_000), ":1: this is not YAML: nested more than 32 levels deep");
         refused("a: &a {<<: *a}", ":1: this is not YAML: << needs a mapping that does not contain itself");

@@ -37,7 +37,8 @@ record Sought(long incarnation, GroupName group, long epoch, ResourceName resour
     boolean isVisibleTo(Node peer, Node owner) {
         return !address.foreign() || peer.networks().isEmpty() || (isIn(owner)
                 ? isIn(peer)
-                : peer.networks().stream().anyMatch(owner.networks()::contains));
+                : peer.networks().stream().filter(network -> network.contains(":") == address.ip().contains(":"))
+                        .anyMatch(owner.networks()::contains));
     }
 
     private boolean isIn(Node node) {
