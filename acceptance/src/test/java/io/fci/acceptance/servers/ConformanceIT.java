@@ -365,8 +365,8 @@ class ConformanceIT {
         var faults = Map.of(PROCESS, kill + "process'", UNIT, kill + "unit'", OCF, kill + "ocf'",
                 ONE_SHOT, "ip route flush 192.0.2.0/24", FILE_SYSTEM, "umount /srv/data",
                 ADDRESS, "ip link set eth1 down");
-        var causes = Map.of(PROCESS, "SIGKILL", UNIT, "subject.service", OCF, "monitor",
-                ONE_SHOT, "one-shot", FILE_SYSTEM, "/srv/data", ADDRESS, "eth1");
+        var causes = Map.of(PROCESS, "signal 9", UNIT, "subject.service", OCF, "monitor",
+                ONE_SHOT, "one-shot", FILE_SYSTEM, "/srv/data", ADDRESS, "the network of 10.78.0.50");
         repairs.addAll(List.of(() -> machines.on(owner, "rm -f /run/conformance/*; ip link set eth1 up").orFail(),
                 () -> clearFailures(ALL)));
         machines.on(owner, "rm -f /packages/marks/*").orFail();
@@ -383,7 +383,6 @@ class ConformanceIT {
         awaitEach(ALL, (type, deadline) -> {
             var change = deadline.await("the outage is recorded", () -> operator.lastChange(type.group()),
                     found -> found.has("outage"));
-            System.out.println(type.group() + ": " + change);
             assertThat(change.get("message").getAsString()).contains(causes.get(type));
             assertThat(Duration.parse("PT" + change.get("outage").getAsString())).isGreaterThanOrEqualTo(WINDOW);
         });

@@ -7,6 +7,7 @@ import io.fci.core.state.HealthCheck;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +127,19 @@ final class Picture {
 
     Optional<Resource> resource(EpochKey key, ResourceName name) {
         return held(key).map(h -> h.resources.get(name));
+    }
+
+    /// Whether a resource that depends on this one, directly or not, is being stopped.
+    boolean hasStoppingDependant(Subject subject) {
+        var resources = held(subject.key()).map(h -> h.resources).orElseGet(TreeMap::new);
+        var providers = new TreeSet<ResourceName>();
+        var open = new ArrayList<>(resources.values().stream().filter(r -> r.phase == Phase.STOPPING).toList());
+        while (!open.isEmpty()) {
+            open.removeLast().spec.dependsOn().stream().flatMap(any -> any.members().stream())
+                    .filter(name -> resources.containsKey(name) && providers.add(name))
+                    .forEach(name -> open.add(resources.get(name)));
+        }
+        return subject.resource().filter(providers::contains).isPresent();
     }
 
     /// Nothing of it is left, proved by the hands.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the log, and tells it again until it has heard. Per subject one report is under way and at most one waits: a newer
@@ -17,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// What nothing follows from may be told a little later: an entry of the log costs every node a write to its disk, and what is
 /// urgent would wait for it.
 ///
-/// A start is reported only after the earlier stops of its group. Otherwise the log would see a restarted resource
-/// beside dependants that still count as online, and end the outage early.
+/// A start is reported only after the earlier stops of its group, and not while one of its dependants is stopping.
+/// Otherwise the log would see a restarted resource beside dependants that still count as online, and end the outage
+/// early.
 final class Reports {
     private static final long AGAIN_MILLIS = 200;
     private static final long LATER_MILLIS = 100;
 
     private final List<Deed> deeds;
+    private final Predicate<Subject> hasStoppingDependant;
     private final Map<Subject, Line> lines = new LinkedHashMap<>();
 
     /// The subjects whose lines may hold a stop. The many starts of a failover must not search all lines.
@@ -44,8 +47,9 @@ final class Reports {
     }
 
     /// @param deeds where what is to be told is added
-    Reports(List<Deed> deeds) {
+    Reports(List<Deed> deeds, Predicate<Subject> hasStoppingDependant) {
         this.deeds = deeds;
+        this.hasStoppingDependant = hasStoppingDependant;
     }
 
     /// @param subject what the report is about; equal subjects are told in order
@@ -92,12 +96,20 @@ final class Reports {
 
     /// The other subjects of the group whose stops a start waits for. A line that is itself waiting is not among them.
     private List<Subject> earlierStops(Subject subject, Line line) {
-        if (stops.isEmpty() || !(line.current instanceof Command.ReportResource report
-                && report.report() instanceof Command.Report.Online)) {
+        if (stops.isEmpty() || !isStart(line)) {
             return List.of();
         }
         return stops.stream().filter(other -> other.key().equals(subject.key()) && !other.equals(subject))
                 .filter(other -> holdsStop(lines.get(other))).toList();
+    }
+
+    private static boolean isStart(Line line) {
+        return line.current instanceof Command.ReportResource report
+                && report.report() instanceof Command.Report.Online;
+    }
+
+    private boolean awaitsDependant(Subject subject, Line line) {
+        return isStart(line) && hasStoppingDependant.test(subject);
     }
 
     private static boolean holdsStop(@Nullable Line line) {
@@ -161,7 +173,8 @@ final class Reports {
         long next = latest;
         for (var each : lines.entrySet()) {
             var line = each.getValue();
-            if (!line.underWay && earlierStops(each.getKey(), line).isEmpty()) {
+            if (!line.underWay && earlierStops(each.getKey(), line).isEmpty()
+                    && !awaitsDependant(each.getKey(), line)) {
                 next = Math.min(next, line.notBefore);
             }
         }
@@ -186,7 +199,7 @@ final class Reports {
                 send(other, stop, now);
             }
         }
-        if (!earlier.isEmpty()) {
+        if (!earlier.isEmpty() || awaitsDependant(subject, line)) {
             return;
         }
         line.underWay = true;

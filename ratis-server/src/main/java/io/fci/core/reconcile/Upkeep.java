@@ -40,7 +40,7 @@ public final class Upkeep {
     private final List<Deed> deeds = new ArrayList<>();
     private final Picture picture = new Picture();
     private final UnderWay underWay = new UnderWay();
-    private final Reports reports = new Reports(deeds);
+    private final Reports reports = new Reports(deeds, picture::hasStoppingDependant);
     private final GuardNotices notices = new GuardNotices();
     private final Aftermath aftermath;
     private final Agenda agenda;

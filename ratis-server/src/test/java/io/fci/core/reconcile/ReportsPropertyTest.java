@@ -25,7 +25,7 @@ class ReportsPropertyTest {
     @Property
     void theNewestReportArrivesAndNoneComesAfterANewerOne(@ForAll @Size(max = 60) List<Happens> history) {
         var told = new ArrayList<Deed>();
-        var reports = new Reports(told);
+        var reports = new Reports(told, _ -> false);
         long now = 1;
         int last = 0;
         int answered = 0;

@@ -17,7 +17,8 @@ class ReportsTest {
     private static final Subject WEB = Subject.of(KEY, new ResourceName("web"));
 
     private final List<Deed> told = new ArrayList<>();
-    private final Reports reports = new Reports(told);
+    private final List<Subject> withStoppingDependant = new ArrayList<>();
+    private final Reports reports = new Reports(told, withStoppingDependant::contains);
     private long now = 1;
 
     @Test
@@ -107,6 +108,21 @@ class ReportsTest {
         assertThat(told).containsExactly(stopped, stopped);
         reports.answered(WEB, true, now);
         assertThat(told).containsExactly(stopped, stopped, restarted);
+    }
+
+    @Test
+    void aRestartedProviderIsNotReportedWhileItsDependantIsStillStopping() {
+        var ip = Subject.of(KEY, new ResourceName("ip"));
+        var restarted = new Deed.Tell(ip, said("ip", 2, new Report.Online()));
+        withStoppingDependant.add(ip);
+        reports.tell(ip, restarted.command(), now);
+        assertThat(told).isEmpty();
+        assertThat(reports.nextLook(now + 10_000)).isEqualTo(now + 10_000);
+
+        withStoppingDependant.clear();
+        assertThat(reports.nextLook(now + 10_000)).isLessThanOrEqualTo(now);
+        reports.again(now);
+        assertThat(told).containsExactly(restarted);
     }
 
     /// Told apart by the attempt.
