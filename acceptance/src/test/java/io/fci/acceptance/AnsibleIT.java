@@ -135,7 +135,7 @@ class AnsibleIT {
     @Order(6)
     void aReplacedJarIsNotShadowedByTheCache() {
         var version = "FCI_JAVA_OPTS=-XX:+PrintCommandLineFlags fci version";
-        var jar = " /usr/lib/fci/lib/fci-cli-*.jar; ";
+        var jar = " /usr/lib/fci/lib/fci-guard-*.jar; ";
         assertThat(machines.on("n3", "touch" + jar + version).out()).contains("AOTCache=");
         assertThat(machines.on("n3", "truncate -s +1" + jar + version).out()).contains("-XX:+UseSerialGC")
                 .doesNotContain("AOTCache=");

@@ -35,7 +35,7 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--lease-port", paramLabel = "PORT", description = "UDP port of the leases on all nodes. Default: 7402.")
     private Integer leasePort;
 
-    @Option(names = "--dns-port", paramLabel = "PORT|off", description = "Port of the name server on all nodes."
+    @Option(names = "--dns-port", paramLabel = "PORT", description = "Port of the name server on all nodes, or off."
             + " Default: 53.")
     private String dnsPort;
 

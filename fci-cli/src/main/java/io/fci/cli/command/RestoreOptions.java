@@ -20,8 +20,8 @@ final class RestoreOptions {
     @Option(names = "--profile", paramLabel = "PROFILE", description = "On an empty machine: the lease profile. Default: vm.")
     private String profile;
 
-    @Option(names = "--dns-port", paramLabel = "PORT|off", description = "On an empty machine: port of the name"
-            + " server. Default: 53.")
+    @Option(names = "--dns-port", paramLabel = "PORT", description = "On an empty machine: port of the name"
+            + " server, or off. Default: 53.")
     private String dnsPort;
 
     @Option(names = "--http-port", paramLabel = "PORT|off", description = "On an empty machine: port of the dashboard, metrics and health checks. Default: 7403.")
