@@ -28,7 +28,7 @@ final class EmulatedMachine implements AutoCloseable {
     EmulatedMachine(String suite) throws IOException {
         var command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/fci-sw", LAB.resolve("kernel").toString(),
                 DebianMachines.PACKAGES.resolve("fci.deb").toString(), suite, LAB.resolve("console.sh").toString(),
-                "-pidfile", pidFile.toString()));
+                "-pidfile", pidFile.toString(), "-smp", "2"));
         Shell.run(Map.of(), LIMIT, command.subList(2, 5)).orFail();
         onSwitch("ip tuntap add p3 mode tap; ip link set p3 master br0 up;"
                 + " ip tuntap add q3 mode tap; ip link set q3 master br1 up");

@@ -135,11 +135,14 @@ class KernelMemberIT {
         guest.run("""
                 /usr/lib/fci/bin/fci-node --config /etc/fci/node.yaml > /run/log 2>&1 & echo $! > /run/launcher
                 tail -f --pid $! /run/log > /dev/ttyS0 & true
+                until grep -qs 'JVM warm-up' /run/log; do sleep 2; done
                 """);
     }
 
     private void moveToGuest() {
-        eventually("the group moves to n3", LIMIT, () -> machines.on("n1", "fci move web n3"), ran -> ran.code() == 0);
+        // Commands without a pause would take the emulator's CPU.
+        eventually("the group moves to n3", LIMIT, () -> machines.on("n1", "fci move web n3 || ! sleep 5"),
+                ran -> ran.code() == 0);
         awaitPage("n3");
     }
 
