@@ -16,9 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A node from its package on the kernels of Debian's releases, each booted in an emulated machine. The emulated
-/// CPU lacks AVX, which every build machine has. A boot takes minutes, so CI's rotation leaves this class out.
+/// CPU lacks AVX, which every build machine has. A boot takes minutes, so CI's rotation has only one.
 @Tag("packages")
-@Tag("full")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class KernelsIT {
     private static final Path ROOT = Path.of(System.getProperty("fci.root")).toAbsolutePath().normalize();
@@ -35,8 +34,14 @@ class KernelsIT {
         }
     }
 
+    @Test
+    void anInstanceAnswersOnTheOldestKernel() throws IOException {
+        anInstanceComesOnlineAndAnswers("target", "bookworm");
+    }
+
+    @Tag("full")
     @ParameterizedTest
-    @CsvSource({"target, bookworm", "target, trixie", "target/arm64, trixie"})
+    @CsvSource({"target, trixie", "target/arm64, trixie"})
     void anInstanceComesOnlineAndAnswers(String directory, String suite) throws IOException {
         var said = booted(directory, suite).out();
         assertThat(said).contains("web is online", "the page of web", "memory.max:67108864", "pids.max:20")
@@ -44,6 +49,7 @@ class KernelsIT {
                 .doesNotContain("kernel gate");
     }
 
+    @Tag("full")
     @Test
     void aKernelThatIsTooOldIsRefusedInOneSentence() throws IOException {
         assertThat(booted("target", "bullseye").out()).containsPattern(
