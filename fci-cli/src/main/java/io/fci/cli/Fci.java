@@ -3,6 +3,7 @@ package io.fci.cli;
 import io.fci.cli.command.CompletionCommand;
 import io.fci.cli.command.HelpCommand;
 import io.fci.cli.command.StatusCommand;
+import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.option.NettyChannels;
 import io.fci.cli.option.ShellWords;
 import io.fci.cli.output.CheckCode;
@@ -181,7 +182,8 @@ public final class Fci implements Runnable {
         terminal.out().flush();
         return switch (e) {
             case UnavailableException unavailable -> {
-                terminal.error(UnavailableText.of(unavailable, command) + WaysOut.of(unavailable, command));
+                terminal.error(UnavailableText.of(unavailable, command, () -> ConnectionOptions.hasLostQuorum(command))
+                        + WaysOut.of(unavailable, command));
                 yield ExitCode.of(unavailable);
             }
             case FciException known -> {

@@ -1,7 +1,10 @@
 package io.fci.cli.option;
 
 import io.fci.client.FciClient;
+import io.fci.client.FciException;
 import io.fci.client.Tls;
+import io.fci.client.UnavailableException;
+import io.fci.v1.ReadOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,6 +47,7 @@ public final class ConnectionOptions {
     private static final Path CONFIGURATION = Path.of("/etc/fci");
     private static final Duration DEFAULT_BUDGET = Duration.ofSeconds(10);
     private static final int ATTEMPTS = 5;
+    private static final Duration QUORUM_CHECK = Duration.ofSeconds(3);
     private static final Duration SHORT_BUDGET = Duration.ofSeconds(3);
     private static final int SHORT_ATTEMPTS = 3;
 
@@ -117,5 +121,21 @@ public final class ConnectionOptions {
 
     private List<String> givenEndpoints() {
         return Arrays.stream(endpoints).map(String::strip).filter(e -> !e.isEmpty()).toList();
+    }
+
+    /// Asks the nodes of the command once more, because a timeout does not name its cause.
+    public static boolean hasLostQuorum(CommandSpec command) {
+        return command.userObject() instanceof ConnectionOptions options
+                ? options.hasLostQuorum()
+                : command.mixins().values().stream().anyMatch(mixin -> hasLostQuorum(mixin));
+    }
+
+    boolean hasLostQuorum() {
+        try (var client = open(QUORUM_CHECK)) {
+            client.nodes().list(ReadOptions.getDefaultInstance());
+            return false;
+        } catch (FciException e) {
+            return e instanceof UnavailableException unavailable && unavailable.reasonIsQuorum();
+        }
     }
 }

@@ -7,12 +7,9 @@ import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.SlowStops;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
-import io.fci.client.FciException;
 import io.fci.client.OperationHandle;
-import io.fci.client.UnavailableException;
 import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Operation;
-import io.fci.v1.ReadOptions;
 import io.fci.v1.Step;
 import java.time.Duration;
 import java.util.Locale;
@@ -21,8 +18,6 @@ import picocli.CommandLine.Option;
 
 /// Options of every command that can start an operation, and the wait for that operation.
 public final class OperationOptions {
-    private static final Duration QUORUM_CHECK = Duration.ofSeconds(3);
-
     @Mixin
     private ConnectionOptions connection;
 
@@ -71,20 +66,11 @@ public final class OperationOptions {
         try {
             return await(client, handle, terminal);
         } catch (WaitTimedOutException e) {
-            throw hasLostQuorum()
+            throw connection.hasLostQuorum()
                     ? new WaitTimedOutException("no quorum: the result of operation "
                             + ShortNames.of(e.operation().getName()) + " is unknown until a quorum is back\n"
                             + "next: 'fci status' names the missing voters", e.operation())
                     : e;
-        }
-    }
-
-    private boolean hasLostQuorum() {
-        try (var client = connection.open(QUORUM_CHECK)) {
-            client.nodes().list(ReadOptions.getDefaultInstance());
-            return false;
-        } catch (FciException e) {
-            return e instanceof UnavailableException unavailable && unavailable.reasonIsQuorum();
         }
     }
 

@@ -6,6 +6,7 @@ import io.fci.client.UnavailableException;
 import io.fci.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -13,10 +14,12 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class UnavailableText {
     private UnavailableText() {}
 
-    public static String of(UnavailableException error, CommandSpec command) {
+    /// @param hasLostQuorum asked only about a write whose error does not name that cause
+    public static String of(UnavailableException error, CommandSpec command, BooleanSupplier hasLostQuorum) {
         var endpoints = Stream.of(error.getSuppressed()).filter(UnavailableException.class::isInstance)
                 .map(UnavailableException.class::cast).toList();
-        boolean noQuorum = endpoints.stream().anyMatch(each -> each.reason() == ErrorReason.ERROR_REASON_NO_QUORUM);
+        boolean noQuorum = endpoints.stream().anyMatch(each -> each.reason() == ErrorReason.ERROR_REASON_NO_QUORUM)
+                || (error instanceof MaybeDoneException && !endpoints.isEmpty() && hasLostQuorum.getAsBoolean());
         if (!noQuorum && (endpoints.isEmpty() || !(error instanceof MaybeDoneException))) {
             return error.getMessage();
         }

@@ -14,7 +14,8 @@ class UnavailableTextTest {
     private static String text(UnavailableException error, String option) {
         error.addSuppressed(new UnavailableException("n1: Connection refused"));
         error.addSuppressed(new UnavailableException("n2: cut off", ErrorReason.ERROR_REASON_NO_QUORUM, Map.of()));
-        return UnavailableText.of(error, CommandSpec.create().addOption(OptionSpec.builder(option).build()));
+        return UnavailableText.of(error, CommandSpec.create().addOption(OptionSpec.builder(option).build()),
+                () -> false);
     }
 
     @Test
@@ -29,5 +30,13 @@ class UnavailableTextTest {
         assertThat(text(new MaybeDoneException("long", "id-7"), "--request-id")).contains("--request-id id-7");
         assertThat(text(new MaybeDoneException("long", "id-7"), "--prune")).contains("may still have been applied")
                 .doesNotContain("id-7", "--local");
+    }
+
+    @Test
+    void aWriteThatTimedOutAsksWhetherTheQuorumIsLost() {
+        var error = new MaybeDoneException("long", "id-7");
+        error.addSuppressed(new UnavailableException("n1: timed out"));
+        assertThat(UnavailableText.of(error, CommandSpec.create(), () -> true)).startsWith("no quorum");
+        assertThat(UnavailableText.of(error, CommandSpec.create(), () -> false)).startsWith("no node could answer");
     }
 }
