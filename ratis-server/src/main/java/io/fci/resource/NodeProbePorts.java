@@ -87,7 +87,8 @@ public final class NodeProbePorts implements AutoCloseable {
             try {
                 listeners.add(ProbePort.open(address, port));
             } catch (AgentFailed e) {
-                failures.put(port, e.getMessage() + "; the port answers only on the virtual IP");
+                failures.put(port, e.getMessage()
+                        + "; the port answers only on the virtual IP until you free it and restart that address");
             }
         }
         return listeners;

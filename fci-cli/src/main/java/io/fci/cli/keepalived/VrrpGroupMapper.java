@@ -65,7 +65,7 @@ final class VrrpGroupMapper {
         var versions = ranking.units().stream()
                 .map(unit -> version(unit, ranking, local(unit, shared), joined.get(unit.node().name()))).toList();
         var chosen = versions.getFirst();
-        reportChecksOfOwnAddresses(chosen);
+        versions.forEach(VrrpGroupMapper::reportChecksOfOwnAddresses);
         versions.stream().skip(1).forEach(other -> compare(chosen, other));
         if (chosen.addresses().isEmpty() && chosen.hooks().isEmpty()) {
             report(units, LOST, "no group is written, because it has no address or notify script that can be imported");

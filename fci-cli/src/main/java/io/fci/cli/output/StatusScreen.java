@@ -55,7 +55,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             for (var group : groups) {
                 lines.add("");
                 lines.addAll(Tables.resources("  ", group));
-                lines.addAll(requirements(group.getStatus()));
+                lines.addAll(requirements(group));
                 group.getStatus().getObstaclesList().forEach(each -> lines.add("  " + ShortNames.of(each.getNode())
                         + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()));
                 group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
@@ -97,14 +97,20 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         return lines;
     }
 
-    private static List<String> requirements(GroupStatus status) {
+    private static List<String> requirements(Group group) {
+        var status = group.getStatus();
+        var specified = group.getSpec().getPlacement().getRequiresList();
         if (status.getRequirementsCount() == 0) {
             return List.of();
         }
         var table = new Table("  ", "REQUIRES", "NODE", "RESULT", "SINCE", "NOTE");
-        for (var requirement : status.getRequirementsList()) {
+        for (int i = 0; i < status.getRequirementsCount(); i++) {
+            var requirement = status.getRequirements(i);
+            int weight = i < specified.size() ? specified.get(i).getWeight() : 0;
             for (var result : requirement.getResultsList()) {
-                table.row(requirement.getDescription() + (requirement.getStrict() ? " (strict)" : ""),
+                table.row(
+                        requirement.getDescription() + (requirement.getStrict() ? " (strict)" : "")
+                                + (weight > 0 ? " (weight " + weight + ")" : ""),
                         ShortNames.of(result.getNode()), Words.of(result.getState()),
                         result.hasSince() ? Tables.since(result.getSince()) : "",
                         result.getMessage() + (result.getOutput().isEmpty() ? "" : ": " + result.getOutput()));

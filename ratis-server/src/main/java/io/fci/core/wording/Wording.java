@@ -433,7 +433,8 @@ public final class Wording {
             case GROUP_START_DEFERRED -> "group {0} has no owner yet: {1}";
             case STAYS_IN_MAINTENANCE -> "{0}; the group stays during maintenance";
             case STAYS_FOR_REQUIRED_GROUP -> "{0}; the group stays because a required group is not online";
-            case STAYS_UNTIL_BETTER_NODE -> "{0}; the group stays until another node has proved to be a better choice";
+            case STAYS_UNTIL_BETTER_NODE -> "{0}; the check only ranks the nodes, so the group stays until"
+                    + " a result changes, a better node has proved stable, or you move it";
             case STAYS_LOCKED -> "{0}; the group stays because it is locked";
             case STAYS_AT_PRIORITY_ZERO -> "{0}; the group stays because its priority is 0";
             case STAYS_WITHOUT_STANDBY -> "{0}; the group stays because no other node may run it";
