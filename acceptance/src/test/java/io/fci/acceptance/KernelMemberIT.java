@@ -63,7 +63,7 @@ class KernelMemberIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"bookworm", "trixie"})
-    void aMemberYieldsItsGroupWhenItIsPausedPartitionedOrFrozen(String suite) throws Exception {
+    void aMemberYieldsItsGroupWhenItIsPausedPartitionedOrFrozen(String suite) throws IOException, InterruptedException {
         formCluster();
         try (var guest = new EmulatedMachine(suite)) {
             guest.awaitBoot();
