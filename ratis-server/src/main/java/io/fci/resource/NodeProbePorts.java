@@ -1,6 +1,5 @@
 package io.fci.resource;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -18,8 +17,9 @@ import org.slf4j.LoggerFactory;
 /// Opens probe ports on the node's own addresses, because some load balancers probe the machine. The kernel gate does
 /// not cover those addresses, so a port is open only while a group that uses it has its lease. Thread-safe.
 public final class NodeProbePorts implements AutoCloseable {
+    public static final Duration INTERVAL = Duration.ofMillis(500);
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeProbePorts.class);
-    private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final int MAX_WARNINGS = 3;
 
     private final Hands guard;
@@ -27,14 +27,15 @@ public final class NodeProbePorts implements AutoCloseable {
     private final Map<Use, Boolean> leased = new ConcurrentHashMap<>();
     private final Map<Integer, List<ProbePort>> open = new HashMap<>();
     private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
-    private final BackgroundTask task = new BackgroundTask("node-probe-ports");
+    private final Runnable used;
 
     private record Use(GroupClaim claim, String resource, int port) {}
 
-    public NodeProbePorts(Hands guard, List<InetAddress> addresses) {
+    /// @param used makes the caller begin to call [#followLeases]; must not block
+    public NodeProbePorts(Hands guard, List<InetAddress> addresses, Runnable used) {
         this.guard = guard;
         this.addresses = addresses;
-        task.start(BackgroundTask.UNTIL_WOKEN, this::followLeases);
+        this.used = used;
     }
 
     /// @return ends this use of the port
@@ -42,7 +43,7 @@ public final class NodeProbePorts implements AutoCloseable {
         var use = new Use(claim, resource, port);
         leased.put(use, true);
         update();
-        task.wake();
+        used.run();
         return () -> {
             leased.remove(use);
             update();
@@ -54,10 +55,11 @@ public final class NodeProbePorts implements AutoCloseable {
         return failures.values().stream().limit(MAX_WARNINGS).toList();
     }
 
-    private Duration followLeases() {
+    /// @return whether to call again after [#INTERVAL]
+    public boolean followLeases() {
         leased.keySet().forEach(use -> leased.replace(use, holdsLease(use.claim())));
         update();
-        return leased.isEmpty() ? BackgroundTask.UNTIL_WOKEN : INTERVAL;
+        return !leased.isEmpty();
     }
 
     private boolean holdsLease(GroupClaim claim) {
@@ -96,7 +98,6 @@ public final class NodeProbePorts implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
         leased.clear();
         update();
     }

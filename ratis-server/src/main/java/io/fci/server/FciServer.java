@@ -193,7 +193,7 @@ public final class FciServer implements AutoCloseable {
                 new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
-                keep(new NodeProbePorts(shared.guard(), config.addresses())));
+                openProbePorts(shared));
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -233,7 +233,7 @@ public final class FciServer implements AutoCloseable {
                 shared.printed(), timers, ending::because));
         if (config.programs().outputToJournal()) {
             keep(new BackgroundTask("output-to-journal").onPlatformThread().start(Duration.ZERO,
-                    new JournalForwarder(config.data(), JournalForwarder.SOCKET)));
+                    new JournalForwarder(config.data(), JournalForwarder.SOCKET)::run));
         }
         SuspensionWiring.connect(news, monitor,
                 keep(new SuspensionReporter(config.node(), shared.journal(), clock, ending::because)));
@@ -356,6 +356,14 @@ public final class FciServer implements AutoCloseable {
         return keep(new HttpService(new HttpService.Backend(config, shared.credentials(), shared.journal(),
                 api.services(), new LeaseOfGuard(shared.guard(), news), clock),
                 () -> metrics.map(MetricsExporter::route).stream().toList()));
+    }
+
+    private NodeProbePorts openProbePorts(Shared shared) {
+        var task = keep(new BackgroundTask("node-probe-ports"));
+        var ports = keep(new NodeProbePorts(shared.guard(), config.addresses(), task::wake));
+        task.start(BackgroundTask.UNTIL_WOKEN,
+                () -> ports.followLeases() ? NodeProbePorts.INTERVAL : BackgroundTask.UNTIL_WOKEN);
+        return ports;
     }
 
     private MemberTasks keepMembers(Shared shared) {

@@ -1,6 +1,5 @@
 package io.fci.resource.logs;
 
-import io.fci.consensus.BackgroundTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /// Copies new lines of the output files to journald. Processes keep writing to the files, so a stalled journald delays
 /// none of them. For one thread.
-public final class JournalForwarder implements BackgroundTask.Step {
+public final class JournalForwarder {
     public static final Path SOCKET = Path.of("/run/systemd/journal/stdout");
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalForwarder.class);
@@ -40,7 +39,7 @@ public final class JournalForwarder implements BackgroundTask.Step {
         this.socket = socket;
     }
 
-    @Override
+    /// @return the time until the next call
     public Duration run() {
         try {
             var files = files();
