@@ -6,6 +6,7 @@ import io.fci.config.NodeConfig;
 import io.fci.config.NodeFile;
 import io.fci.core.state.NodeName;
 import io.fci.setup.ca.CertificateAuthority;
+import io.fci.setup.ca.DnsNames;
 import io.fci.setup.ca.KeyPairs;
 import io.fci.setup.ca.PemText;
 import io.fci.time.Clock;
@@ -15,6 +16,7 @@ import io.fci.transport.tls.PemFile;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,11 +50,13 @@ class CertificateRenewalTest {
 
     private X509Certificate install(int ageDays) throws Exception {
         var keys = KeyPairs.generate();
-        var certificate = authority.issue(NODE, keys.getPublic(), List.of(ADDRESS), Optional.empty(),
-                now.minus(Duration.ofDays(ageDays)));
         Files.writeString(directory.resolve("ca.pem"), PemText.of(authority.certificate()));
         Files.writeString(directory.resolve("ca.key"), authority.keyText());
         Files.writeString(directory.resolve("node.key"), PemText.of(keys.getPrivate()));
+        // The configuration is read only if the files exist.
+        Files.writeString(directory.resolve("node.pem"), PemText.of(authority.certificate()));
+        var certificate = authority.issue(NODE, keys.getPublic(), List.of(ADDRESS),
+                DnsNames.ofThisNode(config("10.0.0.1", true)), Optional.empty(), now.minus(Duration.ofDays(ageDays)));
         Files.writeString(directory.resolve("node.pem"), PemText.of(certificate));
         return certificate;
     }
@@ -90,6 +94,17 @@ class CertificateRenewalTest {
             assertThat(renewed.getNotAfter().toInstant()).isAfter(now.plus(Duration.ofDays(89)));
             assertThat(Credentials.read(config, clock).orElseThrow().concerns()).isEmpty();
         }
+    }
+
+    @Test
+    void aNewHostNameGetsACertificateOnce() throws Exception {
+        install(0);
+        var config = NodeFile.read(Files.writeString(directory.resolve("node.yaml"),
+                "http_hosts: [fci.example.org]\n", StandardOpenOption.APPEND));
+        var renewed = renew(config);
+        assertThat(renewed.getSubjectAlternativeNames()).contains(List.of(2, "n1.fci.test"),
+                List.of(2, "fci.example.org"));
+        assertThat(renew(config)).isEqualTo(renewed);
     }
 
     @Test
