@@ -41,9 +41,11 @@ final class MembershipOracle {
         leasesMustLast = expected;
     }
 
-    /// A machine that was replaced while it was suspended ends its lease only at the limit, when all else is well.
+    /// A machine that was replaced or removed while it was suspended ends its lease only at the limit, when all else
+    /// is well.
     void leaseLost(Host host, String why) {
-        if ((faultless || leasesMustLast) && world.host(host.name) == host) {
+        if ((faultless || leasesMustLast) && world.host(host.name) == host
+                && world.log.newest().node(host.name).isPresent()) {
             throw new Violation("the healthy node " + host + " loses its lease: " + why);
         }
     }
