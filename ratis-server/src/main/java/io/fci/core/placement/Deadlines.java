@@ -23,7 +23,7 @@ public final class Deadlines {
     public static OptionalLong next(State state) {
         var starts = state.groups().withUnmetRequirements()
                 .flatMapToLong(group -> LongStream.concat(StartOrder.deadline(state, group).stream(),
-                        Preferences.move(state, group).stream().mapToLong(Preferences.Move::due)));
+                        PreferenceRanking.move(state, group).stream().mapToLong(PreferenceRanking.Move::due)));
         var events = state.suspensions().pending().stream().mapToLong(Interruption::due);
         return LongStream.concat(all(state), LongStream.concat(starts, events)).min();
     }

@@ -41,7 +41,7 @@ public final class Failbacks {
                 .map(node -> Verdicts.of(state, state.nodes().get(node), group.name(), group.spec()))
                 .filter(verdict -> verdict.eligible() && !verdict.lastResort())
                 .map(Verdict::node)
-                .filter(node -> Preferences.isNoWorse(state, group, node))
+                .filter(node -> PreferenceRanking.isNoWorse(state, group, node))
                 .findFirst()
                 .map(state.nodes()::get)
                 .filter(node -> backSince(node, group) > group.history().settled().orElse(owned.epoch()))

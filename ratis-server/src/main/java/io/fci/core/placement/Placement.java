@@ -66,7 +66,7 @@ public final class Placement {
                 .toList());
         var home = order.stream().findFirst();
         order.addAll(bestFirst(state, group.name(), group.spec(), order));
-        return Preferences.ranked(state, group.name(), group.spec(), order, home);
+        return PreferenceRanking.ranked(state, group.name(), group.spec(), order, home);
     }
 
     /// After a failed resource: the next node in rotation, so that every node gets its turn. After a lost node: the
@@ -158,7 +158,8 @@ public final class Placement {
 
     /// Preferences outrank every other order.
     private static List<NodeName> lastResortsLast(State state, GroupName group, GroupSpec spec, List<NodeName> order) {
-        return Preferences.ranked(state, group, spec, neighboursLast(state, group, spec, order), Optional.empty());
+        return PreferenceRanking.ranked(state, group, spec, neighboursLast(state, group, spec, order),
+                Optional.empty());
     }
 
     /// Nodes beside whose groups it should not run come after all others, in the same order.

@@ -2,7 +2,7 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Placement;
-import io.fci.core.placement.Preferences;
+import io.fci.core.placement.PreferenceRanking;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
@@ -70,9 +70,9 @@ final class Assignment {
         var since = group.history().settled();
         boolean moved = !group.lastOwner().equals(Optional.of(node));
         var cause = Operations.running(turn, group).map(Operation::cause);
-        boolean sent = (moved || Preferences.areIn(group.spec())) && cause.equals(Optional.of(Cause.REQUESTED));
+        boolean sent = (moved || PreferenceRanking.areIn(group.spec())) && cause.equals(Optional.of(Cause.REQUESTED));
         boolean failed = moved && cause.equals(Optional.of(Cause.RESOURCE_FAILED))
-                && (Preferences.areIn(group.spec()) || group.lastOwner()
+                && (PreferenceRanking.areIn(group.spec()) || group.lastOwner()
                         .flatMap(turn.state()::node).filter(last -> Failbacks.backSince(last, group) > since.orElse(0))
                         .isPresent());
         return since.isEmpty() || sent || failed ? turn.revision() : since.getAsLong();

@@ -6,7 +6,7 @@ import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
 import io.fci.core.placement.Placement;
-import io.fci.core.placement.Preferences;
+import io.fci.core.placement.PreferenceRanking;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Event.Severity;
@@ -103,7 +103,8 @@ public final class RequirementRules {
     static void due(Turn turn, Command command) {
         for (var name : turn.state().groups().withUnmetRequirements().map(Group::name).toList()) {
             var group = turn.group(name);
-            Preferences.move(turn.state(), group).flatMap(_ -> RequirementResults.ownerFailure(turn.state(), group))
+            PreferenceRanking.move(turn.state(), group)
+                    .flatMap(_ -> RequirementResults.ownerFailure(turn.state(), group))
                     .ifPresent(why -> leave(turn, group, why, command));
         }
     }
@@ -129,7 +130,8 @@ public final class RequirementRules {
         var state = turn.state();
         var owner = group.owner().orElseThrow();
         var target = (RequirementResults.ownerQualifies(state, group)
-                ? Preferences.move(state, group).filter(move -> move.due() <= turn.now()).map(Preferences.Move::to)
+                ? PreferenceRanking.move(state, group).filter(move -> move.due() <= turn.now())
+                        .map(PreferenceRanking.Move::to)
                 : Placement.best(state, group.name(), group.spec(), List.of(owner.node())))
                 .filter(_ -> group.spec().startsByItself());
         // A required group that is still starting may never come online, and this group could then start nowhere.

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Ranks nodes by the requirements that have a weight. A node's penalty is the weight of those that it does not pass.
-public final class Preferences {
-    private Preferences() {}
+public final class PreferenceRanking {
+    private PreferenceRanking() {}
 
     public static boolean areIn(GroupSpec spec) {
         return of(spec).findAny().isPresent();
