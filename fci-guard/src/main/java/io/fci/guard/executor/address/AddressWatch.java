@@ -65,7 +65,8 @@ public final class AddressWatch {
         for (var address : news.down().isEmpty() ? List.<InetAddress>of() : epochs.addressesOn(news.down())) {
             var owner = epochs.ownerOf(address);
             if (owner.isPresent()) {
-                check(owner.get(), address, () -> true);
+                // The report may be older than the address: a tunnel's device is down when it is created.
+                check(owner.get(), address, () -> isUnreachable(owner.get(), address));
             }
         }
         if (!news.up().isEmpty()) {
@@ -76,11 +77,15 @@ public final class AddressWatch {
     /// For when notifications were lost, or ignored during a suspension.
     public void checkAll() throws IOException {
         for (var open : epochs.all()) {
-            for (var entry : open.addresses().entrySet()) {
-                check(open, entry.getKey(), () -> !addresses.has(entry.getKey())
-                        || addresses.cutOff(entry.getValue().target()).isPresent());
+            for (var address : open.addresses().keySet()) {
+                check(open, address, () -> isUnreachable(open, address));
             }
         }
+    }
+
+    private boolean isUnreachable(OpenEpoch open, InetAddress address) throws IOException {
+        var assigned = open.addresses().get(address);
+        return assigned != null && (!addresses.has(address) || addresses.cutOff(assigned.target()).isPresent());
     }
 
     private interface Fault {
