@@ -110,7 +110,7 @@ public final class Doubts {
     }
 
     private void doubt(State state, Leadership leadership, Subject subject, long now, List<Deed> deeds) {
-        var silent = new Silences(state, subjects, now).hints(subject);
+        var silent = new Silences(state, subjects, now).suspecting(subject);
         if (silent.size() < state.majority()) {
             return;
         }

@@ -35,6 +35,17 @@ record Silences(State state, SortedMap<Subject, Heard> subjects, long now) {
         return hints;
     }
 
+    /// The acceptors that would attest if they were asked now. One that has already attested sends no more hints.
+    SortedSet<NodeName> suspecting(Subject subject) {
+        var acceptors = hints(subject);
+        var heard = subjects.get(subject);
+        if (heard != null) {
+            heard.attested.values().stream().filter(said -> isFresh(said) && counts(state, subject, said))
+                    .forEach(said -> acceptors.add(said.acceptor()));
+        }
+        return acceptors;
+    }
+
     /// For how long nobody heard the node, at the acceptor that heard it last; empty: for less than would be a loss, if enough nodes
     /// were there to say it.
     OptionalLong longMillis(Subject subject) {

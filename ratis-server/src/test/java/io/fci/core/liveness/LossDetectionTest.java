@@ -1,0 +1,52 @@
+package io.fci.core.liveness;
+
+import static io.fci.core.liveness.ThreeNodeLog.N1;
+import static io.fci.core.liveness.ThreeNodeLog.N2;
+import static io.fci.core.liveness.ThreeNodeLog.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.liveness.Doubts.Deed;
+import io.fci.core.state.NodeName;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// n1 leads, and the acceptors report on n3.
+class LossDetectionTest {
+    private static final long MINUTE = 60_000_000_000L;
+
+    private final ThreeNodeLog log = new ThreeNodeLog();
+    private final Doubts detector = new Doubts(N1, 0);
+    private final Doubts.Subject subject = new Doubts.Subject(N3, log.incarnation(N3));
+
+    /// n2 attested during a fault of one link, and has repeated that instead of hints ever since.
+    @Test
+    void anEarlierAttestationCountsTowardsTheQuorumThatIsAsked() {
+        detector.attest(log.state(), subject, report(N2, MINUTE));
+
+        assertThat(silent(N1, MINUTE)).containsExactly(new Deed.Ask(subject));
+    }
+
+    @Test
+    void anAttestationThatIsNoLongerRepeatedDoesNotCount() {
+        detector.attest(log.state(), subject, report(N2, 0));
+
+        assertThat(silent(N1, MINUTE)).isEmpty();
+    }
+
+    @Test
+    void oneAcceptorCountsOnce() {
+        detector.attest(log.state(), subject, report(N2, MINUTE));
+
+        assertThat(silent(N2, MINUTE)).isEmpty();
+    }
+
+    private List<Deed> silent(NodeName acceptor, long now) {
+        return detector.silent(log.state(), new Doubts.Leadership(Optional.of(N1), true, 1), subject,
+                report(acceptor, now));
+    }
+
+    private Doubts.Said report(NodeName acceptor, long now) {
+        return new Doubts.Said(acceptor, log.node(acceptor).guard().orElseThrow().incarnation(), 500, now);
+    }
+}
