@@ -1,10 +1,12 @@
 package io.fci;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -70,8 +72,9 @@ class ArchitectureTest {
     /// Every top-level package has one rule here, lowest layer first.
     private static final List<Arrow> SUBSYSTEMS = List.of(
             new Arrow("core..", "", "decisions must not depend on how they are stored, requested or carried out"),
-            new Arrow("time..", "", "every subsystem may use the clock"),
-            new Arrow("config..", "core.. guard.protocol", "the configuration file is read before anything starts"),
+            new Arrow("time..", "", "every subsystem may use the clock and the task runner"),
+            new Arrow("config..", "core.. time guard.protocol",
+                    "the configuration file is read before anything starts"),
             new Arrow("transport..", "core.state config time guard.protocol",
                     "a connection does not depend on what it carries"),
             new Arrow("consensus..",
@@ -130,7 +133,7 @@ class ArchitectureTest {
             new Arrow("core.rules",
                     "core.state core.command core.status core.placement core.explain core.fencing core.membership",
                     "a rule changes the state and does not know who applies it"),
-            new Arrow("consensus", "core..", "the interface must not depend on its implementation"),
+            new Arrow("consensus", "core.. time", "the interface must not depend on its implementation"),
             new Arrow("consensus.codec", "core.. proto.. journal.v1.. v1..", "a codec only translates"),
             new Arrow("consensus.ratis.workaround",
                     "consensus.ratis.support config transport transport.tls time core.state core.placement",
@@ -202,6 +205,14 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage(library)
                 .because(because);
+    }
+
+    @Test
+    void periodicWorkUsesTheTaskRunner() {
+        noClasses().that().haveSimpleNameNotEndingWith("JournalScheduler").should()
+                .callMethodWhere(target(nameMatching("scheduleWithFixedDelay|scheduleAtFixedRate")))
+                .because("an executor silently ends a task that throws; only the log's tasks must share threads")
+                .check(CLASSES);
     }
 
     @Test

@@ -1,14 +1,13 @@
 package io.fci.config;
 
+import io.fci.time.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +18,7 @@ public final class NodeFileWatcher implements AutoCloseable {
 
     private final Path file;
     private final NodeConfig started;
-    private final ScheduledExecutorService reader = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("node-file").daemon().factory());
+    private final BackgroundTask reader = new BackgroundTask("node-file").onPlatformThread();
     private volatile NodeConfig current;
     private List<?> examinedVersion = List.of();
     private String reportedProblem = "";
@@ -32,7 +30,7 @@ public final class NodeFileWatcher implements AutoCloseable {
     }
 
     public void start() {
-        reader.scheduleWithFixedDelay(this::reload, 1, 1, TimeUnit.SECONDS);
+        reader.every(Duration.ofSeconds(1), this::reload);
     }
 
     /// The configuration that the daemon started with, updated by what can change while it runs.
@@ -77,6 +75,6 @@ public final class NodeFileWatcher implements AutoCloseable {
 
     @Override
     public void close() {
-        reader.shutdownNow();
+        reader.close();
     }
 }

@@ -4,8 +4,10 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.time.BackgroundTask;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /// The replicated log as the rest of a node sees it. Safe for use by any thread.
 public interface Journal extends AutoCloseable {
@@ -23,6 +25,17 @@ public interface Journal extends AutoCloseable {
     /// Calls the subscriber with each change, in order, on the applying thread: it must hand over and return at once.
     /// The first call is `Restored` with the present state.
     Subscription follow(Subscriber subscriber);
+
+    /// Wakes a task after each relevant change.
+    ///
+    /// @param relevant runs on the applying thread
+    default BackgroundTask.Trigger changes(Predicate<Change> relevant) {
+        return wake -> follow(change -> {
+            if (relevant.test(change)) {
+                wake.run();
+            }
+        })::close;
+    }
 
     Leadership leadership();
 

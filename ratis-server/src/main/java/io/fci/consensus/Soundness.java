@@ -2,6 +2,7 @@ package io.fci.consensus;
 
 import io.fci.core.Invariants;
 import io.fci.core.state.State;
+import io.fci.time.BackgroundTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

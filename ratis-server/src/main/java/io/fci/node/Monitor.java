@@ -1,6 +1,5 @@
 package io.fci.node;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.codec.MemoCodec;
 import io.fci.core.command.Command;
@@ -32,6 +31,7 @@ import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
 import io.fci.resource.Surroundings;
 import io.fci.resource.logs.Printed;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;

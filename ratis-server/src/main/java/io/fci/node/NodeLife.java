@@ -1,6 +1,5 @@
 package io.fci.node;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.ColdStart;
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
@@ -21,6 +20,7 @@ import io.fci.core.state.State;
 import io.fci.core.state.Teardown;
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeasePlaneStatus;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;

@@ -6,7 +6,9 @@ import io.fci.core.command.Command;
 import io.fci.core.state.Feature;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -27,15 +29,14 @@ public final class SuspensionReporter implements AutoCloseable {
     private final Clock clock;
     private final BlockingQueue<Command.ReportSuspension> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final AtomicLong lastId = new AtomicLong();
-    private final Thread loop;
+    private final BackgroundTask task;
 
     /// @param fatal ends the process after an internal error
     public SuspensionReporter(NodeName self, Journal journal, Clock clock, Consumer<Throwable> fatal) {
         this.self = self;
         this.journal = journal;
         this.clock = clock;
-        this.loop = Thread.ofVirtual().name("suspension reports")
-                .uncaughtExceptionHandler((_, cause) -> fatal.accept(cause)).start(this::run);
+        this.task = new BackgroundTask("suspension reports", fatal).start(Duration.ZERO, this::reportNext);
     }
 
     /// Does not block.
@@ -47,22 +48,17 @@ public final class SuspensionReporter implements AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            while (true) {
-                var report = waiting.take();
-                while (Feature.SUSPENSION.isIn(journal.state())
-                        && ReportSender.commit(journal, List.of(report)) == ReportSender.Result.UNDECIDED) {
-                    Thread.sleep(RETRY_MILLIS);
-                }
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Suspension reports stopped");
+    private Duration reportNext() throws InterruptedException {
+        var report = waiting.take();
+        while (Feature.SUSPENSION.isIn(journal.state())
+                && ReportSender.commit(journal, List.of(report)) == ReportSender.Result.UNDECIDED) {
+            Thread.sleep(RETRY_MILLIS);
         }
+        return Duration.ZERO;
     }
 
     @Override
     public void close() {
-        loop.interrupt();
+        task.close();
     }
 }

@@ -1,6 +1,5 @@
 package io.fci.node;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
 import io.fci.core.command.Command;
@@ -12,6 +11,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.time.BackgroundTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         this.self = self;
         this.journal = journal;
         this.units = units;
-        this.task = new BackgroundTask("watchdog units", fatal).onChange(journal, _ -> true).debounced(() -> DELAY)
+        this.task = new BackgroundTask("watchdog units", fatal).wakeOn(journal.changes(_ -> true)).debounced(() -> DELAY)
                 .start(DELAY, this::step);
     }
 

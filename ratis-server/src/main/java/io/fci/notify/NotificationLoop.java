@@ -3,9 +3,11 @@ package io.fci.notify;
 import io.fci.consensus.Journal;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.State;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +20,12 @@ public final class NotificationLoop implements AutoCloseable {
     private final Journal journal;
     private final Clock clock;
     private final DeliveryTiming timing;
-    private final Thread thread = Thread.ofPlatform().daemon().name("notify").unstarted(this::run);
+    private final BackgroundTask task = new BackgroundTask("notify").onPlatformThread();
+    /// Created at the start, because its grace period begins then.
+    private Optional<QuorumAlarm> quorumAlarm = Optional.empty();
     private final Map<String, Running> deliveries = new HashMap<>();
     /// The last event at the previous poll.
     private long settled;
-    private volatile boolean closed;
 
     private record Running(long revision, Thread thread) {}
 
@@ -34,28 +37,19 @@ public final class NotificationLoop implements AutoCloseable {
     }
 
     /// Call it once the state is current, so that no removed target is notified.
-    public void start() {
-        thread.start();
-    }
-
-    private void run() {
-        try (var alarm = new QuorumAlarm(origin, journal::state, clock, timing)) {
-            while (!closed) {
-                Thread.sleep(timing.poll());
-                try {
-                    poll(alarm);
-                } catch (RuntimeException e) {
-                    LOG.error("Could not start notifications; retrying", e);
-                }
+    public synchronized void start() {
+        var alarm = new QuorumAlarm(origin, journal::state, clock, timing);
+        quorumAlarm = Optional.of(alarm);
+        task.every(timing.poll(), () -> {
+            try {
+                poll(alarm);
+            } catch (RuntimeException e) {
+                LOG.error("Could not start notifications; retrying", e);
             }
-        } catch (InterruptedException e) {
-            LOG.debug("Notifications are stopped");
-        } finally {
-            deliveries.values().forEach(running -> running.thread().interrupt());
-        }
+        });
     }
 
-    private void poll(QuorumAlarm alarm) {
+    private synchronized void poll(QuorumAlarm alarm) {
         // Before the state is read, which then has the progress of every finished delivery.
         deliveries.values().removeIf(running -> !running.thread().isAlive());
         var state = journal.state();
@@ -88,7 +82,10 @@ public final class NotificationLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        task.close();
+        synchronized (this) {
+            deliveries.values().forEach(running -> running.thread().interrupt());
+            quorumAlarm.ifPresent(QuorumAlarm::close);
+        }
     }
 }

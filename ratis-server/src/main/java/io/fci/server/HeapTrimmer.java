@@ -1,6 +1,6 @@
 package io.fci.server;
 
-import io.fci.consensus.BackgroundTask;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

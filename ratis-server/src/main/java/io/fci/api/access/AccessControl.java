@@ -6,6 +6,7 @@ import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.consensus.Journal;
 import io.fci.core.state.Access.Role;
+import io.fci.time.BackgroundTask;
 import io.fci.transport.tls.PeerIdentity;
 import io.fci.v1.ErrorReason;
 import io.grpc.Attributes;
@@ -20,13 +21,11 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
@@ -48,8 +47,7 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
     /// By the name of a method that is served.
     private final Map<String, AccessRequirement> requirements = new ConcurrentHashMap<>();
     private final Set<GuardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService rechecker = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("fci-access").daemon().factory());
+    private final BackgroundTask rechecker = new BackgroundTask("fci-access").onPlatformThread();
     /// Until then the state may come from an old snapshot, in which a revoked key is still valid or roles are off.
     private volatile boolean caughtUp;
 
@@ -61,8 +59,7 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
         marker = new AccessMarker(data);
         subscription = consensus.journal().follow(marker);
         if (tls) {
-            rechecker.scheduleWithFixedDelay(this::recheckStreams, RECHECK_MILLIS, RECHECK_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            rechecker.every(Duration.ofMillis(RECHECK_MILLIS), this::recheckStreams);
         }
     }
 
@@ -180,7 +177,7 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
             try {
                 stream.recheck();
             } catch (RuntimeException e) {
-                // An exception would cancel the schedule, and with it the check of all other streams.
+                // An exception would end the task, and with it the check of all other streams.
                 UnaryCalls.bug(e);
             }
         }
@@ -189,6 +186,6 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
     @Override
     public void close() {
         subscription.close();
-        rechecker.shutdownNow();
+        rechecker.close();
     }
 }

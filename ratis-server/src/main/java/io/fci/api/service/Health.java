@@ -2,24 +2,22 @@ package io.fci.api.service;
 
 import io.fci.api.call.Consensus;
 import io.fci.api.call.UnaryCalls;
+import io.fci.time.BackgroundTask;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /// What load balancers and probes are told by gRPC's own health service: whether this node can answer for the cluster. It serves when
 /// there is a cluster and this node has caught up with a quorum; an open port alone means nothing.
 public final class Health implements AutoCloseable {
-    private static final int EVERY_MILLIS = 250;
+    private static final Duration INTERVAL = Duration.ofMillis(250);
 
     private final HealthStatusManager manager = new HealthStatusManager();
     private final Consensus consensus;
     private final List<String> services;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("fci-health").daemon().factory());
+    private final BackgroundTask task = new BackgroundTask("fci-health").onPlatformThread();
     private volatile boolean served;
 
     /// @param services the full names that a check may ask for
@@ -27,7 +25,7 @@ public final class Health implements AutoCloseable {
         this.services = List.copyOf(services);
         this.consensus = consensus;
         tell(ServingStatus.NOT_SERVING);
-        thread.scheduleWithFixedDelay(this::look, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        task.every(Duration.ZERO, INTERVAL, this::look);
     }
 
     public BindableService service() {
@@ -65,7 +63,7 @@ public final class Health implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        task.close();
         manager.enterTerminalState();
     }
 }

@@ -13,11 +13,13 @@ import io.fci.core.state.Fencing;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.resource.exec.ProgramFailed;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +42,7 @@ public final class Fencer implements AutoCloseable {
     private final Switch devices;
     private final FencingSchedule schedule = new FencingSchedule();
     private final LinkedBlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
-    private final Thread thread = Thread.ofPlatform().daemon().name("fci-fence").unstarted(this::run);
+    private final BackgroundTask task = new BackgroundTask("fci-fence").onPlatformThread();
     private final Journal.Subscription subscription;
     /// What runs agents now; tests with the node that they are about.
     private final Set<Thread> working = ConcurrentHashMap.newKeySet();
@@ -61,7 +63,7 @@ public final class Fencer implements AutoCloseable {
 
     /// Once everything acknowledged before is applied here: an order of yesterday must not turn anything off.
     public void start() {
-        thread.start();
+        task.start(Duration.ZERO, this::step);
     }
 
     /// Called on the applying thread; nearly always nothing has changed.
@@ -77,22 +79,19 @@ public final class Fencer implements AutoCloseable {
         return clock.monotonicNanos() / 1_000_000;
     }
 
-    private void run() {
-        while (!closed) {
-            try {
-                var news = inbox.poll(TICK.toMillis(), TimeUnit.MILLISECONDS);
-                for (; news != null; news = inbox.poll()) {
-                    news.run();
-                }
-                var due = schedule.due(now());
-                due.turnOffs().forEach(this::turnOff);
-                due.trials().forEach(this::test);
-            } catch (InterruptedException e) {
-                closed = true;
-            } catch (RuntimeException e) {
-                LOG.error("Unexpected error in the fencing loop; continuing", e);
+    private Duration step() throws InterruptedException {
+        try {
+            var news = inbox.poll(TICK.toMillis(), TimeUnit.MILLISECONDS);
+            for (; news != null; news = inbox.poll()) {
+                news.run();
             }
+            var due = schedule.due(now());
+            due.turnOffs().forEach(this::turnOff);
+            due.trials().forEach(this::test);
+        } catch (RuntimeException e) {
+            LOG.error("Unexpected error in the fencing loop; continuing", e);
         }
+        return Duration.ZERO;
     }
 
     private void turnOff(TurnOff order) {
@@ -140,14 +139,8 @@ public final class Fencer implements AutoCloseable {
             if (failed != null) {
                 LOG.info("Could not commit the fencing result yet: node={} error={}", order.target(),
                         failed.getMessage());
-                Thread.ofVirtual().start(() -> {
-                    try {
-                        Thread.sleep(LOOK_AGAIN);
-                        inbox.add(() -> tell(order, result));
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+                CompletableFuture.delayedExecutor(LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS, inbox::add)
+                        .execute(() -> tell(order, result));
             } else if (outcome instanceof Outcome.Refused(var refusal)) {
                 LOG.info("Fencing result rejected: node={} reason={}", order.target(), refusal.message());
             } else if (result.failure().isEmpty()) {
@@ -239,7 +232,7 @@ public final class Fencer implements AutoCloseable {
     public void close() {
         closed = true;
         subscription.close();
-        thread.interrupt();
+        task.close();
         // Their agents end with them.
         working.forEach(Thread::interrupt);
     }

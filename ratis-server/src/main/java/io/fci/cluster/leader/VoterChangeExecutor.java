@@ -1,8 +1,8 @@
 package io.fci.cluster.leader;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Elections;
 import io.fci.consensus.Journal;
+import io.fci.consensus.LeaderTask;
 import io.fci.consensus.RaftVoters;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
@@ -43,7 +43,7 @@ public final class VoterChangeExecutor implements AutoCloseable {
     private final RaftVoters raft;
     private final Clock clock;
     private final long patienceMillis;
-    private final BackgroundTask task;
+    private final LeaderTask task;
 
     // Used by the thread only.
     private Optional<Attempts> failed = Optional.empty();
@@ -62,11 +62,11 @@ public final class VoterChangeExecutor implements AutoCloseable {
         this.raft = raft;
         this.clock = clock;
         this.patienceMillis = Math.max(MIN_PATIENCE.toMillis(), patience.toMillis());
-        this.task = new BackgroundTask("voter-changes", fatal).onChange(journal, change -> hasWork(change.after()));
+        this.task = new LeaderTask("voter-changes", journal, VoterChangeExecutor::hasWork, fatal);
     }
 
     public void start() {
-        task.start(Duration.ZERO, this::run);
+        task.start(this::run);
     }
 
     private static boolean hasWork(State state) {
@@ -77,10 +77,10 @@ public final class VoterChangeExecutor implements AutoCloseable {
 
     private Duration run() throws InterruptedException {
         var leadership = journal.leadership();
-        if (hasWork(journal.state()) && leadership.mine() && !step(leadership.term())) {
+        if (leadership.mine() && !step(leadership.term())) {
             Thread.sleep(RETRY_DELAY);
         }
-        return hasWork(journal.state()) ? BUSY_INTERVAL : BackgroundTask.UNTIL_WOKEN;
+        return BUSY_INTERVAL;
     }
 
     /// @return false if the step failed

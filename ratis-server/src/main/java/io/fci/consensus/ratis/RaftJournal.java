@@ -107,6 +107,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     private final Applying applying;
     private final Applying applyingStream;
     private final Peers peers;
+    private final Upgrade upgrade;
     private final PeerHelp help;
     private final Proposals proposals;
     private final ElectionRequests elections;
@@ -149,6 +150,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         this.role = new RoleSwitch(context, positions::voterVersion);
         this.groupCommit = new GroupCommit(this::append, this::state, threads);
         this.peers = new Peers(network, threads, clock);
+        this.upgrade = new Upgrade(config.node(), this, peers::levels, this.fatal::because);
         this.help = new PeerHelp(config, peers, this::state, clock);
         this.forwarder = peers.forwarder();
         this.route = new ProposalRoute(config.node(), this::leader, groupCommit, forwarder, applier.applied(), timing,
@@ -231,7 +233,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         scheduler.peersEvery(OneWay.EVERY_MILLIS, oneWay);
         scheduler.peersEvery(LostLogs.EVERY_MILLIS, lostLogs);
         scheduler.watchEvery(LogPositions.POLL_MILLIS, () -> positions.poll(nodesToPoll()));
-        threads.execute(new Vital(new Upgrade(config.node(), this, peers::levels), fatal));
+        upgrade.start();
     }
 
     /// The leader asks the nodes that Raft does not feed. A voter that no leader feeds may have been demoted.
@@ -487,6 +489,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         scheduler.stop();
         duties.close();
         groupCommit.close();
+        upgrade.close();
         forwarder.close();
         peers.close();
         scheduler.awaitStorage();

@@ -1,10 +1,10 @@
 package io.fci.dns.update;
 
 import io.fci.config.NodeConfig.DnsUpdate;
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ public final class Publishing implements AutoCloseable {
         this.clock = clock;
         this.attempts = new Attempts(clock);
         this.ledger = new NameLedger(data, Thread.ofPlatform().daemon().name("dns-names")::start);
-        this.task = new BackgroundTask("publish", fatal).onPlatformThread().onChange(journal, _ -> true);
+        this.task = new BackgroundTask("publish", fatal).onPlatformThread().wakeOn(journal.changes(_ -> true));
         task.start(Duration.ZERO, this::step);
     }
 

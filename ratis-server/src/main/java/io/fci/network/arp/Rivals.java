@@ -1,6 +1,5 @@
 package io.fci.network.arp;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
@@ -14,6 +13,7 @@ import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;

@@ -1,6 +1,5 @@
 package io.fci.network.arp;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
@@ -11,6 +10,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
@@ -82,7 +82,7 @@ public final class Sights implements AutoCloseable {
         this.clock = clock;
         this.watchers = watchers;
         this.hardware = hardware;
-        this.task = new BackgroundTask("sights", fatal).onChange(journal, _ -> true).debounced(this::debounce);
+        this.task = new BackgroundTask("sights", fatal).wakeOn(journal.changes(_ -> true)).debounced(this::debounce);
         task.start(debounce(), () -> {
             look(journal.state());
             return debounce().plusMillis(pauseMillis());

@@ -8,12 +8,14 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
 import io.fci.network.PeerSelection;
 import io.fci.network.connections.IsolationDetector.Verdict;
+import io.fci.time.BackgroundTask;
 import io.fci.transport.PeerDialer;
 import io.fci.transport.guard.Hands;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -58,13 +60,16 @@ public final class ClientNetworks implements AutoCloseable {
     private final Set<String> unverified = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean firstReport = new AtomicBoolean(true);
     private volatile List<String> attached = List.of();
-    private Optional<Thread> loop = Optional.empty();
+    private final NetworkUsage usage;
+    private Optional<BackgroundTask> task = Optional.empty();
+    private List<?> lastPeers = List.of();
 
     private record Watched(LocalSegment segment, IsolationDetector detector) {}
 
     public ClientNetworks(NodeName self, List<InetAddress> clusterAddresses, String clusterId, Supplier<State> state,
             Hands hands, PeerDialer dialer) {
         this.self = self;
+        this.usage = new NetworkUsage(self);
         this.onlyAddress = clusterAddresses.size() == 1
                 ? Optional.of(Networks.text(clusterAddresses.getFirst().getAddress()))
                 : Optional.empty();
@@ -81,8 +86,7 @@ public final class ClientNetworks implements AutoCloseable {
     /// @param changed called when a verdict changes; must not block
     /// @param fatal ends the process: a lost network would go unnoticed
     public void start(Runnable changed, Consumer<Throwable> fatal) {
-        loop = Optional.of(Thread.ofVirtual().name("client networks")
-                .uncaughtExceptionHandler((_, why) -> fatal.accept(why)).start(() -> run(changed)));
+        task = Optional.of(new BackgroundTask("client networks", fatal).start(interval(), () -> step(changed)));
     }
 
     /// Takes note of the networks that this machine's interfaces are in, and returns those that it is not cut off from.
@@ -147,40 +151,38 @@ public final class ClientNetworks implements AutoCloseable {
                 .map(Map.Entry::getKey).toList();
     }
 
-    private void run(Runnable changed) {
-        var usage = new NetworkUsage(self);
-        List<?> lastPeers = List.of();
+    private Duration interval() {
+        return Duration.ofMillis(watched.values().stream().anyMatch(each -> each.detector().undecided())
+                ? UNDECIDED_MILLIS
+                : IDLE_MILLIS);
+    }
+
+    private Duration step(Runnable changed) throws InterruptedException {
+        var now = state.get();
+        var before = concerns();
+        var present = attached;
+        var used = usage.of(present, now.groups());
+        with(Verdict.CUT_OFF).stream().filter(network -> !present.contains(network)).forEach(unverified::add);
+        watched.keySet().retainAll(used.keySet());
+        unverified.removeIf(network -> present.contains(network) && !used.containsKey(network));
+        var peers = peers(now).stream().map(peer -> List.of(peer.name(), peer.life(), peer.networks()))
+                .toList();
+        if (!peers.equals(lastPeers)) {
+            watched.values().forEach(each -> each.detector().refresh());
+            lastPeers = peers;
+        }
+        var rounds = used.entrySet().stream().map(each -> round(each.getKey(), each.getValue())).toList();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            while (true) {
-                Thread.sleep(watched.values().stream().anyMatch(each -> each.detector().undecided())
-                        ? UNDECIDED_MILLIS
-                        : IDLE_MILLIS);
-                var now = state.get();
-                var before = concerns();
-                var present = attached;
-                var used = usage.of(present, now.groups());
-                with(Verdict.CUT_OFF).stream().filter(network -> !present.contains(network)).forEach(unverified::add);
-                watched.keySet().retainAll(used.keySet());
-                unverified.removeIf(network -> present.contains(network) && !used.containsKey(network));
-                var peers = peers(now).stream().map(peer -> List.of(peer.name(), peer.life(), peer.networks()))
-                        .toList();
-                if (!peers.equals(lastPeers)) {
-                    watched.values().forEach(each -> each.detector().refresh());
-                    lastPeers = peers;
-                }
-                var rounds = used.entrySet().stream().map(each -> round(each.getKey(), each.getValue())).toList();
-                for (var round : threads.invokeAll(rounds)) {
-                    round.get();
-                }
-                if (!concerns().equals(before)) {
-                    changed.run();
-                }
+            for (var round : threads.invokeAll(rounds)) {
+                round.get();
             }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped monitoring client networks");
         } catch (ExecutionException e) {
             throw new IllegalStateException("monitoring a client network failed", e);
         }
+        if (!concerns().equals(before)) {
+            changed.run();
+        }
+        return interval();
     }
 
     private Callable<Verdict> round(String network, boolean owner) {
@@ -219,7 +221,7 @@ public final class ClientNetworks implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.ifPresent(Thread::interrupt);
+        task.ifPresent(BackgroundTask::close);
         client.close();
     }
 }

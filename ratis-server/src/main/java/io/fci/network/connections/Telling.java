@@ -1,6 +1,5 @@
 package io.fci.network.connections;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Networks;
@@ -9,6 +8,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import io.fci.network.PeerSelection;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.PeerDialer;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class Telling implements AutoCloseable {
         this.neighbours = new Neighbourhood(Path.of("/proc/net"));
         this.saidAt = clock.monotonicNanos();
         this.dueAt = saidAt;
-        this.task = new BackgroundTask("clients", fatal).onChange(journal, _ -> true)
+        this.task = new BackgroundTask("clients", fatal).wakeOn(journal.changes(_ -> true))
                 .debounced(() -> Duration.ofMillis(debounceMillis)).start(Duration.ZERO, this::step);
     }
 

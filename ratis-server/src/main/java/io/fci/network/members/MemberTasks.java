@@ -2,8 +2,8 @@ package io.fci.network.members;
 
 import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.PeerNetwork;
 import io.fci.transport.guard.Hands;

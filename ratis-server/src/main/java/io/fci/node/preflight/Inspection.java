@@ -1,12 +1,12 @@
 package io.fci.node.preflight;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
 import io.fci.core.preflight.Candidacy;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Need;
 import io.fci.core.state.NodeName;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.Queue;
@@ -38,7 +38,7 @@ public final class Inspection implements AutoCloseable {
         this.stock = stock;
         this.clock = clock;
         this.candidacy = new Candidacy(self);
-        this.task = new BackgroundTask("inspection", fatal).onChange(journal, change -> change.includes(NEWS))
+        this.task = new BackgroundTask("inspection", fatal).wakeOn(journal.changes(change -> change.includes(NEWS)))
                 .debounced(() -> DEBOUNCE);
         stock.follow(need -> {
             doubted.add(need);

@@ -1,6 +1,5 @@
 package io.fci.node.probe;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
 import io.fci.core.command.Command;
@@ -9,6 +8,7 @@ import io.fci.core.preflight.ProbeSchedule.Round;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.NodeName;
 import io.fci.resource.systemd.UnitStates;
+import io.fci.time.BackgroundTask;
 import io.fci.time.PausableClock;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
@@ -45,7 +45,7 @@ public final class ProbeLoop implements AutoCloseable {
         this.fatal = fatal;
         this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock));
         this.schedule = new ProbeSchedule(self);
-        this.task = new BackgroundTask("probe", fatal).onChange(journal, change -> change.includes(TRIGGERS));
+        this.task = new BackgroundTask("probe", fatal).wakeOn(journal.changes(change -> change.includes(TRIGGERS)));
         units.follow(unit -> {
             synchronized (schedule) {
                 schedule.unitChanged(unit, now());

@@ -1,6 +1,5 @@
 package io.fci.node.requirement;
 
-import io.fci.consensus.BackgroundTask;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
 import io.fci.core.command.Command;
@@ -8,6 +7,7 @@ import io.fci.core.preflight.RequirementTracker;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementResult.Failure;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.time.PausableClock;
 import java.time.Duration;
@@ -47,7 +47,7 @@ public final class RequirementLoop implements AutoCloseable {
         this.clock = clock;
         this.fatal = fatal;
         this.tracker = new RequirementTracker(self);
-        this.task = new BackgroundTask("requirements", fatal).onChange(journal, _ -> true);
+        this.task = new BackgroundTask("requirements", fatal).wakeOn(journal.changes(_ -> true));
     }
 
     /// Call this once the node has caught up, or the replay of the log would run the programs of deleted groups.

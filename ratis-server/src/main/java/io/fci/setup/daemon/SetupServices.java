@@ -9,6 +9,7 @@ import io.fci.core.state.NodeKeys;
 import io.fci.proto.journal.JoinProto.RenewCertificateRequest;
 import io.fci.proto.journal.NodeSetupServiceGrpc;
 import io.fci.setup.ca.PemText;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.PeerNetwork;
 import io.grpc.BindableService;
@@ -21,8 +22,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,8 +41,8 @@ public final class SetupServices implements AutoCloseable {
     private final Clock clock;
     private final Consensus consensus;
     private final CertificateRenewal renewal;
-    private final ScheduledExecutorService timer = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("fci-setup").daemon().factory());
+    private final BackgroundTask renewals = new BackgroundTask("certificate-renewal").onPlatformThread();
+    private final BackgroundTask roles = new BackgroundTask("initial-roles");
 
     /// @param config as the daemon was started
     /// @param nodeFile the latest valid node file
@@ -69,16 +68,16 @@ public final class SetupServices implements AutoCloseable {
 
     /// Needs no quorum.
     public void start() {
-        timer.scheduleWithFixedDelay(this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+        renewals.every(Duration.ofSeconds(RENEWAL_SECONDS), this::renew);
         if (InitialRoles.isPending(config.data())) {
-            timer.execute(this::turnRolesOn);
+            roles.start(Duration.ZERO, this::turnRolesOn);
         }
     }
 
-    private void turnRolesOn() {
-        if (!InitialRoles.turnOn(config.data(), journal)) {
-            timer.schedule(this::turnRolesOn, ROLES_MILLIS, TimeUnit.MILLISECONDS);
-        }
+    private Duration turnRolesOn() {
+        return InitialRoles.turnOn(config.data(), journal)
+                ? BackgroundTask.UNTIL_WOKEN
+                : Duration.ofMillis(ROLES_MILLIS);
     }
 
     private void renew() {
@@ -87,7 +86,7 @@ public final class SetupServices implements AutoCloseable {
                     .isPresent();
             renewal.renew(nodeFile.get(), pinned ? Optional.of(this::askHosts) : Optional.empty());
         } catch (RuntimeException e) {
-            // An exception would cancel the schedule.
+            // An exception would end the task.
             LOG.error("Certificate renewal failed unexpectedly", e);
         }
     }
@@ -118,6 +117,7 @@ public final class SetupServices implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        renewals.close();
+        roles.close();
     }
 }

@@ -5,6 +5,7 @@ import io.fci.config.MemberEntry;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeConfig.Tls;
 import io.fci.core.state.NodeName;
+import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509KeyManager;
@@ -16,12 +17,10 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -54,8 +53,7 @@ public final class Credentials implements AutoCloseable {
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final AdvancedTlsX509TrustManager trust;
     private final Doorman doorman;
-    private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("certificates").daemon().factory());
+    private final BackgroundTask reader = new BackgroundTask("certificates").onPlatformThread();
     private volatile Supplier<Tls> locations;
     private volatile Tls files;
     private volatile Material used;
@@ -101,7 +99,7 @@ public final class Credentials implements AutoCloseable {
     /// @return empty: the node file names none, so all is in plain text
     public static Optional<Credentials> of(NodeConfig config, MemberDirectory directory, Clock clock) throws Unusable {
         var read = read(config, directory, clock);
-        read.ifPresent(each -> each.reader.scheduleWithFixedDelay(each::look, 0, EVERY_SECONDS, TimeUnit.SECONDS));
+        read.ifPresent(each -> each.reader.every(Duration.ZERO, Duration.ofSeconds(EVERY_SECONDS), each::look));
         return read;
     }
 
@@ -321,6 +319,6 @@ public final class Credentials implements AutoCloseable {
 
     @Override
     public void close() {
-        reader.shutdownNow();
+        reader.close();
     }
 }

@@ -2,17 +2,15 @@ package io.fci.consensus.ratis.leader;
 
 import io.fci.consensus.ratis.statemachine.Replica;
 import io.fci.consensus.ratis.support.Fatal;
+import io.fci.time.BackgroundTask;
 import java.util.OptionalLong;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /// Tells the duties whether this node leads, on a thread of their own: Ratis tells it while it holds its lock. What is kept
 /// is only the newest term, so nothing queues up however long the duties take.
 public final class Duties implements Replica.Watcher {
     private final LeaderDuties duties;
     private final Fatal fatal;
-    private final ThreadPoolExecutor thread;
+    private final BackgroundTask task;
     private volatile OptionalLong wanted = OptionalLong.empty();
 
     // Only by the thread.
@@ -21,21 +19,20 @@ public final class Duties implements Replica.Watcher {
     public Duties(LeaderDuties duties, Fatal fatal) {
         this.duties = duties;
         this.fatal = fatal;
-        // One run that is waiting is enough: it will see the newest term.
-        this.thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1),
-                Thread.ofPlatform().name("leader-duties").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+        this.task = new BackgroundTask("leader-duties", fatal::because).onPlatformThread()
+                .every(BackgroundTask.UNTIL_WOKEN, this::settle);
     }
 
     @Override
     public void leaderReady(long term) {
         wanted = OptionalLong.of(term);
-        thread.execute(this::settle);
+        task.wake();
     }
 
     @Override
     public void notLeading() {
         wanted = OptionalLong.empty();
-        thread.execute(this::settle);
+        task.wake();
     }
 
     private void settle() {
@@ -59,6 +56,6 @@ public final class Duties implements Replica.Watcher {
     }
 
     public void close() {
-        thread.shutdownNow();
+        task.close();
     }
 }

@@ -1,6 +1,7 @@
 package io.fci.consensus.ratis.leader;
 
 import io.fci.consensus.Journal;
+import io.fci.consensus.LeaderTask;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
@@ -8,22 +9,22 @@ import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings the cluster to the newest feature level that every member knows, while this node leads. Blocks its thread; ends
-/// when there is nothing left to raise. A member that cannot be reached may run any release: the level stays.
-public final class Upgrade implements Runnable {
+/// Brings the cluster to the newest feature level that every member knows, while this node leads. A member that
+/// cannot be reached may run any release: the level stays.
+public final class Upgrade implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
 
-    /// Until there is a cluster that this node leads; it should have the newest rules from its first moment.
-    private static final long PAUSE_MILLIS = 100;
     /// Between two questions: an upgrade of all machines takes minutes.
     private static final long AGAIN_MILLIS = 3_000;
     private static final long TRY_SECONDS = 30;
@@ -37,30 +38,27 @@ public final class Upgrade implements Runnable {
     private final NodeName self;
     private final Journal journal;
     private final Members members;
+    private final LeaderTask task;
     private SortedMap<NodeName, Integer> told = new TreeMap<>();
 
-    public Upgrade(NodeName self, Journal journal, Members members) {
+    public Upgrade(NodeName self, Journal journal, Members members, Consumer<Throwable> fatal) {
         this.self = self;
         this.journal = journal;
         this.members = members;
+        this.task = new LeaderTask("upgrade", journal,
+                state -> state.clusterId().isPresent() && state.featureLevel() < Feature.NEWEST, fatal);
     }
 
-    @Override
-    public void run() {
-        try {
-            while (journal.state().featureLevel() < Feature.NEWEST) {
-                Thread.sleep(look() ? AGAIN_MILLIS : PAUSE_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("Stopped checking feature levels");
-        }
+    public void start() {
+        task.start(() -> {
+            look();
+            // A sleep, because the writes of a busy cluster would end a wait.
+            Thread.sleep(AGAIN_MILLIS);
+            return Duration.ZERO;
+        });
     }
 
-    /// @return whether the members were asked
-    boolean look() throws InterruptedException {
-        if (!journal.leads() || journal.state().clusterId().isEmpty()) {
-            return false;
-        }
+    void look() throws InterruptedException {
         var levels = members.levels();
         levels.put(self, Feature.NEWEST);
         var state = journal.state();
@@ -72,7 +70,6 @@ public final class Upgrade implements Runnable {
                     state.featureLevel(), levels);
         }
         told = levels;
-        return true;
     }
 
     private static OptionalInt common(State state, SortedMap<NodeName, Integer> levels) {
@@ -90,5 +87,10 @@ public final class Upgrade implements Runnable {
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("Could not raise the feature level yet: level={} error={}", level, Causes.sentence(e));
         }
+    }
+
+    @Override
+    public void close() {
+        task.close();
     }
 }

@@ -12,6 +12,8 @@ import io.fci.core.state.State;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// New rules apply when every member knows them, and not before.
@@ -22,13 +24,20 @@ class UpgradeTest {
 
     private final FakeJournal journal = new FakeJournal(A, State.EMPTY);
     private final Map<NodeName, Integer> answers = new TreeMap<>(Map.of(B, Feature.NEWEST, C, Feature.NEWEST));
-    private final Upgrade upgrade = new Upgrade(A, journal, () -> new TreeMap<>(answers));
+    private final Upgrade upgrade = new Upgrade(A, journal, () -> new TreeMap<>(answers), _ -> {});
 
     @Test
     void aClusterOfNewNodesGetsTheNewestRulesAtOnce() throws InterruptedException {
-        assertThat(upgrade.look()).isFalse();
-        begin();
-        assertThat(upgrade.look()).isTrue();
+        var raised = new CountDownLatch(1);
+        try (upgrade; var _ = journal.follow(change -> {
+            if (change.after().featureLevel() == Feature.NEWEST) {
+                raised.countDown();
+            }
+        })) {
+            upgrade.start();
+            begin();
+            assertThat(raised.await(30, TimeUnit.SECONDS)).isTrue();
+        }
         assertThat(journal.state().featureLevel()).isEqualTo(Feature.NEWEST);
         assertThat(journal.state().events().lastEntry().getValue().reason()).isEqualTo("LEVEL_RAISED");
     }
@@ -59,14 +68,6 @@ class UpgradeTest {
         answers.put(C, Feature.NEWEST + 1);
         upgrade.look();
         assertThat(journal.state().featureLevel()).isEqualTo(Feature.NEWEST);
-    }
-
-    @Test
-    void onlyTheLeaderAsks() throws InterruptedException {
-        begin();
-        journal.lead(false);
-        assertThat(upgrade.look()).isFalse();
-        assertThat(journal.state().featureLevel()).isEqualTo(Feature.FIRST);
     }
 
     private void begin() {

@@ -1,4 +1,4 @@
-package io.fci.consensus;
+package io.fci.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.fci.consensus;
+package io.fci.time;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,13 +6,12 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Repeats a step on a thread of its own: after an interval, after a change of the state, or when it is woken. A
-/// wake-up during a step causes one more step. Configure it before the start, from one thread.
+/// Repeats a step on a thread of its own: after an interval, after a trigger, or when it is woken. A wake-up
+/// during a step causes one more step. Configure it before the start, from one thread.
 public final class BackgroundTask implements AutoCloseable {
     /// For a step that has nothing to do until the next wake-up.
     public static final Duration UNTIL_WOKEN = Duration.ofNanos(Long.MAX_VALUE);
@@ -34,6 +33,12 @@ public final class BackgroundTask implements AutoCloseable {
         Duration run() throws InterruptedException;
     }
 
+    /// A source of wake-ups, such as the changes of the cluster state.
+    public interface Trigger {
+        /// @return ends the subscription
+        Runnable subscribe(Runnable wake);
+    }
+
     /// @param fatal receives the exception of a step, which ends the task
     public BackgroundTask(String name, Consumer<Throwable> fatal) {
         this.name = name;
@@ -51,13 +56,8 @@ public final class BackgroundTask implements AutoCloseable {
         return this;
     }
 
-    /// @param relevant runs on the thread that applies the log
-    public synchronized BackgroundTask onChange(Journal journal, Predicate<Change> relevant) {
-        cleanup.add(journal.follow(change -> {
-            if (relevant.test(change)) {
-                wake();
-            }
-        })::close);
+    public synchronized BackgroundTask wakeOn(Trigger trigger) {
+        cleanup.add(trigger.subscribe(this::wake));
         return this;
     }
 
@@ -69,7 +69,12 @@ public final class BackgroundTask implements AutoCloseable {
 
     /// Runs the action after each interval.
     public BackgroundTask every(Duration interval, Runnable action) {
-        return start(interval, () -> {
+        return every(interval, interval, action);
+    }
+
+    /// @param delay until the first run
+    public BackgroundTask every(Duration delay, Duration interval, Runnable action) {
+        return start(delay, () -> {
             action.run();
             return interval;
         });
@@ -98,7 +103,11 @@ public final class BackgroundTask implements AutoCloseable {
         try {
             for (var wait = delay;; wait = step.run()) {
                 if (wakeUp.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
-                    Thread.sleep(debounce.get());
+                    var pause = debounce.get();
+                    // A sleep of zero yields the CPU, which a failover's tasks cannot afford on a busy machine.
+                    if (pause.isPositive()) {
+                        Thread.sleep(pause);
+                    }
                     wakeUp.drainPermits();
                 }
             }
