@@ -53,8 +53,18 @@ public final class DurableFiles {
             }
             throw e;
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncDirectory(file.toAbsolutePath().getParent());
+        move(temporary, file);
+    }
+
+    /// Renames a directory, or a file whose content is already synced. An existing file is replaced.
+    public static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        var target = to.toAbsolutePath().getParent();
+        var source = from.toAbsolutePath().getParent();
+        syncDirectory(target);
+        if (!source.equals(target)) {
+            syncDirectory(source);
+        }
     }
 
     public static void syncDirectory(Path directory) throws IOException {

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,8 +29,7 @@ public final class RouteFile {
             out.putInt(MESSAGE_HEADER + body.length).putShort((short) RoutingTables.RTM_NEWROUTE)
                     .putShort((short) entry.flags()).putLong(0).put(body);
         }
-        Files.move(Files.write(file.resolveSibling(file.getFileName() + ".new"), out.array()), file,
-                StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.replace(file, out.array(), file.resolveSibling(file.getFileName() + ".new"));
     }
 
     /// Nothing if the file is missing or was written before this boot.

@@ -1,11 +1,12 @@
 package io.fci.guard.mount;
 
+import io.fci.guard.linux.AtomicFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ record RecordStore(Path directory, String group, String resource, String boot) {
     private void replace(Path target, String content) throws IOException {
         // Replacing a file by a rename makes some file systems flush it, so an unchanged one is left alone.
         if (text(target).filter(content::equals).isEmpty()) {
-            Files.move(Files.writeString(Path.of(file() + ".new"), content), target, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.replace(target, content.getBytes(StandardCharsets.UTF_8), Path.of(file() + ".new"));
         }
     }
 

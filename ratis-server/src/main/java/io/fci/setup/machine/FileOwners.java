@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
@@ -51,8 +50,7 @@ public final class FileOwners {
     public static void replace(Path file, Path replacement) throws IOException {
         Files.setAttribute(replacement, "unix:gid", Files.getAttribute(file, "unix:gid"), LinkOption.NOFOLLOW_LINKS);
         give(replacement, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), of(file));
-        Files.move(replacement, file, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(file.getParent());
+        DurableFiles.move(replacement, file);
     }
 
     /// Creates a directory if it is missing, and sets its mode and owner. New parents are open to every user.

@@ -1,10 +1,10 @@
 package io.fci.guard.executor.ownership;
 
+import io.fci.guard.linux.AtomicFiles;
 import io.fci.guard.protocol.Frames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
@@ -38,7 +38,7 @@ public final class CleanupFiles implements CleanupRecords.Store {
 
     @Override
     public synchronized void write(long number, byte[] bytes) throws IOException {
-        Files.move(Files.write(directory.resolve("next"), bytes), file(number), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.replace(file(number), bytes, directory.resolve("next"));
     }
 
     @Override

@@ -1,12 +1,13 @@
 package io.fci.guard.executor.suspension;
 
 import io.fci.guard.host.GroupEpoch;
+import io.fci.guard.linux.AtomicFiles;
 import io.fci.guard.protocol.GroupTerms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// The files through which guard and launcher share the state of a group, each named `<group>.<epoch>`.
@@ -34,8 +35,8 @@ public final class LauncherFiles {
     /// The limit is rounded up: the launcher only steps in for a guard that is late.
     synchronized void allowSuspension(GroupEpoch of, GroupTerms terms) throws IOException {
         long hundredths = Math.ceilDiv(terms.suspendLimitMillis(), 10);
-        Files.writeString(next, hundredths + (terms.fenced() ? " fenced\n" : " lease\n"));
-        Files.move(next, suspendable.resolve(name(of)), StandardCopyOption.ATOMIC_MOVE);
+        var line = hundredths + (terms.fenced() ? " fenced\n" : " lease\n");
+        AtomicFiles.replace(suspendable.resolve(name(of)), line.getBytes(StandardCharsets.UTF_8), next);
     }
 
     void forbidSuspension(GroupEpoch of) throws IOException {

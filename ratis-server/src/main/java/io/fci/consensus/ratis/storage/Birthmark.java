@@ -1,13 +1,9 @@
 package io.fci.consensus.ratis.storage;
 
+import io.fci.config.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.OptionalLong;
@@ -57,18 +53,15 @@ public final class Birthmark {
     }
 
     void make() throws IOException {
-        var next = file.resolveSibling("born.tmp");
-        Files.deleteIfExists(next);
-        try (var channel = FileChannel.open(next, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        // The content depends on the new file itself.
+        DurableFiles.write(file, _ -> {}, next -> {
             var born = born(next);
-            channel.write(ByteBuffer.wrap(born.getBytes(StandardCharsets.US_ASCII)));
+            Files.writeString(next, born);
             if (!born.equals(born(next))) {
                 // This file system keeps no such time, and tells that of the last change instead.
-                channel.truncate(0);
+                Files.writeString(next, "");
             }
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        });
     }
 
     private static String born(Path file) throws IOException {

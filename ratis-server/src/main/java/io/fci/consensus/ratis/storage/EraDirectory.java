@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.util.FileUtils;
@@ -155,9 +154,7 @@ public final class EraDirectory {
 
     private static void moveIfPresent(Path from, Path to) throws IOException {
         if (Files.exists(from)) {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.syncDirectory(to.getParent());
-            DurableFiles.syncDirectory(from.getParent());
+            DurableFiles.move(from, to);
         }
     }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -50,7 +49,7 @@ public final class EraInvitations {
                 if (open.isEmpty() || first(member + ".").isPresent()) {
                     return Optional.empty();
                 }
-                Files.move(open.get(), claimed, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.move(open.get(), claimed);
             }
         }
         DurableFiles.syncDirectory(directory);

@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.TreeMap;
@@ -156,7 +155,7 @@ final class SegmentRepair {
             try (var channel = FileChannel.open(source, StandardOpenOption.WRITE)) {
                 channel.truncate(to).force(true);
             }
-            Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.move(source, target);
             return;
         }
         var bytes = Files.readAllBytes(source);

@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
@@ -40,8 +39,7 @@ public final class SnapshotDirectory {
         }
         var aside = named(group, RaftStorageDirectory.STATE_MACHINE_DIR_NAME + ".tmp");
         if (!aside.isEmpty()) {
-            Files.move(aside.getLast(), snapshots, StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.syncDirectory(group);
+            DurableFiles.move(aside.getLast(), snapshots);
             LOG.info("Restored the snapshot directory after a crash during snapshot installation: directory={}",
                     snapshots);
         }
