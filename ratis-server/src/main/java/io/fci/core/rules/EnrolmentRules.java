@@ -41,7 +41,7 @@ final class EnrolmentRules {
         turn.put(node);
         if (!before.isEnrolled()) {
             MembershipRules.event(turn, Severity.INFO, EventCode.NODE_ENROLLED, c.node(),
-                    MessageCode.NODE_ENROLLED.of(c.node(), hosts(node)));
+                    turn.reworded(MessageCode.NODE_ENROLLED, MessageCode.KEYS_REGISTERED).of(c.node(), hosts(node)));
             return;
         }
         if (!before.keys().equals(node.keys())) {

@@ -71,7 +71,7 @@ public final class GroupRules {
         var group = Assignment.fresh(turn, bare);
         turn.put(group);
         turn.event(Severity.INFO, EventCode.GROUP_CREATED, group, Optional.empty(),
-                MessageCode.GROUP_CREATED.of(c.group()));
+                turn.reworded(MessageCode.GROUP_CREATED, MessageCode.NEW_GROUP).of(c.group()));
         group = LackRules.foreseen(turn, group, c.lacks());
         if (c.desired() == Desired.ONLINE) {
             requireSomethingToRun(c.group(), c.spec());

@@ -118,7 +118,8 @@ public final class ReportRules {
                 .checked(resource.health()));
         turn.put(next);
         turn.event(Severity.INFO, EventCode.RESOURCE_ONLINE, next, Optional.of(c.node()),
-                MessageCode.RESOURCE_ONLINE.of(c.resource(), c.group(), c.node(), c.elapsedMillis()), facts(turn, c));
+                turn.reworded(MessageCode.RESOURCE_ONLINE, MessageCode.RESOURCE_STARTED)
+                        .of(c.resource(), c.group(), c.node(), c.elapsedMillis()), facts(turn, c));
         var summary = GroupStates.of(next);
         if (summary == GroupState.ONLINE || summary == GroupState.PARTIAL) {
             boolean news = Operations.running(turn, next).isPresent();
@@ -203,15 +204,13 @@ public final class ReportRules {
         var by = Verdicts.join(seen.by());
         var here = MessageCode.ADDRESS_AT.of(c.resource(), c.group(), c.node(), Names.abbreviate(seen.hardware()));
         if (seen.otherwise().isEmpty()) {
-            turn.event(Severity.INFO, EventCode.ADDRESS_SEEN, group, Optional.of(c.node()), (seen.by().size() == 1
-                    ? MessageCode.ADDRESS_SEEN_BY_ONE
-                    : MessageCode.ADDRESS_SEEN_BY_SEVERAL).of(by, here,
-                            c.elapsedMillis()),
-                    "resource",
+            var earlier = seen.by().size() == 1 ? MessageCode.ADDRESS_SEEN_BY_ONE : MessageCode.ADDRESS_SEEN_BY_SEVERAL;
+            turn.event(Severity.INFO, EventCode.ADDRESS_SEEN, group, Optional.of(c.node()),
+                    turn.reworded(earlier, MessageCode.ADDRESS_CONFIRMED).of(by, here, c.elapsedMillis()), "resource",
                     c.resource().value(), "seen_by", by);
         } else {
             turn.event(Severity.WARNING, EventCode.ADDRESS_SEEN_ELSEWHERE, group, Optional.of(c.node()),
-                    MessageCode.ADDRESS_SEEN_ELSEWHERE.of(here, c.elapsedMillis(),
+                    turn.reworded(MessageCode.ADDRESS_SEEN_ELSEWHERE, MessageCode.ADDRESS_NOT_CONFIRMED).of(here, c.elapsedMillis(),
                             MessageCode.ITEMS.join(seen.otherwise().entrySet().stream().map(e -> MessageCode.NODE_IS.of(
                                     e.getKey(), Names.abbreviate(e.getValue()))).toList()),
                             by.isEmpty()

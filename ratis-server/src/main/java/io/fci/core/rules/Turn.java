@@ -10,6 +10,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Moment;
 import io.fci.core.state.Names;
 import io.fci.core.state.Node;
@@ -225,6 +226,11 @@ public final class Turn {
         events.add(new Event(revision, events.size(), wall, severity, reason.name(), subject, node,
                 bounded(stored(message)),
                 operation, map));
+    }
+
+    /// The code of an event that has been reworded, as the present feature level stores it.
+    MessageCode reworded(MessageCode earlier, MessageCode current) {
+        return Feature.REWORDED_EVENTS.isIn(state) ? current : earlier;
     }
 
     /// The message as the state stores it at the present feature level. Every stored message passes through here.

@@ -133,7 +133,9 @@ public enum Feature {
     /// A requirement may have a weight, with which it only ranks the nodes.
     PREFERENCES(4),
     /// A node that returns on another machine gives no proof that its former machine has stopped.
-    MACHINE_CHANGES(4);
+    MACHINE_CHANGES(4),
+    /// Four frequent events have new codes. The old codes keep their text, so that mixed releases show the same history.
+    REWORDED_EVENTS(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -143,6 +143,7 @@ public final class Wording {
             case IS_WITNESS -> "is a witness, which runs no groups";
             case LEASE_IS_REVOKED -> "has had its lease revoked";
             case NODE_ENROLLED -> "node {0} is enrolled with its keys, at {1}";
+            case KEYS_REGISTERED -> "node {0} at {1} registered its keys";
             case NODE_KEYS_CHANGED -> "node {0} has new keys";
             case NODE_ADDRESS_CHANGED -> "node {0} moved from {1} to {2}";
             case TOKEN_CREATED -> "a join token for {0} is created{1}";
@@ -187,6 +188,7 @@ public final class Wording {
             case GROUP_DELETED -> "group {0} is deleted";
             case NODE_BECAME_ELIGIBLE -> "{0} waited for an eligible node";
             case GROUP_CREATED -> "group {0} is created";
+            case NEW_GROUP -> "group {0} was created";
             case FIRST_START -> "first start of {0}";
             case GROUP_UPDATED -> "group {0} is at generation {1}{2}";
             case CONFIGURATION_CHANGED -> "the configuration of {0} changed";
@@ -229,6 +231,7 @@ public final class Wording {
             case GROUP_PARTIAL -> "group {0} is partially online on {1}{2}{3}";
             case GROUP_ONLINE -> "group {0} is online on {1}{2}{3}";
             case RESOURCE_ONLINE -> "{0} of {1} is online on {2} after {3} ms";
+            case RESOURCE_STARTED -> "{1}/{0} started on {2} in {3} ms";
             case OUTAGE -> ", outage {0} ms";
             case AND_IT -> ": it {0}";
             case RESOURCE_OFFLINE -> "{0} of {1} is stopped on {2} after {3} ms{4}";
@@ -239,6 +242,8 @@ public final class Wording {
             case ADDRESS_SEEN_ELSEWHERE -> "not every node sees {0} {1} ms after it came online: {2}{3}";
             case ADDRESS_SEEN_BY_ONE -> "{0} sees {1} {2} ms after it came online";
             case ADDRESS_SEEN_BY_SEVERAL -> "{0} see {1} {2} ms after it came online";
+            case ADDRESS_CONFIRMED -> "{0} confirmed {1}, {2} ms after its start";
+            case ADDRESS_NOT_CONFIRMED -> "not every node confirmed {0}, {1} ms after its start: {2}{3}";
             case CHECK_PASSED -> "{0} of {1} passes its health checks again on {2}: {3}";
             case CHECK_NOT_PASSED -> "{0} of {1} does not pass a health check on {2}: {3}";
             case RESOURCE_BROUGHT_ONLINE -> "{0} of {1} was brought online";

@@ -99,8 +99,8 @@ class SightsTest {
         sees.put(Station.N3, new Seen(Optional.of(HERE), Optional.of(HERE)));
         station.up().create();
         assertThat(Wording.of(awaitEvent("ADDRESS_SEEN")))
-                .startsWith("n2, n3 see ip of orders on n1 (" + HERE + ")")
-                .endsWith(" after it came online");
+                .startsWith("n2, n3 confirmed ip of orders on n1 (" + HERE + ")")
+                .endsWith(" after its start");
         assertThat(announced()).isZero();
         int before = asked;
         for (int i = 0; i < 10; i++) {
@@ -119,7 +119,7 @@ class SightsTest {
             return announced() >= 2;
         });
         sees.put(Station.N2, RIGHT);
-        assertThat(Wording.of(awaitEvent("ADDRESS_SEEN"))).startsWith("n2, n3 see ip");
+        assertThat(Wording.of(awaitEvent("ADDRESS_SEEN"))).startsWith("n2, n3 confirmed ip");
         assertThat(event("ADDRESS_SEEN_ELSEWHERE")).isEmpty();
     }
 
