@@ -133,6 +133,10 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
     /// The log works everywhere, and one guard alone is not heard, hears nothing, or both: its groups are soon online elsewhere.
     static void withoutLeasePlane(World world, NodeName node) {
         pass(world, world.time.now() + COMMON_CAUSE - STEADY);
+        // A late repeat of an operator's command may have begun a change since the cluster came to rest.
+        if (world.oracle.unrest(Optional.empty()).isPresent()) {
+            rest(world, Optional.empty(), REST);
+        }
         int how = world.dice.roll(3);
         world.note(node + "'s guard is cut off while all else is well");
         world.wire.silence(node, world.names(), how != 2, how != 1);
