@@ -349,6 +349,18 @@ class ApplyScenariosTest {
     }
 
     @Test
+    void aProbePortOfAnotherGroupGetsAWarning() {
+        var yaml = """
+                name: %s
+                spec:
+                  resources: [{id: ip, ip_address: {address: 10.77.0.%d/24, probe_port: %d}}]
+                """;
+        assertThat(apply(yaml.formatted("a", 50, 59_998))).doesNotContain("probe port");
+        assertThat(apply(yaml.formatted("b", 51, 59_999))).doesNotContain("probe port");
+        assertThat(apply(yaml.formatted("c", 52, 59_998))).contains("group 'a' also has probe port 59998");
+    }
+
+    @Test
     void aNewCheckOfARunningGroupNeedsConsentButItsTimingDoesNot() {
         apply(group("a", 1));
         var checked = group("a", 1, "placement: {requires: [{link: eth1, strict: true}]}");

@@ -21,6 +21,7 @@ import io.fci.core.status.GroupStates.ShownResource;
 import io.fci.core.status.InstanceWarnings;
 import io.fci.core.status.NameAddresses;
 import io.fci.core.status.Overlooked;
+import io.fci.core.status.SharedProbePorts;
 import io.fci.core.status.Stopping;
 import io.fci.core.wording.Wording;
 import io.fci.v1.GroupStatus;
@@ -127,6 +128,12 @@ public final class GroupWriter {
     public static List<Notice> warnings(GroupSpec spec) {
         return InstanceWarnings.of(spec).stream()
                 .map(text -> Notice.newBuilder().setReason(InstanceWarnings.REASON).setMessage(text).build()).toList();
+    }
+
+    /// These depend on every other group, so only a write or a validation computes them.
+    public static List<Notice> sharedProbePorts(State state, GroupName name, GroupSpec spec) {
+        return SharedProbePorts.warnings(state, name, spec).stream()
+                .map(text -> Notice.newBuilder().setReason(SharedProbePorts.REASON).setMessage(text).build()).toList();
     }
 
     private static GroupStatus.Builder status(State state, Group group, List<ResourceSpec> resources) {

@@ -54,6 +54,7 @@ import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,9 +201,12 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                 reader.labels("group.labels", group), desired);
         return limits.admit(consensus.journal().state(), name, Footprint.of(command.spec(), command.labels()), () -> {
             site.require(command.spec(), Optional.empty(), desired);
+            var notices = new ArrayList<>(
+                    GroupWriter.sharedProbePorts(consensus.journal().state(), name, command.spec()));
             if (desired == Group.Desired.OFFLINE) {
-                warnings.set(site.wire().warnings(command.spec()));
+                notices.addAll(site.wire().warnings(command.spec()));
             }
+            warnings.set(notices);
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
             return attempt.submit(command.withLacks(lacks), Optional.empty());
         });
