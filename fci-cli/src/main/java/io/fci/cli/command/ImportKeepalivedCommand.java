@@ -1,12 +1,11 @@
 package io.fci.cli.command;
 
 import static io.fci.cli.keepalived.ImportNote.Result.LOST;
-import static io.fci.cli.keepalived.ImportNote.Result.MAPPED;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParser;
 import io.fci.cli.file.GroupYaml;
-import io.fci.cli.keepalived.ImportNote;
+import io.fci.cli.keepalived.ImportReport;
 import io.fci.cli.keepalived.KeepalivedImport;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Json;
@@ -16,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,11 +70,7 @@ public final class ImportKeepalivedCommand implements Callable<Integer> {
     }
 
     private void report(KeepalivedImport imported) {
-        imported.notes().stream().filter(note -> verbose || note.result() != MAPPED)
-                .forEach(note -> terminal.note(note.toString()));
-        int groups = imported.groups().size();
-        terminal.note(groups + (groups == 1 ? " group: " : " groups: ") + Stream.of(ImportNote.Result.values())
-                .map(result -> imported.count(result) + " " + result.word()).collect(Collectors.joining(", ")) + ".");
+        ImportReport.lines(imported, verbose).forEach(terminal::note);
         terminal.note("FCI needs a quorum: add a witness if you have only two nodes.");
     }
 

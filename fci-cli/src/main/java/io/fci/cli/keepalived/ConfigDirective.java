@@ -112,7 +112,15 @@ final class ConfigDirective {
 
     void reportBlock(ImportNote.Result result, String reason) {
         report(result, reason);
-        children.forEach(child -> child.reportBlock(result, "part of " + label()));
+        reportChildren(result);
+    }
+
+    private void reportChildren(ImportNote.Result result) {
+        for (var child : children) {
+            child.notes.add(new ImportNote(child.line.file().toString(), child.line.number(), child.label(), result,
+                    "part of " + label(), true));
+            child.reportChildren(result);
+        }
     }
 
     /// A directive counts as mapped only if nothing else was reported about it.

@@ -9,7 +9,7 @@ record ConfigLine(Path file, int number, String text) {
     }
 
     ImportNote note(String directive, ImportNote.Result result, String reason) {
-        return new ImportNote(file.toString(), number, directive, result, reason);
+        return new ImportNote(file.toString(), number, directive, result, reason, false);
     }
 
     IllegalArgumentException malformed(String reason) {

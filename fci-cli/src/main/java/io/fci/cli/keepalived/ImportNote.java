@@ -3,7 +3,9 @@ package io.fci.cli.keepalived;
 import java.util.Locale;
 
 /// What became of one directive. Arguments are left out, because they may be secrets.
-public record ImportNote(String file, int line, String directive, Result result, String reason) {
+///
+/// @param nested the directive only shares the result of the block that it stands in
+public record ImportNote(String file, int line, String directive, Result result, String reason, boolean nested) {
     public enum Result {
         /// The groups do the same.
         MAPPED,
@@ -21,8 +23,12 @@ public record ImportNote(String file, int line, String directive, Result result,
         }
     }
 
+    public String place() {
+        return file + ":" + line;
+    }
+
     @Override
     public String toString() {
-        return file + ":" + line + ": " + result.word() + ": " + directive + ": " + reason;
+        return place() + ": " + result.word() + ": " + directive + ": " + reason;
     }
 }

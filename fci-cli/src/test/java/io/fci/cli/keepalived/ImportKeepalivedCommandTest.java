@@ -40,6 +40,22 @@ class ImportKeepalivedCommandTest {
     }
 
     @Test
+    void aBlockThatTwoNodesShareIsOneEntry() throws IOException {
+        var text = """
+                vrrp_instance a { virtual_ipaddress { 10.0.0.1 } }
+                virtual_server 10.0.0.1 80 {
+                  lb_algo rr
+                  real_server 10.0.0.5 80 { weight 1 }
+                }
+                """;
+        var other = Files.writeString(directory.resolve("m.conf"), text);
+
+        assertThat(run(text, other.toString())).isZero();
+
+        assertThat(err.toString()).containsOnlyOnce(": lost: ").contains("m.conf:2)", " 1 lost.");
+    }
+
+    @Test
     void aMalformedFilePrintsNoGroup() throws IOException {
         assertThat(run(LOSSY + "\n}")).isEqualTo(2);
         assertThat(out.toString()).isEmpty();
