@@ -4,6 +4,7 @@ import io.fci.core.state.Names;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -81,15 +82,23 @@ final class YamlText {
                 throw new NodeFileException(file + ": the file is larger than " + MAX_BYTES
                         + " bytes, so it is not a configuration file");
             }
-            return new YamlUnicodeReader(new ByteArrayInputStream(bytes)).readAllAsString();
+            return decode(file, bytes);
         } catch (NoSuchFileException e) {
             throw new NodeFileException(file + ": there is no such file", e);
         } catch (AccessDeniedException e) {
             throw new NodeFileException(file + ": the file cannot be read: permission denied", e);
-        } catch (CharacterCodingException e) {
-            throw new NodeFileException(file + ": the file is not UTF-8 text", e);
         } catch (IOException e) {
             throw new NodeFileException(file + ": the file cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private static String decode(Path file, byte[] bytes) throws IOException, NodeFileException {
+        try {
+            return new YamlUnicodeReader(new ByteArrayInputStream(bytes)).readAllAsString();
+        } catch (CharacterCodingException e) {
+            long line = 1 + new String(bytes, StandardCharsets.UTF_8).lines()
+                    .takeWhile(each -> each.indexOf('\uFFFD') < 0).count();
+            throw new NodeFileException(file + ":" + line + ": the file is not UTF-8 text; save it as UTF-8", e);
         }
     }
 

@@ -463,8 +463,9 @@ class NodeFileTest {
         assertThatThrownBy(() -> NodeFile.read(file, "h")).hasMessage(file + ": there is no such file");
         assertThatThrownBy(() -> NodeFile.read(dir, "h"))
                 .hasMessage(dir + ": this is a directory, expected a configuration file");
-        Files.write(file, new byte[]{'f', (byte) 0xfc, 'r'});
-        assertThatThrownBy(() -> NodeFile.read(file, "h")).hasMessage(file + ": the file is not UTF-8 text");
+        Files.write(file, new byte[]{'#', '\n', 'f', (byte) 0xfc, 'r'});
+        assertThatThrownBy(() -> NodeFile.read(file, "h"))
+                .hasMessage(file + ":2: the file is not UTF-8 text; save it as UTF-8");
         Files.writeString(file, "#".repeat(65_537));
         assertThatThrownBy(() -> NodeFile.read(file, "h"))
                 .hasMessage(file + ": the file is larger than 65536 bytes, so it is not a configuration file");
