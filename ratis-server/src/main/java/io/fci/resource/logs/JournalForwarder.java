@@ -2,7 +2,10 @@ package io.fci.resource.logs;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +26,7 @@ public final class JournalForwarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalForwarder.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
     /// For one resource in one interval. Lines that fall behind by more than the rotated file are lost.
     private static final int MAX_BYTES = 64 << 10;
     private static final String SUFFIX = ".log";
@@ -90,9 +94,14 @@ public final class JournalForwarder {
     private void send(String identifier, List<String> lines) throws IOException {
         var text = StandardCharsets.UTF_8
                 .encode(identifier + "\n\n" + INFO + "\n0\n0\n0\n0\n" + String.join("\n", lines) + "\n");
-        try (var stream = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+        try (var stream = SocketChannel.open(StandardProtocolFamily.UNIX); var selector = Selector.open()) {
+            // A Unix socket connects at once, or fails if the listener's backlog is full.
+            stream.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
+            stream.connect(UnixDomainSocketAddress.of(socket));
             while (text.hasRemaining()) {
-                stream.write(text);
+                if (stream.write(text) == 0 && selector.select(_ -> {}, WRITE_TIMEOUT.toMillis()) == 0) {
+                    throw new IOException("journald read nothing for " + WRITE_TIMEOUT.toSeconds() + " s");
+                }
             }
         }
     }
