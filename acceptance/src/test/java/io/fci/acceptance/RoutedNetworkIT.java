@@ -123,6 +123,23 @@ class RoutedNetworkIT {
         }
     }
 
+    /// The router answers every ARP request for that subnet, the conflict check's too.
+    @Test
+    void anAddressBehindProxyArpNeedsTheConflictCheckTurnedOff() {
+        machines.client("sh", "-ec", "ip route add 10.97.0.0/24 dev eth0; cd /proc/sys/net/ipv4;"
+                + " echo 0 > neigh/eth0/proxy_delay; echo 1 > conf/eth0/proxy_arp_pvlan").orFail();
+        try {
+            var create = "fci create proxied --ip 10.97.0.1/32 --interface eth0 --allow-foreign-subnet --preferred n1"
+                    + HTTPD.formatted(8082);
+            assertThat(machines.on("n1", create).err()).contains("10.97.0.1 is in use", "conflict_check");
+
+            machines.on("n1", create + " --no-conflict-check").orFail();
+            followsItsOwner("proxied", "http://10.97.0.1:8082/hostname");
+        } finally {
+            machines.client("sh", "-c", "echo 0 > /proc/sys/net/ipv4/conf/eth0/proxy_arp_pvlan").orFail();
+        }
+    }
+
     private void followsItsOwner(String group, String url) {
         awaitPage(url, machines.owner("n1", group));
         eventually("the group moves", LIMIT, () -> machines.on("n1", "fci move " + group + " n2"),

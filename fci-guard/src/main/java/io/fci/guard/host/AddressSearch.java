@@ -45,7 +45,8 @@ final class AddressSearch {
             var mac = claimant.get();
             throw new RefusedException(HandsReason.ADDRESS_IN_USE, "address " + address.getHostAddress()
                     + " is in use by the machine with MAC address " + mac + " on " + link.name()
-                    + "; remove it there or choose another address",
+                    + "; remove it there or choose another address (if that is a router with proxy ARP, set"
+                    + " conflict_check: false)",
                     Map.of("address", address.getHostAddress(), "mac", mac, "interface", link.name()));
         }
     }
