@@ -47,7 +47,8 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         this.self = self;
         this.journal = journal;
         this.units = units;
-        this.task = new BackgroundTask("watchdog units", fatal).wakeOn(journal.changes(_ -> true)).debounced(() -> DELAY)
+        this.task = new BackgroundTask("watchdog units", fatal).wakeOn(journal.changes(_ -> true))
+                .debounced(() -> DELAY)
                 .start(DELAY, this::step);
     }
 

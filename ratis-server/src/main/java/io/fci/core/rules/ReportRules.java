@@ -119,7 +119,8 @@ public final class ReportRules {
         turn.put(next);
         turn.event(Severity.INFO, EventCode.RESOURCE_ONLINE, next, Optional.of(c.node()),
                 turn.reworded(MessageCode.RESOURCE_ONLINE, MessageCode.RESOURCE_STARTED)
-                        .of(c.resource(), c.group(), c.node(), c.elapsedMillis()), facts(turn, c));
+                        .of(c.resource(), c.group(), c.node(), c.elapsedMillis()),
+                facts(turn, c));
         var summary = GroupStates.of(next);
         if (summary == GroupState.ONLINE || summary == GroupState.PARTIAL) {
             boolean news = Operations.running(turn, next).isPresent();
@@ -210,7 +211,8 @@ public final class ReportRules {
                     c.resource().value(), "seen_by", by);
         } else {
             turn.event(Severity.WARNING, EventCode.ADDRESS_SEEN_ELSEWHERE, group, Optional.of(c.node()),
-                    turn.reworded(MessageCode.ADDRESS_SEEN_ELSEWHERE, MessageCode.ADDRESS_NOT_CONFIRMED).of(here, c.elapsedMillis(),
+                    turn.reworded(MessageCode.ADDRESS_SEEN_ELSEWHERE, MessageCode.ADDRESS_NOT_CONFIRMED).of(here,
+                            c.elapsedMillis(),
                             MessageCode.ITEMS.join(seen.otherwise().entrySet().stream().map(e -> MessageCode.NODE_IS.of(
                                     e.getKey(), Names.abbreviate(e.getValue()))).toList()),
                             by.isEmpty()
