@@ -18,7 +18,8 @@ fetched() { # NAME MMDEBSTRAP-ARGUMENTS, with ARCHIVE where its path stands
 debian_root() { # amd64|arm64
   local packages=iproute2,nftables,busybox
   if [ "$1" = amd64 ]; then
-    fetched bookworm-guest --variant=minbase --include="$packages,systemd,kmod,lvm2,e2fsprogs" bookworm ARCHIVE
+    packages+=,systemd,kmod,lvm2,e2fsprogs,nfs-kernel-server
+    fetched bookworm-nfs-guest --variant=minbase --include="$packages" bookworm ARCHIVE
     return
   fi
   # Unpacked only, because configuring would need an emulator.
@@ -72,4 +73,9 @@ server_root() (
 debian_kernel() { # SUITE ARCHITECTURE
   fetched "kernel-$1-$2" --variant=extract --architectures="$2" --skip=check/qemu --include="linux-image-cloud-$2" \
     "$1" ARCHIVE "deb http://deb.debian.org/debian $1 main"
+}
+
+# An archive with the files of these packages and of all that they need, for machines that reach no mirror.
+debian_packages() { # NAME,...
+  fetched "bookworm-packages-$1" --variant=extract --include="$1" --skip=essential/unlink,cleanup/apt/cache bookworm ARCHIVE
 }

@@ -25,11 +25,11 @@ class KernelsIT {
 
     /// An emulated machine is some thirty times slower than this one.
     /// Its clock counts instructions, so the host's speed and load cannot make a timeout of FCI expire.
-    private static Shell.Ran booted(String directory, String suite) throws IOException {
+    private static Shell.Ran booted(String directory, String suite, String script) throws IOException {
         Root.needed();
         try (var _ = Turn.taken(); var packages = Files.newDirectoryStream(ROOT.resolve(directory), "fci_*.deb")) {
             return Shell.run(Map.of(), Duration.ofMinutes(15), List.of(LAB.resolve("kernel").toString(),
-                    packages.iterator().next().toString(), suite, LAB.resolve("one-node.sh").toString(), "-icount",
+                    packages.iterator().next().toString(), suite, LAB.resolve(script).toString(), "-icount",
                     "shift=0,sleep=off")).orFail();
         }
     }
@@ -43,7 +43,7 @@ class KernelsIT {
     @ParameterizedTest
     @CsvSource({"target, trixie", "target/arm64, trixie"})
     void anInstanceComesOnlineAndAnswers(String directory, String suite) throws IOException {
-        var said = booted(directory, suite).out();
+        var said = booted(directory, suite, "one-node.sh").out();
         assertThat(said).contains("web is online", "the page of web", "memory.max:67108864", "pids.max:20")
                 .endsWith("exit 0\n")
                 .doesNotContain("kernel gate");
@@ -51,8 +51,16 @@ class KernelsIT {
 
     @Tag("full")
     @Test
+    void anNfsClientKeepsItsFileAndLockAcrossARestartOfTheGuidesGroup() throws IOException {
+        assertThat(booted("target", "bookworm", "nfs-server.sh").out())
+                .contains("the disk is unmounted", "the server has: before\tafter", "all clients done reclaiming")
+                .endsWith("exit 0\n");
+    }
+
+    @Tag("full")
+    @Test
     void aKernelThatIsTooOldIsRefusedInOneSentence() throws IOException {
-        assertThat(booted("target", "bullseye").out()).containsPattern(
+        assertThat(booted("target", "bullseye", "one-node.sh").out()).containsPattern(
                 "FCI needs Linux 5\\.14 or newer \\(cgroup\\.kill\\): kernel=5\\.10\\..*\n(.*\n)*exit 78\n$");
     }
 }
