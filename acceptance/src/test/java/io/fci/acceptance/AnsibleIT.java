@@ -133,6 +133,22 @@ class AnsibleIT {
 
     @Test
     @Order(6)
+    @Tag("full")
+    void anotherPackageFileIsInstalledOnOneNodeAfterTheOther() {
+        machines.onAll("rm /var/cache/fci-package/installed");
+        var starts = "systemctl show -p InvocationID fci";
+        var before = machines.nodes().stream().map(node -> machines.on(node, starts).orFail().out()).toList();
+
+        play().orFail();
+
+        machines.awaitNodes();
+        machines.nodes().forEach(node -> assertThat(machines.on(node, starts).orFail().out()).isNotIn(before));
+        assertThat(machines.on("n1", "fci history --steps").orFail().out()).contains("node n1 is drained")
+                .doesNotContain("is lost", "suspended");
+    }
+
+    @Test
+    @Order(7)
     void aReplacedJarIsNotShadowedByTheCache() {
         var version = "FCI_JAVA_OPTS=-XX:+PrintCommandLineFlags fci version";
         var jar = " /usr/lib/fci/lib/fci-guard-*.jar; ";

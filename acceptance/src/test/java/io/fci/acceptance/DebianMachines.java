@@ -228,6 +228,13 @@ public final class DebianMachines implements AutoCloseable {
         onAll("dpkg --force-unsafe-io -i /packages/fci.deb");
     }
 
+    /// Installs packages of Debian with their default settings. In an isolated lab they must be in the cache already.
+    public void installFromDebian(List<String> packages, List<String> machines) {
+        lab(LONG, "download", String.join(",", packages)).orFail();
+        machines.forEach(node -> on(node, "DEBIAN_FRONTEND=noninteractive dpkg --force-unsafe-io --skip-same-version"
+                + " --refuse-downgrade -i /packages/debian/*.deb").orFail());
+    }
+
     /// Forms a cluster from the example of the installed package. The system property `fci.profile` selects the lease
     /// profile.
     public void cluster() {
