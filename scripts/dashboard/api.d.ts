@@ -29,7 +29,7 @@ declare namespace Api {
       networks?: string[];
       fencingDevices?: { id: string; ok?: boolean; failure?: Failure }[];
       fencingProgress?: string;
-      drain?: { initiator?: string; movedGroups?: string[]; failure?: string };
+      drain?: { state?: string; initiator?: string; movedGroups?: string[]; failure?: string };
       maintenance?: Hold;
       pendingRole?: string;
       unattended?: { message: string };

@@ -91,6 +91,8 @@ export function verdict(cluster) {
   const summary = missing ? `${numberText(missing)} of ${count(wanted.length, "group")} ${missing === 1 ? "is" : "are"} not online.` : running;
   if (health?.verdict === "VERDICT_OK") return { tone: "good", title: "Healthy", summary };
   // Like `fci status`, one word for any problem. The colour tells whether a group is down.
-  if (health?.verdict === "VERDICT_DEGRADED") return { tone: problemTone(health), title: "Degraded", summary };
+  if (health?.verdict === "VERDICT_DEGRADED") {
+    return { tone: problemTone(health), title: "Degraded", summary: missing ? summary : "See the problems below." };
+  }
   return { tone: "warn", title: "Unknown", summary: "This node cannot judge the cluster at the moment." };
 }

@@ -55,8 +55,12 @@ export function Age({ time }) {
 /** @type {Record<string, string>} */
 const CHANGE_NAMES = { KIND_ONLINE: "started", KIND_OFFLINE: "stopped", KIND_MOVE: "moved" };
 
-/** "failover 2 min ago, outage 600 ms" @param {{change: Api.Operation}} props */
-export function ChangeSummary({ change: { kind, createTime, outage } }) {
+/**
+ * "failover 2 min ago, outage 600 ms". A group that is down has not completed that change, or has failed since.
+ * @param {{change: Api.Operation, state: string}} props
+ */
+export function ChangeSummary({ change: { kind, createTime, outage }, state }) {
+  if (!["STATE_ONLINE", "STATE_PARTIALLY_ONLINE", "STATE_OFFLINE"].includes(state)) return html`last change began <${Age} time=${createTime} />`;
   return html`${CHANGE_NAMES[kind] ?? enumText(kind)} <${Age} time=${createTime} />${outage && html`, <span class="nowrap">outage ${durationText(toMillis(outage))}</span>`}`;
 }
 

@@ -137,7 +137,7 @@ export function GroupView(props) {
       Address: groupAddresses(group).join(", "),
       "DNS name": status.instance?.networkName,
       Epoch: status.ownerEpoch,
-      "At lease expiry": status.suspension && expiryText(status.suspension),
+      "If its lease expires": status.suspension && expiryText(status.suspension),
       "Last change": status.lastChange && html`<${Age} time=${status.lastChange.createTime} />`,
     }} /></section>
     <div class="columns"><${WhyHere} ...${props} /><${LastChange} ...${props} group=${group} /></div>

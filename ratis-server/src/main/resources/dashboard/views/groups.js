@@ -40,7 +40,7 @@ export function GroupTable({ groups, query, empty }) {
           <td><${ObjectLink} name=${owner} /></td>
           <td class="wide">${state !== "STATE_OFFLINE" && html`<${NameList} names=${standbyNodes} />`}</td>
           <td class="wide">${groupAddresses(group)[0]}</td>
-          <td class="wide muted">${change && html`<${ChangeSummary} change=${change} />`}</td>
+          <td class="wide muted">${change && html`<${ChangeSummary} change=${change} state=${state} />`}</td>
         </tr>`;
       })}
     </tbody>

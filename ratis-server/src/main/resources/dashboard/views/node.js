@@ -9,7 +9,7 @@ import { EventList } from "../parts/events.js";
 import { ProblemNotes } from "../parts/problems.js";
 import { href } from "../router.js";
 import { GroupTable } from "./groups.js";
-import { NodeTags } from "./overview.js";
+import { NodeTags, drainText } from "./overview.js";
 
 const MAX_EVENTS = 8;
 
@@ -28,7 +28,7 @@ export function NodeView({ node, cluster, query }) {
       </div>
     </div>
     <${ProblemNotes} problems=${problems} />
-    ${spec.drained && html`<${Note} tone="warn">Drained${holdText({ by: status.drain?.initiator, reason: spec.drainReason })}<//>`}
+    ${spec.drained && html`<${Note} tone="warn">Takes no groups: ${drainText(node)}${holdText({ by: status.drain?.initiator, reason: spec.drainReason })}<//>`}
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
     ${concerns?.map((concern) => html`<${Note} tone="idle">${isUp(node) ? concern : `Last reported: ${concern}`}<//>`)}
     <section class="card"><${Facts} facts=${{

@@ -30,7 +30,7 @@ function Headline({ cluster, verdict }) {
   const facts = freshness(cluster) === "live" && {
     "Nodes up": ratio(nodes.filter(isUp).length, nodes.length),
     "Groups online": ratio(groups.filter(isOnline).length, groups.filter(({ status }) => status.state !== "STATE_OFFLINE").length),
-    "Failures tolerated": `${details?.failuresTolerated ?? "unknown"}`,
+    "Voter failures tolerated": `${details?.failuresTolerated ?? "unknown"}`,
   };
   return html`<section class="headline ${verdict.tone}">
     <${Icon} tone=${verdict.tone} />
@@ -70,7 +70,7 @@ function GroupRow({ group }) {
     <span class=${tone === "good" ? "muted" : tone}>${tone === "good" ? standby : text}${held}</span>
     ${change && html`<small>
       ${groupAddresses(group)[0]?.concat(" · ")}
-      <${ChangeSummary} change=${change} />
+      <${ChangeSummary} change=${change} state=${status.state} />
     </small>`}
   </a></li>`;
 }
@@ -89,10 +89,18 @@ function OwnedGroups({ groups, owner }) {
     ${many && html`<a class="more" href=${href("groups", { node: owner })}>All ${count(groups.length, "group")}</a>`}`;
 }
 
+/** @type {Record<string, string>} */
+const DRAIN_STATES = { STATE_RUNNING: "draining", STATE_DONE: "drained", STATE_FAILED: "drain failed" };
+
+/** Only a node that owns nothing may read as drained, because people then reboot it. @param {Api.Node} node */
+export function drainText({ status }) {
+  return DRAIN_STATES[status.drain?.state ?? ""] ?? "paused";
+}
+
 /** @param {{node: Api.Node, leader?: string}} props */
 export function NodeTags({ node, leader }) {
   const tags = [node.name === leader && "leader", node.spec.witness && "witness", !isVoter(node) && "non-voter"];
-  const holds = [node.spec.drained && "drained", node.status.maintenance && "maintenance"];
+  const holds = [node.spec.drained && drainText(node), node.status.maintenance && "maintenance"];
   return html`${tags.map((tag) => tag && html`<span class="tag">${tag}</span>`)}${holds.map((tag) => tag && html`<span class="tag warn">${tag}</span>`)}`;
 }
 

@@ -144,7 +144,8 @@ final class OverviewWriter {
     private void writeHolds(NodeStatus status) {
         if (status.hasDrain()) {
             var drain = status.getDrain();
-            json.name("drain").open('{').field("initiator", drain.getInitiator())
+            json.name("drain").open('{').field("state", drain.getState().name())
+                    .field("initiator", drain.getInitiator())
                     .strings("movedGroups", drain.getMovedGroupsList()).field("failure", drain.getFailure()).close('}');
         }
         if (status.hasMaintenance()) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class GuardNews implements GuardEvents {
     /// Started to run in the background, a program ends as soon as it has started another one.
     private static final String FOREGROUND = "a program that daemonises must be configured to stay in the foreground,"
-            + " or needs forking";
+            + " or be marked as forking";
 
     /// While its guard speaks, a leader acts only on what it has seen of its followers for seconds.
     private static final long PEERS_NANOS = 250_000_000;

@@ -21,7 +21,7 @@ class GuardNewsTest {
     @Test
     void aProgramThatGoesToTheBackgroundIsToldToStay() {
         assertThat(told(0, 0)).endsWith(" exited with status 0; a program that daemonises must be configured to"
-                + " stay in the foreground, or needs forking");
+                + " stay in the foreground, or be marked as forking");
     }
 
     private static String told(int status, int signal) {
