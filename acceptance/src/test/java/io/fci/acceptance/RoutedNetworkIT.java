@@ -123,17 +123,14 @@ class RoutedNetworkIT {
         }
     }
 
-    /// The router answers every ARP request for that subnet, the conflict check's too.
+    /// The other nodes see the router's MAC address. Linux's proxy ignores the requests of the conflict check.
     @Test
-    void anAddressBehindProxyArpNeedsTheConflictCheckTurnedOff() {
+    void anAddressBehindProxyArpGetsNoWarning() {
         machines.client("sh", "-ec", "ip route add 10.97.0.0/24 dev eth0; cd /proc/sys/net/ipv4;"
                 + " echo 0 > neigh/eth0/proxy_delay; echo 1 > conf/eth0/proxy_arp_pvlan").orFail();
         try {
-            var create = "fci create proxied --ip 10.97.0.1/32 --interface eth0 --allow-foreign-subnet --preferred n1"
-                    + HTTPD.formatted(8082);
-            assertThat(machines.on("n1", create).err()).contains("10.97.0.1 is in use", "conflict_check");
-
-            machines.on("n1", create + " --no-conflict-check").orFail();
+            machines.on("n1", "fci create proxied --ip 10.97.0.1/32 --interface eth0 --allow-foreign-subnet"
+                    + " --preferred n1" + HTTPD.formatted(8082)).orFail();
             followsItsOwner("proxied", "http://10.97.0.1:8082/hostname");
         } finally {
             machines.client("sh", "-c", "echo 0 > /proc/sys/net/ipv4/conf/eth0/proxy_arp_pvlan").orFail();

@@ -3,6 +3,7 @@ package io.fci.cli.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import com.google.protobuf.FieldMask;
 import io.fci.api.access.Redaction;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output.Format;
@@ -358,6 +359,11 @@ class ApplyScenariosTest {
         assertThat(apply(yaml.formatted("a", 50, 59_998))).doesNotContain("probe port");
         assertThat(apply(yaml.formatted("b", 51, 59_999))).doesNotContain("probe port");
         assertThat(apply(yaml.formatted("c", 52, 59_998))).contains("group 'a' also has probe port 59998");
+        assertThat(fci.groups.update(fci.read(yaml.formatted("c", 52, 59_999)).get("c").group(),
+                request -> request.setAllowDisruption(true)
+                        .setUpdateMask(FieldMask.newBuilder().addPaths("spec")))
+                .group().getStatus().getSpecWarningsList())
+                .singleElement().matches(warning -> warning.getReason().equals("PROBE_PORT_SHARED"));
     }
 
     @Test

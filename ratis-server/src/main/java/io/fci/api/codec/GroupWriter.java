@@ -131,8 +131,14 @@ public final class GroupWriter {
     }
 
     /// These depend on every other group, so only a write or a validation computes them.
-    public static List<Notice> sharedProbePorts(State state, GroupName name, GroupSpec spec) {
-        return SharedProbePorts.warnings(state, name, spec).stream()
+    ///
+    /// @param ignored the request's `ignore_groups`
+    public static List<Notice> sharedProbePorts(State state, GroupName name, io.fci.v1.GroupSpec spec,
+            List<String> ignored) {
+        var ports = spec.getResourcesList().stream().filter(resource -> resource.getIpAddress().hasProbePort())
+                .mapToInt(resource -> resource.getIpAddress().getProbePort());
+        var others = ignored.stream().map(each -> ApiNames.group("ignore_groups", each)).toList();
+        return SharedProbePorts.warnings(state, ports, other -> other.equals(name) || others.contains(other)).stream()
                 .map(text -> Notice.newBuilder().setReason(SharedProbePorts.REASON).setMessage(text).build()).toList();
     }
 

@@ -54,7 +54,6 @@ import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,7 +186,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .setHeader(consensus.header(done.revision()))
                     .setGroup(WrittenObject.created(done, name));
             if (response.getGroup().hasStatus()) {
-                response.getGroupBuilder().getStatusBuilder().addAllSpecWarnings(warnings.get());
+                response.getGroupBuilder().getStatusBuilder().addAllSpecWarnings(warnings.get())
+                        .addAllSpecWarnings(GroupWriter.sharedProbePorts(consensus.journal().state(), name,
+                                response.getGroup().getSpec(), request.getIgnoreGroupsList()));
             }
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -201,12 +202,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                 reader.labels("group.labels", group), desired);
         return limits.admit(consensus.journal().state(), name, Footprint.of(command.spec(), command.labels()), () -> {
             site.require(command.spec(), Optional.empty(), desired);
-            var notices = new ArrayList<>(
-                    GroupWriter.sharedProbePorts(consensus.journal().state(), name, command.spec()));
             if (desired == Group.Desired.OFFLINE) {
-                notices.addAll(site.wire().warnings(command.spec()));
+                warnings.set(site.wire().warnings(command.spec()));
             }
-            warnings.set(notices);
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
             return attempt.submit(command.withLacks(lacks), Optional.empty());
         });
@@ -221,6 +219,11 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             var response = UpdateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setGroup(call.written(done));
+            if (response.getGroup().hasStatus()) {
+                response.getGroupBuilder().getStatusBuilder().addAllSpecWarnings(GroupWriter.sharedProbePorts(
+                        consensus.journal().state(), name, response.getGroup().getSpec(),
+                        request.getIgnoreGroupsList()));
+            }
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
         });

@@ -70,7 +70,7 @@ public final class Validation {
             if (objections.isEmpty()) {
                 places(state, name, looked.spec(), response);
                 response.addAllSpecWarnings(GroupWriter.warnings(looked.spec()));
-                response.addAllSpecWarnings(GroupWriter.sharedProbePorts(state, name, looked.spec()));
+                response.addAllSpecWarnings(GroupWriter.sharedProbePorts(state, name, group.getSpec(), List.of()));
                 response.addAllSpecWarnings(starts ? List.of() : site.wire().warnings(looked.spec()));
             }
         }

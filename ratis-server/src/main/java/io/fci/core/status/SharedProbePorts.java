@@ -5,6 +5,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// Finds probe ports that another group has too. Such a port answers on the addresses of both owners, so a load balancer
@@ -14,10 +15,11 @@ public final class SharedProbePorts {
 
     private SharedProbePorts() {}
 
+    /// @param ignored the group that has these ports, and those that are about to be deleted
     /// @return one sentence for each such port
-    public static List<String> warnings(State state, GroupName name, GroupSpec spec) {
-        return ports(spec).distinct().boxed().flatMap(port -> state.groups().values().stream()
-                .filter(other -> !other.name().equals(name) && ports(other.spec()).anyMatch(port::equals)).limit(1)
+    public static List<String> warnings(State state, IntStream ports, Predicate<GroupName> ignored) {
+        return ports.distinct().boxed().flatMap(port -> state.groups().values().stream()
+                .filter(other -> !ignored.test(other.name()) && ports(other.spec()).anyMatch(port::equals)).limit(1)
                 .map(other -> "group '" + other.name() + "' also has probe port " + port + ", so a load balancer that"
                         + " checks the nodes' own addresses finds both owners; give each group its own port"))
                 .toList();
