@@ -209,11 +209,12 @@ class SuspensionTest {
 
     /// The kernel reports a new device as down, and the watch may read that after the device has its address.
     @Test
-    void anOutdatedReportOfALinkThatWasDownIsNoLoss() throws Exception {
+    void aLinkThatIsUpAgainIsCheckedWithoutAWarning() throws Exception {
         machine.news.add(new Addresses.News(List.of(), Set.of(FakeMachine.LINK.linkIndex()), Set.of(), false));
         machine.news.add(new Addresses.News(List.of(), Set.of(), Set.of(), false));
         until("the watch has read the news", machine.news::isEmpty);
-        assertThat(guard.toDaemon).noneMatch(ToDaemon.AddressLost.class::isInstance);
+        assertThat(guard.toDaemon).contains(new ToDaemon.AddressLost("orders", orders.epoch(), "ip", VIP));
+        assertThat(guard.logged).isEmpty();
     }
 
     @Test

@@ -65,12 +65,20 @@ public final class AddressWatch {
         for (var address : news.down().isEmpty() ? List.<InetAddress>of() : epochs.addressesOn(news.down())) {
             var owner = epochs.ownerOf(address);
             if (owner.isPresent()) {
-                // The report may be older than the address: a tunnel's device is down when it is created.
-                check(owner.get(), address, () -> isUnreachable(owner.get(), address));
+                linkWasDown(owner.get(), address);
             }
         }
         if (!news.up().isEmpty()) {
             back.accept(news.up());
+        }
+    }
+
+    /// A link that is up again has still lost its routes, so the daemon checks in any case. But the report may be older
+    /// than the address, because a tunnel's device is down when it is created, and that deserves no warning.
+    private void linkWasDown(OpenEpoch open, InetAddress address) throws IOException {
+        if (!authority.forUpkeep(open.claim()).isInterrupted() && requestCheck(open, address)
+                && isUnreachable(open, address)) {
+            log.warn("Address was removed, or its interface is down", "address", address.getHostAddress());
         }
     }
 
