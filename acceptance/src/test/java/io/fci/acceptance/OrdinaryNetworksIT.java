@@ -142,7 +142,8 @@ class OrdinaryNetworksIT {
         lab.fci("move", "typed", "--no-wait").orFail();
         eventually("the former owner's probe says where it is and how to remove it", LIMIT, () -> history("typed"),
                 history -> history.contains("is blocked: no node may run it: " + node + " has the address " + address
-                        + " outside of the group (ip address del " + address + "/24 dev eth0)"));
+                        + " outside of the group (stop the program that manages it; if none does: ip address del "
+                        + address + "/24 dev eth0)"));
         assertThat(history("typed")).as("it does not go from node to node").doesNotContain("fails over");
         lab.onNode(node, "ip", "addr", "del", address + "/24", "dev", "eth0").orFail();
         lab.online("typed");

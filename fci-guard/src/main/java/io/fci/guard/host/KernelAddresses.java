@@ -87,7 +87,8 @@ final class KernelAddresses implements Addresses {
             throw new RefusedException(HandsReason.ADDRESS_IN_USE, "address " + address.getHostAddress()
                     + " is already on this node" + (there.get().marked()
                             ? ", put there for another resource"
-                            : " by its own configuration; remove it: ip addr del " + address.getHostAddress() + "/"
+                            : " by its own configuration; stop the program that manages it, or if none does:"
+                                    + " ip addr del " + address.getHostAddress() + "/"
                                     + there.get().prefix() + " dev "
                                     + InterfaceChoice.name(netlink.links(), there.get())),
                     Map.of("address", address.getHostAddress()));

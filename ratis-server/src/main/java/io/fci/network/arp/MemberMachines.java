@@ -44,7 +44,8 @@ public final class MemberMachines {
         }
         return ask(address).entrySet().stream().filter(said -> said.getValue().hasOwn()).findFirst()
                 .map(said -> "address " + address.ip() + " is in use by " + said.getKey() + " (hardware address "
-                        + mac.get() + "), by its own configuration; remove it there: ip addr del " + address.ip() + "/"
+                        + mac.get() + "), by its own configuration; stop the program that manages it there, or if none"
+                        + " does: ip addr del " + address.ip() + "/"
                         + said.getValue().getOwn().getPrefixLength() + " dev " + said.getValue().getOwn().getIface())
                 .orElseGet(inUse::getMessage);
     }

@@ -132,8 +132,8 @@ public final class ResourceProbes {
             for (var local : netlink.addresses()) {
                 if (local.address().equals(wanted) && !local.marked() && local.linkIndex() != LOOPBACK_INDEX) {
                     return netlink.link(local.linkIndex()).map(link -> "has the address " + literal
-                            + " outside of the group (ip address del " + literal + "/" + local.prefix() + " dev "
-                            + link.name() + ")");
+                            + " outside of the group (stop the program that manages it; if none does: ip address del "
+                            + literal + "/" + local.prefix() + " dev " + link.name() + ")");
                 }
             }
         }
