@@ -42,7 +42,9 @@ public final class Tables {
         var status = node.getStatus();
         var leads = node.getName().equals(leader) || leader.isEmpty() && status.getLeader();
         var held = status.hasMaintenance() ? Words.of("maintenance", status.getMaintenance()) : "";
-        var notes = Stream.of(Stream.of(status.getDownReason()), drain(node).stream(), Stream.of(held),
+        // A shutdown is the reason both for the drain and for the node being down.
+        var drain = drain(node).filter(text -> !status.getDownReason().endsWith(text));
+        var notes = Stream.of(Stream.of(status.getDownReason()), drain.stream(), Stream.of(held),
                 MembershipSummary.pending(status).stream(), concerns(node)).flatMap(s -> s);
         var note = notes.filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
         return Stream.of(ShortNames.of(node.getName()) + (leads ? " *" : ""), Words.of(node),

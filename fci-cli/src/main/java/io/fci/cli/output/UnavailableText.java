@@ -24,7 +24,7 @@ public final class UnavailableText {
             return error.getMessage();
         }
         var lines = new ArrayList<>(
-                List.of(noQuorum ? "no quorum on the nodes that answered:" : "no node could answer:"));
+                List.of(noQuorum ? "no quorum could be reached:" : "no node could answer:"));
         endpoints.forEach(each -> lines.add("  " + each.getMessage()));
         if (error instanceof MaybeDoneException maybe) {
             lines.add("An attempt got no final answer, so the request may still have been applied. "

@@ -21,7 +21,7 @@ class UnavailableTextTest {
     @Test
     void theLostQuorumComesFirstAndEachNodeHasALine() {
         assertThat(text(new UnavailableException("long"), "--local").lines()).containsExactly(
-                "no quorum on the nodes that answered:", "  n1: Connection refused", "  n2: cut off",
+                "no quorum could be reached:", "  n1: Connection refused", "  n2: cut off",
                 "next: 'fci status' names the missing voters; --local reads a node's last known state");
     }
 

@@ -93,7 +93,7 @@ public final class Doubts {
         this.begun = begun;
     }
 
-    /// A hint: all acceptors are asked as soon as a majority gives it.
+    /// A hint: all acceptors are asked as soon as a majority gives it or has already attested.
     public List<Deed> silent(State state, Leadership leadership, Subject about, Said said) {
         note(state, about).filter(_ -> isVoter(state, said.acceptor()))
                 .ifPresent(heard -> heard.silent.put(said.acceptor(), said));

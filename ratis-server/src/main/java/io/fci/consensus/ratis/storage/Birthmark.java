@@ -3,7 +3,9 @@ package io.fci.consensus.ratis.storage;
 import io.fci.config.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.OptionalLong;
@@ -56,10 +58,10 @@ public final class Birthmark {
         // The content depends on the new file itself.
         DurableFiles.write(file, _ -> {}, next -> {
             var born = born(next);
-            Files.writeString(next, born);
+            Files.writeString(next, born, LinkOption.NOFOLLOW_LINKS);
             if (!born.equals(born(next))) {
                 // This file system keeps no such time, and tells that of the last change instead.
-                Files.writeString(next, "");
+                Files.writeString(next, "", StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS);
             }
         });
     }
