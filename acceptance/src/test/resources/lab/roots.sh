@@ -77,5 +77,6 @@ debian_kernel() { # SUITE ARCHITECTURE
 
 # An archive with the files of these packages and of all that they need, for machines that reach no mirror.
 debian_packages() { # NAME,...
-  fetched "bookworm-packages-$1" --variant=extract --include="$1" --skip=essential/unlink,cleanup/apt/cache bookworm ARCHIVE
+  fetched "bookworm-packages-$1" --variant=extract --include="$1" --skip=essential/unlink,cleanup/apt/cache \
+    bookworm ARCHIVE
 }

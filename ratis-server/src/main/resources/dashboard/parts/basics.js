@@ -60,7 +60,9 @@ const CHANGE_NAMES = { KIND_ONLINE: "started", KIND_OFFLINE: "stopped", KIND_MOV
  * @param {{change: Api.Operation, state: string}} props
  */
 export function ChangeSummary({ change: { kind, createTime, outage }, state }) {
-  if (!["STATE_ONLINE", "STATE_PARTIALLY_ONLINE", "STATE_OFFLINE"].includes(state)) return html`last change began <${Age} time=${createTime} />`;
+  if (!["STATE_ONLINE", "STATE_PARTIALLY_ONLINE", "STATE_OFFLINE"].includes(state)) {
+    return html`last change began <${Age} time=${createTime} />`;
+  }
   return html`${CHANGE_NAMES[kind] ?? enumText(kind)} <${Age} time=${createTime} />${outage && html`, <span class="nowrap">outage ${durationText(toMillis(outage))}</span>`}`;
 }
 

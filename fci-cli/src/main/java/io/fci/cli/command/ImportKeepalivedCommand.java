@@ -39,7 +39,7 @@ public final class ImportKeepalivedCommand implements Callable<Integer> {
     @Option(names = "--offline", description = "Write groups that do not start, to apply them while keepalived still runs.")
     private boolean offline;
 
-    @Option(names = "--verbose", description = "Also list the directives that are mapped without a difference, or stand in a block that is not imported.")
+    @Option(names = "--verbose", description = "Also list mapped directives, and those in a lost block.")
     private boolean verbose;
 
     ImportKeepalivedCommand(Terminal terminal) {

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/// Replaces files in the run directory so that a reader never sees a part of one. Nothing is synced, because these files
-/// mean nothing after a reboot.
+/// Replaces files in the run directory so that a reader never sees a part of one. Nothing is synced, because these
+/// files mean nothing after a reboot.
 public final class AtomicFiles {
     private AtomicFiles() {}
 

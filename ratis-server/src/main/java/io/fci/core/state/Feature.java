@@ -134,7 +134,7 @@ public enum Feature {
     PREFERENCES(4),
     /// A node that returns on another machine gives no proof that its former machine has stopped.
     MACHINE_CHANGES(4),
-    /// Five frequent events have new codes. The old codes keep their text, so that mixed releases show the same history.
+    /// Five frequent events have new codes. The old ones keep their text, so mixed releases show one history.
     REWORDED_EVENTS(4);
 
     /// Of the rules of the first release.

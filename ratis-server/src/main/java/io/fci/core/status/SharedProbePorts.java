@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/// Finds probe ports that another group has too. Such a port answers on the addresses of both owners, so a load balancer
-/// that checks the nodes sends traffic to the wrong one. Releases have accepted this, so it is only a warning.
+/// Finds probe ports that another group has too. Such a port answers on the addresses of both owners, so a load
+/// balancer that checks the nodes sends traffic to the wrong one. Releases have accepted this, so it is only a warning.
 public final class SharedProbePorts {
     public static final String REASON = "PROBE_PORT_SHARED";
 
