@@ -29,6 +29,7 @@ public final class TeardownWorker {
 
     /// Of a teardown that had to be repeated over and over, the first steps tell enough.
     private static final int STEPS = 32;
+    private static final long MIN_PAUSE_NANOS = 500_000;
 
     private final Machine machine;
     private final GuardExecutor executor;
@@ -92,13 +93,21 @@ public final class TeardownWorker {
 
     private static StopResult tearDown(StopSteps stops, long deadline, List<TeardownStep> steps) {
         var stopwatch = new Stopwatch(steps);
+        long begun = BootClock.now();
         while (true) {
             var result = stops.clearAll(stopwatch::finished);
-            if (result.isStopped() || BootClock.now() >= deadline) {
+            long now = BootClock.now();
+            if (result.isStopped() || now >= deadline) {
                 return result;
             }
-            LockSupport.parkNanos(500_000);
+            LockSupport.parkNanos(pauseNanos(now - begun, deadline - now));
         }
+    }
+
+    /// This thread has real-time priority, and the killed processes need a CPU to exit. On a slow machine, passes in
+    /// quick succession would starve them until the node fences itself.
+    static long pauseNanos(long elapsedNanos, long remainingNanos) {
+        return Math.min(remainingNanos, Math.max(MIN_PAUSE_NANOS, elapsedNanos / 10));
     }
 
     private static final class Stopwatch {

@@ -267,4 +267,11 @@ class TeardownWorkerTest {
     private static HandsReason refusal(HandsAnswer answer) {
         return ((HandsAnswer.Refused) answer).reason();
     }
+
+    @Test
+    void thePauseBetweenPassesGrowsButEndsAtTheDeadline() {
+        assertThat(TeardownWorker.pauseNanos(0, 100_000_000)).isEqualTo(500_000);
+        assertThat(TeardownWorker.pauseNanos(50_000_000, 50_000_000)).isEqualTo(5_000_000);
+        assertThat(TeardownWorker.pauseNanos(99_000_000, 1_000_000)).isEqualTo(1_000_000);
+    }
 }
