@@ -19,6 +19,7 @@ import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
+import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.RequirementState.Awaits;
@@ -95,8 +96,9 @@ class RequirementPropertyTest {
                 new Command.GuardUp(member.name(), "new", recovered.revision(), "lan", List.of(), List.of()));
         assertThat(joined.accepted()).isTrue();
         assertThat(Invariants.broken(joined.after())).isEmpty();
-        assertThat(joined.after().groups().values())
-                .allMatch(group -> group.spec().nodeRequirements().isEmpty() || group.owner().isEmpty());
+        // A weighted requirement only ranks the nodes, so it holds no group back.
+        assertThat(joined.after().groups().values()).allMatch(group -> group.owner().isEmpty()
+                || group.spec().nodeRequirements().stream().allMatch(NodeRequirement::isPreference));
     }
 
     @Example
