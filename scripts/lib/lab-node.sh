@@ -97,7 +97,7 @@ start_node() {
     # In its cgroup before anything is started, so that nothing is ever outside.
     [ -z "$cgroup" ] || echo "$BASHPID" > "$cgroup/cgroup.procs"
     exec setsid env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} \
-      "${enter[@]}" nsenter --net="/run/netns/fci-$node" -- unshare --mount --pid --uts --fork --kill-child \
+      "${enter[@]}" nsenter --net="/run/netns/fci-$node" -- unshare --mount --pid --uts --ipc --fork --kill-child \
       "$store/lib/node-init" "$node" "$home" "$(programs_of "$node")/bin/fci-node" "$home/fci.yaml" "${witness[$node]:-}"
   ) < /dev/null >> "$home/log" 2>&1 &
   disown
@@ -143,7 +143,7 @@ in_node() {
   local node=$1 init
   shift
   init=$(init_of "$node") || die "node $node does not run; ./scripts/three-nodes start $node"
-  nsenter -t "$init" --mount --uts --net --pid -- "$@"
+  nsenter -t "$init" --mount --uts --ipc --net --pid -- "$@"
 }
 
 # guard_of NODE: the guard's process as it is numbered outside.

@@ -28,6 +28,7 @@ import io.fci.cli.command.NodeCommand;
 import io.fci.cli.command.NotifyCommand;
 import io.fci.cli.command.OfflineCommand;
 import io.fci.cli.command.OnlineCommand;
+import io.fci.cli.command.RebuildCommand;
 import io.fci.cli.command.RecoverCommand;
 import io.fci.cli.command.RenameCommand;
 import io.fci.cli.command.ReportCommand;
@@ -72,7 +73,8 @@ enum CommandGroup {
                     RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class,
                     ExportCommand.class);
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
-                    ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class, LockCommand.Off.class);
+                    ClearCommand.class, RebuildCommand.class, MaintenanceCommand.class, LockCommand.On.class,
+                    LockCommand.Off.class);
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,
                     SettingsCommand.class, NotifyCommand.class, ImportCommand.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);

@@ -13,6 +13,7 @@ import io.fci.v1.Group;
 import io.fci.v1.ListGroupsResponse;
 import io.fci.v1.MoveGroupRequest;
 import io.fci.v1.ReadOptions;
+import io.fci.v1.RebuildCopyRequest;
 import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.TakeGroupOfflineRequest;
 import io.fci.v1.UpdateGroupRequest;
@@ -285,5 +286,16 @@ public final class AsyncGroups {
     public CompletableFuture<Optional<OperationHandle>> clear(String name,
             Consumer<ClearGroupFailuresRequest.Builder> settings) {
         return calls.async(groups.clearAction(name, settings));
+    }
+
+    /// Asynchronous form of [Groups#rebuildCopy(String, String, Consumer)].
+    ///
+    /// @param name the group's name
+    /// @param node the node of the copy
+    /// @param settings sets further fields of the request
+    /// @return a future that completes when the rebuild is ordered
+    public CompletableFuture<Void> rebuildCopy(String name, String node,
+            Consumer<RebuildCopyRequest.Builder> settings) {
+        return calls.async(groups.rebuildCopyAction(name, node, settings));
     }
 }

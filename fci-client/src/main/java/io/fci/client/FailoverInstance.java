@@ -8,7 +8,9 @@ import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.IpAddress;
 import io.fci.v1.Ipv6TunnelAddress;
 import io.fci.v1.NetworkName;
+import io.fci.v1.Postgresql;
 import io.fci.v1.Process;
+import io.fci.v1.Replication;
 import io.fci.v1.Requirement;
 import io.fci.v1.Resource;
 import io.fci.v1.SafetyPolicy;
@@ -40,6 +42,7 @@ public final class FailoverInstance {
     private final List<Resource> clients = new ArrayList<>();
     private final List<String> aliases = new ArrayList<>();
     private Optional<String> fqdn = Optional.empty();
+    private Optional<Resource> role = Optional.empty();
 
     private FailoverInstance(String name) {
         group = Group.newBuilder().setName(name);
@@ -108,6 +111,22 @@ public final class FailoverInstance {
         clients.add(resource.getId().isEmpty()
                 ? resource.toBuilder().setId(numbered(kind(resource), clients)).build()
                 : resource);
+        return this;
+    }
+
+    /// Makes the instance a PostgreSQL primary with a standby on each other possible node. The resource is called `pg`,
+    /// and every address depends on it, so that clients never reach a standby.
+    ///
+    /// @param replication at least `data_from`
+    public FailoverInstance postgresql(Postgresql postgresql, Replication replication) {
+        role = Optional.of(Resource.newBuilder().setId("pg").setPostgresql(postgresql).build());
+        group.getSpecBuilder().setReplication(replication);
+        return this;
+    }
+
+    /// Runs a copy of the group on each possible node. Such a group has no addresses or names.
+    public FailoverInstance everyNode() {
+        group.getSpecBuilder().getPlacementBuilder().setEveryNode(true);
         return this;
     }
 
@@ -182,6 +201,11 @@ public final class FailoverInstance {
     public Group toGroup() {
         var result = group.clone();
         var spec = result.getSpecBuilder().addAllResources(addresses);
+        role.ifPresent(primary -> {
+            spec.getResourcesBuilderList().stream().filter(Resource.Builder::hasIpAddress)
+                    .forEach(address -> address.addDependsOn(on(primary.getId())));
+            spec.addResources(primary);
+        });
         fqdn.ifPresent(name -> {
             var resource = Resource.newBuilder().setId(NAME).setNetworkName(NetworkName.newBuilder()
                     .setFqdn(name).addAllAliases(aliases));

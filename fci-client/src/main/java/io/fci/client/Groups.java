@@ -18,6 +18,7 @@ import io.fci.v1.ListGroupsRequest;
 import io.fci.v1.ListGroupsResponse;
 import io.fci.v1.MoveGroupRequest;
 import io.fci.v1.ReadOptions;
+import io.fci.v1.RebuildCopyRequest;
 import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.RenameGroupResponse;
 import io.fci.v1.TakeGroupOfflineRequest;
@@ -316,6 +317,23 @@ public final class Groups {
     /// @return the operation that brings it online, if any
     public Optional<OperationHandle> clear(String name, Consumer<ClearGroupFailuresRequest.Builder> settings) {
         return calls.block(clearAction(name, settings));
+    }
+
+    /// Has one node's copy of replicated data erased and cloned from the primary. Returns when that is ordered.
+    ///
+    /// @param name the group's name
+    /// @param node the node of the copy
+    /// @param settings sets further fields of the request
+    public void rebuildCopy(String name, String node, Consumer<RebuildCopyRequest.Builder> settings) {
+        calls.block(rebuildCopyAction(name, node, settings));
+    }
+
+    Action<Void> rebuildCopyAction(String name, String node, Consumer<RebuildCopyRequest.Builder> settings) {
+        var request = RebuildCopyRequest.newBuilder().setName(name).setNode(node);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(GroupServiceGrpc.getRebuildCopyMethod(), request.setRequestId(id).build(), id)
+                .discardResult();
     }
 
     Action<Group> getAction(String name) {

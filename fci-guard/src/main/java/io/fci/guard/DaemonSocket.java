@@ -61,6 +61,18 @@ final class DaemonSocket {
         if (settings.daemonUid().isPresent()) {
             Files.setAttribute(path, "unix:uid", settings.daemonUid().getAsInt());
         }
+        if (!witness) {
+            prepareCopySockets(settings);
+        }
+    }
+
+    /// The daemon listens there for the copies of replicated data, which run as other users.
+    private static void prepareCopySockets(Settings settings) throws IOException {
+        var directory = Files.createDirectories(settings.run().resolve("copies"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        if (settings.daemonUid().isPresent()) {
+            Files.setAttribute(directory, "unix:uid", settings.daemonUid().getAsInt());
+        }
     }
 
     void start() {

@@ -6,6 +6,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupTable;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
@@ -53,7 +54,7 @@ final class HarmlessSpecs implements Journal {
                     ip.announce(), ip.conflictCheck(), withoutProbePort(ip), ip.foreign(), ip.routing());
             case ResourceKind.Ipv6Address ip -> new ResourceKind.Ipv6Address(ip.ip(), ip.prefixLength(), ip.iface(),
                     ip.announce(), ip.conflictCheck(), withoutProbePort(ip), ip.foreign(), ip.routing());
-            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> resource.kind();
+            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _,Replicated _ -> resource.kind();
         };
         return new ResourceSpec(resource.name(), resource.dependsOn(), resource.policy(), kind, List.of(),
                 resource.probe());

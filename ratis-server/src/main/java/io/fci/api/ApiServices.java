@@ -39,6 +39,7 @@ import io.fci.api.service.ValidationCalls;
 import io.fci.api.service.VersionCalls;
 import io.fci.api.validation.AddressProbe;
 import io.fci.api.validation.ClusterProbe;
+import io.fci.api.validation.CopyProbe;
 import io.fci.api.validation.FencingCheck;
 import io.fci.api.validation.LackProbe;
 import io.fci.api.validation.OcfCheck;
@@ -100,9 +101,9 @@ public final class ApiServices implements AutoCloseable {
     ///
     /// @param channels closed with the services
     /// @param probe has the nodes run their checks for a validation
-    public record Peers(MemberDirectory directory, PeerChannels channels, ClusterProbe probe) {
+    public record Peers(MemberDirectory directory, PeerChannels channels, ClusterProbe probe, CopyProbe copies) {
         public Peers(MemberDirectory directory, PeerChannels channels) {
-            this(directory, channels, ClusterProbe.NONE);
+            this(directory, channels, ClusterProbe.NONE, CopyProbe.NONE);
         }
     }
 
@@ -135,7 +136,8 @@ public final class ApiServices implements AutoCloseable {
         List.of(new GroupCalls(answers, consensus, mutations, new GroupReader(config.demoLoopback()),
                 new SiteChecks(new ServedZone(config.clusterName(), config.dns().zone(),
                         config.dns().update().map(NodeConfig.DnsUpdate::zone)),
-                        new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe), lacks)),
+                        new OcfCheck(consensus, config.node(), agents), new WireCheck(consensus, probe), lacks,
+                        peers.copies())),
                 new NodeCalls(answers, consensus, config.node(), lease, mutations, fencing, versions, clusterHealth),
                 new InstanceCalls(answers, consensus, config.node(), lease), new OperationCalls(answers, consensus),
                 new ResourceCalls(answers, consensus, mutations, new ResourceTypes(consensus, agents)),

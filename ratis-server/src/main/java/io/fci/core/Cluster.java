@@ -42,9 +42,11 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.rules.AccessRules;
+import io.fci.core.rules.ChildCommands;
+import io.fci.core.rules.ChildRules;
 import io.fci.core.rules.ClusterRules;
+import io.fci.core.rules.CopyRules;
 import io.fci.core.rules.DrainRules;
-import io.fci.core.rules.FailurePolicy;
 import io.fci.core.rules.FencingRules;
 import io.fci.core.rules.GroupRules;
 import io.fci.core.rules.HoldRules;
@@ -133,11 +135,15 @@ public final class Cluster {
             }
             var before = turn.state();
             var command = RequestRules.rebased(before, proposal.command());
+            ChildCommands.check(before, command);
             run(turn, command);
             ProbeRules.settle(before, turn, command);
             WaitingGroups.settle(turn);
+            ChildRules.settle(before, turn, command);
+            var placed = turn.state();
             DrainRules.settle(turn);
             RequirementRules.settle(before, turn, command);
+            ChildRules.settleAgain(placed, turn, command);
             MembershipRules.settle(turn);
             RecoveryRules.rememberLoweredLimit(before, turn);
             QuotaRules.enforce(before, turn, command);
@@ -166,7 +172,7 @@ public final class Cluster {
             case RenameGroup c -> RenameRules.rename(turn, c);
             case RemoveNode c -> RemovalRules.remove(turn, c);
             case RaiseLevel c -> LevelRules.raise(turn, c);
-            case ClearFailures c -> FailurePolicy.clear(turn, c);
+            case ClearFailures c -> ChildCommands.clear(turn, c);
             case ActOnResource c -> ResourceRules.act(turn, c);
             case Maintain c -> HoldRules.maintain(turn, c);
             case LockResource c -> HoldRules.lock(turn, c);
@@ -175,6 +181,7 @@ public final class Cluster {
             case Command.OfNotifications c -> NotificationRules.apply(turn, c);
             case Command.ChangeSettings c -> SettingsRules.change(turn, c);
             case Command.OfInterruptions c -> InterruptionRules.apply(turn, c);
+            case Command.OfCopies c -> CopyRules.apply(turn, c);
             case GuardUp c -> NodeRules.guardUp(turn, c);
             case ReportGuard c -> NodeReports.guard(turn, c);
             case ReportConcerns c -> NodeReports.concerns(turn, c);
@@ -241,6 +248,8 @@ public final class Cluster {
             case Command.ChangeSettings c -> Optional.empty();
             case Command.OfInterruptions c -> Optional.empty();
             case ClearFailures c -> Optional.of(c.group());
+            case Command.AcceptDataLoss c -> Optional.of(c.group());
+            case Command.OfCopies c -> Optional.empty();
             case ActOnResource c -> Optional.of(c.group());
             case LockResource c -> Optional.of(c.group());
             case Maintain c -> switch (c.subject()) {

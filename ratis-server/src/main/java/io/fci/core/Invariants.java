@@ -77,7 +77,8 @@ public final class Invariants {
         var owned = state.groups().values().stream().flatMap(g -> g.owner().stream())
                 .filter(o -> o.node().equals(name)).toList();
         switch (drain.status()) {
-            case RUNNING -> require(broken, owned.stream().anyMatch(o -> o.intent() instanceof Intent.Stop),
+            case RUNNING -> require(broken, owned.stream().anyMatch(o -> o.intent() instanceof Intent.Stop)
+                    || state.groups().countMovableOn(name) < owned.size(),
                     "node " + name + " is drained, but none of its " + owned.size() + " groups leaves");
             case DONE -> require(broken, owned.isEmpty(),
                     "node " + name + " is drained, but owns " + owned.size() + " groups");
@@ -105,6 +106,7 @@ public final class Invariants {
         require(broken, group.owner().isEmpty() || state.clusterTime() >= state.suspensions().startsFrom(),
                 "group " + name + " has an owner while a node of the former cluster may be suspended");
         RequirementInvariants.check(broken, state, group);
+        CopyInvariants.check(broken, state, group);
         var specified = new TreeSet<>(group.spec().resources().stream().map(ResourceSpec::name).toList());
         require(broken, specified.equals(group.resources().keySet()),
                 "group " + name + " keeps states of " + group.resources().keySet() + " but specifies " + specified);

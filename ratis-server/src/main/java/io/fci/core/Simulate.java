@@ -8,8 +8,12 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Majority;
+import io.fci.core.placement.Offers;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
+import io.fci.core.placement.StartOrder;
+import io.fci.core.replication.ObedientCopies;
+import io.fci.core.replication.SetChoice;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Group;
@@ -19,6 +23,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.RequirementResult;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
@@ -69,7 +74,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
         incidents.forEach(run::losing);
         if (!run.lost.isEmpty() && !Majority.remains(run.state, run.lost)) {
             var why = "without a quorum everything stops: " + Majority.missing(run.state, run.lost);
-            var stops = state.groups().values().stream().flatMap(group -> group.owner().stream()
+            var stops = state.groups().withoutChildren().flatMap(group -> group.owner().stream()
                     .map(owned -> new Move(group.name(), Optional.of(owned.node()), Optional.empty(), why))).toList();
             return new Simulate(state, run.state, stops, Optional.of(why), run.refused);
         }
@@ -84,7 +89,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
 
     private static List<Move> moves(State before, State after) {
         var moves = new ArrayList<Move>();
-        for (var group : after.groups().values()) {
+        for (var group : after.groups().withoutChildren().toList()) {
             var from = before.group(group.name()).flatMap(Group::owner).map(Owned::node);
             var to = group.owner().map(Owned::node);
             if (!from.equals(to)) {
@@ -191,7 +196,8 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
             for (int round = 0; round < MOST_ROUNDS; round++) {
                 long revision = state.revision();
                 for (var name : state.groups().keySet()) {
-                    state.group(name).ifPresent(this::follow);
+                    state.group(name).flatMap(group -> ObedientCopies.next(state, group))
+                            .ifPresentOrElse(this::apply, () -> state.group(name).ifPresent(this::follow));
                 }
                 if (state.revision() == revision) {
                     return;
@@ -216,10 +222,18 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
         }
 
         private void follow(Group group) {
+            if (group.deferredStart().filter(start -> start.awaits() == RequirementState.Awaits.OFFERS).isPresent()
+                    && !Offers.candidates(state, group).isEmpty()) {
+                apply(new Command.TimePassed(new TreeSet<>()), StartOrder.deadline(state, group).orElseThrow());
+            }
             group.owner().ifPresent(owned -> {
                 switch (owned.intent()) {
                     case Intent.Stop(var next) -> apply(new Command.Released(owned.node(), owned.incarnation(),
                             group.name(), owned.epoch(), List.of()));
+                    case Intent.Run() when group.spec().role().isPresent()
+                            && SetChoice.needsAbsentMember(state, group) -> {
+                        // Its first commit cannot return.
+                    }
                     // The probes are assumed to find what they found last.
                     case Intent.Run() when group.probes().holdsAny() -> ProbeResults.pending(state, group)
                             .forEach(node -> apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(),

@@ -10,6 +10,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
@@ -88,6 +89,7 @@ final class Successions {
         is.owner().filter(now -> now.epoch() > before.revision())
                 .ifPresent(now -> RequirementInvariants.checkStart(broken, before, after, is, now));
         same.ifPresent(was -> {
+            CopyInvariants.checkStep(broken, after, was, is);
             require(broken, is.versions().generation() - was.versions().generation() <= 1
                     && is.versions().generation() >= was.versions().generation(),
                     "group " + name + " went from generation " + was.versions().generation() + " to "
@@ -144,6 +146,7 @@ final class Successions {
             case ResourceKind.NetworkName name -> List.of(name.fqdn());
             case ResourceKind.Ipv6Tunnel tunnel -> List.of(tunnel);
             case ResourceKind.Program program -> List.of(program);
+            case Replicated _ -> List.of();
         };
     }
 

@@ -27,8 +27,16 @@ final class HealthEndpoints {
     Optional<Owned> claimOn(String group) {
         return !Names.isLabel(group)
                 ? Optional.empty()
-                : backend.journal().state().group(new GroupName(group)).filter(GroupStates::serves)
+                : backend.journal().state().group(local(group)).filter(GroupStates::serves)
                         .flatMap(Group::owner).filter(owned -> owned.node().equals(backend.config().node()));
+    }
+
+    /// A group on every node is served by its child.
+    private GroupName local(String group) {
+        var name = new GroupName(group);
+        return backend.journal().state().group(name).filter(each -> each.spec().everyNode()).isPresent()
+                ? name.on(backend.config().node())
+                : name;
     }
 
     /// Asks the guard every time, and blocks for that. An earlier answer cannot be reused: a guard that has stopped
@@ -36,7 +44,8 @@ final class HealthEndpoints {
     HttpReply owner(String group) {
         var claim = claimOn(group);
         long asked = backend.clock().monotonicNanos();
-        boolean valid = claim.flatMap(owned -> backend.lease().left(owned.incarnation(), group, owned.epoch()))
+        boolean valid = claim
+                .flatMap(owned -> backend.lease().left(owned.incarnation(), local(group).value(), owned.epoch()))
                 .filter(left -> backend.clock().monotonicNanos() - asked < left.toNanos()).isPresent();
         return valid && claimOn(group).equals(claim) ? HttpReply.text(200, "owner") : NOT_OWNER;
     }

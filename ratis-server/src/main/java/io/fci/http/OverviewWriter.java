@@ -51,7 +51,7 @@ final class OverviewWriter {
         problems = this.health.getProblemsList().iterator();
         this.state = state;
         nodes = state.nodes().values().iterator();
-        groups = state.groups().values().iterator();
+        groups = state.groups().withoutChildren().iterator();
         session.write(json.open('{').name("session"));
         writeHeader(header);
         json.objects("events",
@@ -172,6 +172,12 @@ final class OverviewWriter {
     private void writePlacement(GroupStatus status) {
         json.field("state", status.getState().name()).field("owner", status.getOwner()).strings("standbyNodes",
                 status.getStandbyNodesList());
+        if (status.getCopiesCount() > 0) {
+            json.field("copySummary", status.getCopySummary()).objects("copies", status.getCopiesList(),
+                    copy -> json.field("node", copy.getNode())
+                            .field("role", copy.getRoleValue() == 0 ? "" : copy.getRole().name())
+                            .field("state", copy.getState().name()));
+        }
         if (status.hasInstance()) {
             json.name("instance").open('{').field("networkName", status.getInstance().getNetworkName()).close('}');
         }

@@ -82,7 +82,7 @@ final class ClusterMetrics {
         out.gauges("fci_node_warnings", "Warnings that the member reports; 0 while it is down.", nodes,
                 ClusterMetrics::labels, node -> node.isUp() ? node.concerns().size() : 0);
         out.gauges("fci_node_groups", "Groups that the member owns.", nodes, ClusterMetrics::labels,
-                node -> state.groups().countOwnedBy(node.name()));
+                node -> state.groups().countMovableOn(node.name()));
     }
 
     private static void writeFencing(MetricWriter out, List<Node> nodes) {

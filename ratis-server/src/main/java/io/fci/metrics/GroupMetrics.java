@@ -31,7 +31,7 @@ final class GroupMetrics {
             gaugesRevision = state.revision();
         }
         out.append(gauges);
-        var groups = state.groups().values();
+        var groups = state.groups().withoutChildren().toList();
         out.counters("fci_group_failovers_total", "Failovers of the group to this node.", groups, GroupMetrics::labels,
                 group -> isNew(group, scrapedRevision) ? 0 : counters.totalsOf(group).failovers());
         out.counters("fci_group_outage_seconds_total", "Length of the group's outages that ended on this node.", groups,
@@ -41,7 +41,7 @@ final class GroupMetrics {
 
     private static byte[] gaugesOf(State state) {
         var out = new MetricWriter();
-        var rows = state.groups().values().stream()
+        var rows = state.groups().withoutChildren()
                 .map(group -> new Row(group, labels(group), GroupStates.shown(state, group)))
                 .toList();
         out.gauges("fci_groups", "Groups in each state.", List.of(GroupState.values()),
@@ -56,7 +56,8 @@ final class GroupMetrics {
         var wanted = rows.stream().filter(row -> row.group().desired() == Group.Desired.ONLINE).toList();
         out.gauges("fci_group_up", "0 if the group should be online and is not.", wanted, Row::labels,
                 row -> flag(isUp(row)));
-        out.gauges("fci_group_standby_nodes", "Nodes that could take the group over now.", wanted, Row::labels,
+        out.gauges("fci_group_standby_nodes", "Nodes that could take the group over now.",
+                wanted.stream().filter(row -> !row.group().spec().everyNode()).toList(), Row::labels,
                 row -> Placement.standby(state, row.group()).size());
         writeUnlessZero(out, "fci_group_failed_resources", "Resources that have failed or cannot be stopped.", rows,
                 row -> row.group().resources().values().stream().filter(GroupMetrics::hasFailed).count());

@@ -4,10 +4,14 @@ import io.fci.api.call.CallStatistics;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal;
 import io.fci.core.health.ClusterHealth;
+import io.fci.core.replication.CopyLag;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.LatencyHistogram;
 import io.fci.transport.tls.Credentials;
 import io.fci.validate.GuardStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -16,4 +20,4 @@ import java.util.function.Function;
 /// @param credentials empty without TLS
 public record MetricSources(NodeConfig config, Journal journal, LatencyHistogram commits, LatencyHistogram fsyncs,
         GuardStatistics guard, CallStatistics calls, Optional<Credentials> credentials,
-        Function<State, ClusterHealth> health) {}
+        Function<State, ClusterHealth> health, Function<GroupName, Map<NodeName, CopyLag>> lags) {}

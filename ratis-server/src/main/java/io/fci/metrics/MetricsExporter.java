@@ -56,6 +56,7 @@ public final class MetricsExporter implements AutoCloseable {
         ClusterMetrics.write(out, state, stale);
         ClusterMetrics.write(out, sources.health().apply(state));
         groups.write(out, state, counters, scrapedRevision);
+        CopyMetrics.write(out, state, sources.lags());
         ProcessMetrics.write(out);
         scrapedRevision = state.revision();
         scrapedCommitIndex = progress.committed();

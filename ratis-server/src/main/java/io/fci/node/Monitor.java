@@ -29,6 +29,7 @@ import io.fci.guard.protocol.ToGuard;
 import io.fci.resource.Agent;
 import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
+import io.fci.resource.CopyControl;
 import io.fci.resource.Surroundings;
 import io.fci.resource.logs.Printed;
 import io.fci.time.BackgroundTask;
@@ -72,6 +73,7 @@ public final class Monitor implements AutoCloseable {
     private final NodeName self;
     private final Residents residents;
     private final Printed printed;
+    private final CopyControl copies;
     private final PausableClock clock;
     private final Upkeep upkeep;
     private final Work work;
@@ -156,6 +158,7 @@ public final class Monitor implements AutoCloseable {
         this.hands = hands;
         this.self = self;
         this.printed = printed;
+        this.copies = surroundings.copies();
         this.residents = new Residents(new Agents(hands, self, surroundings, clock,
                 name -> journal.state().group(name).filter(group -> group.meta().strict()).isPresent()),
                 (key, resource, attempt, how) -> inputs.add(new Input.ProcessEnded(key, resource, attempt, how)));
@@ -524,6 +527,7 @@ public final class Monitor implements AutoCloseable {
         var claim = Residents.claim(stop.step());
         var name = stop.step().resource().name();
         try {
+            copies.prepareStop(claim, Duration.ofMillis(stop.allowedMillis()));
             agent.stop();
             agent.forced().ifPresent(how -> {
                 var sentence = name + " of " + claim.group() + " " + how;

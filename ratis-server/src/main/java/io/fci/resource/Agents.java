@@ -3,6 +3,7 @@ package io.fci.resource;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
@@ -15,6 +16,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Which agent takes care of which kind of resource.
@@ -51,12 +53,22 @@ public final class Agents {
                         claim, resource.name().value(), tunnel.address(), kind.resets(), surroundings), ending);
             }
             case ResourceKind.NetworkName name -> new NetworkNameAgent();
+            case Replicated _ -> surroundings.copies().role(claim, ending);
             case ResourceKind.SystemdUnit unit -> new UnitAgent(hands, claim, resource, unit,
                     environment(claim, spec, resource), spec.ips(), ending, upgrades, clock);
             case ResourceKind.Program program -> new ProcessAgent(hands, claim, resource.name().value(), program,
-                    environment(claim, spec, resource), spec.ips(),
+                    environment(claim, spec, resource, program, ending), spec.ips(),
                     Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending, clock);
         };
+    }
+
+    private Map<String, String> environment(GroupClaim claim, GroupSpec spec, ResourceSpec resource,
+            ResourceKind.Program program, Ending ending) {
+        var variables = new TreeMap<>(environment(claim, spec, resource));
+        if (program.process().command().indexOf(Replicated.PROGRAM) == 0) {
+            variables.putAll(surroundings.copies().supervise(claim, ending));
+        }
+        return variables;
     }
 
     private Map<String, String> environment(GroupClaim claim, GroupSpec spec, ResourceSpec resource) {

@@ -50,7 +50,8 @@ public final class Ending {
         }
     }
 
-    private void end(String sentence) {
+    /// Ends the attempt without an exit, for a resource that has failed in another way.
+    public synchronized void end(String sentence) {
         if (how.isEmpty()) {
             how = Optional.of(sentence);
             ended.countDown();

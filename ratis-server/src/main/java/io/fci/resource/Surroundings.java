@@ -50,4 +50,8 @@ public interface Surroundings {
     default String whoHas(ResourceKind.Address address, HandsRefused inUse) {
         return inUse.getMessage();
     }
+
+    default CopyControl copies() {
+        return CopyControl.NONE;
+    }
 }

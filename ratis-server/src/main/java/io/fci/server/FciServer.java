@@ -3,6 +3,7 @@ package io.fci.server;
 import io.fci.api.ApiServer;
 import io.fci.api.StartFailed;
 import io.fci.api.call.Caller;
+import io.fci.api.validation.CopyProbe;
 import io.fci.cluster.fencing.AgentDirectory;
 import io.fci.cluster.fencing.DeviceQuery;
 import io.fci.cluster.fencing.FenceAgents;
@@ -59,6 +60,9 @@ import io.fci.node.Monitor;
 import io.fci.node.NodeLife;
 import io.fci.node.SuspensionReporter;
 import io.fci.node.WatchdogUnitReporter;
+import io.fci.node.copy.CopiesService;
+import io.fci.node.copy.CopySurvey;
+import io.fci.node.copy.LocalCopies;
 import io.fci.node.preflight.Inspection;
 import io.fci.node.preflight.NeedsService;
 import io.fci.node.preflight.Stock;
@@ -147,7 +151,7 @@ public final class FciServer implements AutoCloseable {
 
     /// What nearly every part needs.
     private record Shared(PeerNetwork network, RaftJournal journal, GuardLink guard, FenceAgents agents,
-            Printed printed, Stock stock, ClientNetworks networks, UnitStates units) {
+            Printed printed, Stock stock, ClientNetworks networks, UnitStates units, LocalCopies copies) {
         Optional<Credentials> credentials() {
             return network.credentials();
         }
@@ -172,6 +176,7 @@ public final class FciServer implements AutoCloseable {
                 listeners.caughtUp();
                 membership.tasks().ready();
                 groups.publishing().ifPresent(Publishing::ready);
+                shared.copies().start();
                 membership.life().ready();
                 fencer.start();
             }, listeners.http()::nodeIsUp);
@@ -193,7 +198,7 @@ public final class FciServer implements AutoCloseable {
                 new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
-                openProbePorts(shared));
+                openProbePorts(shared), shared.copies());
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -312,7 +317,9 @@ public final class FciServer implements AutoCloseable {
                 journal::state, guard, network));
         return new Shared(network, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
-                new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units);
+                new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units,
+                keep(new LocalCopies(config.node(), journal, guard, config.run().resolve("copies"), timers,
+                        ending::because)));
     }
 
     private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours, DuplicateClaims duplicates)
@@ -325,11 +332,12 @@ public final class FciServer implements AutoCloseable {
                 clock);
         var setup = keep(new SetupServices(config, nodeFile::current, journal, peers, clock));
         setup.start();
+        var copies = keep(new CopySurvey(clusterId, peers));
         return keep(ApiServer.start(config, shared.network(), journal, neighbours,
                 new LeaseOfGuard(shared.guard(), news), shared.agents()::objection,
                 keep(new Outputs(config.node(), clusterId, shared.printed(), peers)),
                 keep(new AgentsOfNodes(clusterId, peers)), keep(new Survey(clusterId, peers, SURVEY))::lacks,
-                measurement,
+                measurement, new CopyProbe(copies::lags, copies::objections),
                 List.of(journal.forwardService(), journal.eraService(), journal.logStreamService(), measurement,
                         new MemberListService(peers.directory(), name -> Caller.current().isNode(name.value()),
                                 duplicates),
@@ -339,6 +347,7 @@ public final class FciServer implements AutoCloseable {
                         new SightService(clusterId, shared.guard()),
                         setup.joinService(), setup.nodeService(),
                         new NeedsService(clusterId, shared.stock()),
+                        new CopiesService(clusterId, shared.copies(), new GuardProbes(shared.guard())),
                         new OutputService(clusterId, shared.printed()),
                         new OcfAgentsService(clusterId, InstalledAgents.ofThisMachine()))));
     }
@@ -349,7 +358,7 @@ public final class FciServer implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(keep(new MetricsExporter(new MetricSources(config, journal, journal.commitLatency(),
                         journal.fsyncLatency(), news.statistics(), api.services().statistics(),
-                        shared.credentials(), api.services().clusterHealth()::local))));
+                        shared.credentials(), api.services().clusterHealth()::local, shared.copies()::lags))));
     }
 
     private HttpService serveHttp(Shared shared, GuardNews news, ApiServer api, Optional<MetricsExporter> metrics) {

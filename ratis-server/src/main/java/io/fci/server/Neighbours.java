@@ -9,6 +9,7 @@ import io.fci.network.arp.EarlyProbes;
 import io.fci.network.arp.MemberMachines;
 import io.fci.network.connections.ClientNetworks;
 import io.fci.network.connections.Remembered;
+import io.fci.resource.CopyControl;
 import io.fci.resource.NodeProbePorts;
 import io.fci.resource.Surroundings;
 import io.fci.transport.guard.GroupClaim;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
         ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
-        NodeProbePorts probePorts) implements AddressProbe, Surroundings {
+        NodeProbePorts probePorts, CopyControl copies) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override

@@ -71,6 +71,7 @@ class OwnershipPropertyTest {
                     case Evidence.Fenced fenced -> TakeoverPropertyTest.isCurrent(state, node, fenced);
                     case Evidence.Attests(var acceptors, var silent) -> isMajority(state, node, acceptors);
                 };
+            case Command.OfCopies c -> false;
             case Command.Barrier c -> false;
             case Command.TimePassed c -> false;
             case Command.DrainNode c -> false;
@@ -190,6 +191,7 @@ class OwnershipPropertyTest {
                         case Command.DeleteGroup c -> c.group().equals(name);
                         case Command.Barrier c -> false;
                         case Command.RecordRefusal c -> false;
+                        case Command.OfCopies c -> false;
                         case Command.TimePassed c -> false;
                         case Command.DrainNode c -> false;
                         // One resource of a group that is offline is wanted: so is the group.

@@ -18,6 +18,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -257,6 +258,7 @@ public final class PlausibleCommands {
             case ResourceKind.Process p -> new ResourceKind.Process(List.of("/usr/bin/v" + random.nextInt(3)),
                     p.environment(), p.user(), p.workingDirectory(), p.stopSignal());
             case OcfAgent agent -> agent;
+            case Replicated replicated -> replicated;
             case FileSystem system -> system;
             case ResourceKind.IpAddress ip ->
                 new ResourceKind.IpAddress(ip.ip().replaceFirst("[0-9]+$", "" + (50 + random.nextInt(20))),

@@ -272,7 +272,8 @@ class MetricsExporterTest {
 
     private MetricsExporter exporterOf(FakeJournal source) {
         return new MetricsExporter(new MetricSources(TestNode.config("127.0.0.1", 0, Optional.empty()), source, commits,
-                new LatencyHistogram(), guard, new CallStatistics(), Optional.empty(), ObservedHealth::of));
+                new LatencyHistogram(), guard, new CallStatistics(), Optional.empty(), ObservedHealth::of,
+                _ -> Map.of()));
     }
 
     private void createGroups(int total) {

@@ -3,6 +3,7 @@ package io.fci.sim;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.reconcile.Result;
 import io.fci.core.state.HealthCheck;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.guard.protocol.HandsReason;
@@ -130,7 +131,7 @@ final class AgentTwin {
     Doing start() {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().start();
-            case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("simulated groups have no tunnels");
+            case ResourceKind.Ipv6Tunnel _,Replicated _ -> throw new IllegalStateException("not simulated: " + spec);
             case ResourceKind.NetworkName _ -> immediately();
             case ResourceKind.Program program -> new Doing() {
                 @Override
@@ -170,7 +171,7 @@ final class AgentTwin {
     Doing stop(long allowedMillis) {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().stop();
-            case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("simulated groups have no tunnels");
+            case ResourceKind.Ipv6Tunnel _,Replicated _ -> throw new IllegalStateException("not simulated: " + spec);
             case ResourceKind.NetworkName _ -> immediately();
             case ResourceKind.Program program -> new Doing() {
                 private boolean killing;
@@ -216,7 +217,7 @@ final class AgentTwin {
     Doing check() {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().check();
-            case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("simulated groups have no tunnels");
+            case ResourceKind.Ipv6Tunnel _,Replicated _ -> throw new IllegalStateException("not simulated: " + spec);
             case ResourceKind.NetworkName _ -> immediately();
             case ResourceKind.Program _ -> new Doing() {
                 @Override

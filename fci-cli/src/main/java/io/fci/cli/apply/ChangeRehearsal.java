@@ -4,6 +4,7 @@ import com.google.protobuf.FieldMask;
 import io.fci.cli.apply.PlannedChange.Action;
 import io.fci.cli.apply.PlannedChange.Effect;
 import io.fci.cli.file.GroupYaml;
+import io.fci.cli.output.CopyLines;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.ShortNames;
 import io.fci.client.ConflictException;
@@ -194,7 +195,7 @@ final class ChangeRehearsal {
     }
 
     static boolean mayRun(Group group) {
-        return !group.getStatus().getOwner().isEmpty() || group.getStatus().hasWait();
+        return !CopyLines.place(group.getStatus()).isEmpty() || group.getStatus().hasWait();
     }
 
     private static String stopping(String name) {

@@ -30,7 +30,8 @@ final class SensitiveFields {
                         (key, each) -> shown.put(key, hidden(isSensitiveMap(field) ? field : key.toString(), each)));
                 yield shown;
             }
-            case List<?> words when field.endsWith("command") && words.size() > 1 -> List.of(words.getFirst(), HIDDEN);
+            case List<?> words when (field.endsWith("command") || field.equals("driver")) && words.size() > 1 ->
+                List.of(words.getFirst(), HIDDEN);
             case List<?> list -> list.stream().map(each -> hidden(field, each)).toList();
             case String _ when isSensitiveMap(field) || field.equals("options") -> HIDDEN;
             case String path when field.equals("path") -> path.replaceFirst("\\?.*", "?" + HIDDEN);

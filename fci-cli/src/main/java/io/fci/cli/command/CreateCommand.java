@@ -1,12 +1,16 @@
 package io.fci.cli.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fci.cli.file.GroupFile;
 import io.fci.cli.option.LimitOptions;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.option.PlacementOptions;
 import io.fci.cli.option.ProcessOptions;
 import io.fci.cli.option.ReachOptions;
+import io.fci.cli.option.ReplicationOptions;
 import io.fci.cli.option.RequirementOptions;
+import io.fci.cli.output.CopyLines;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
@@ -20,6 +24,7 @@ import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
@@ -37,6 +42,7 @@ import picocli.CommandLine.Parameters;
                 "    '/usr/bin/python3 -m http.server 8080 --directory /usr/share/doc'",
                 "  fci create web --ip 10.77.0.51/24 --unit nginx",
                 "  fci create proxy --ip 10.77.0.52/24 --requires unit:haproxy",
+                "  fci create db --ip 10.77.0.53/24 --postgres 15/main --data-from n1",
                 "  fci create -f orders.yaml"})
 public final class CreateCommand implements Callable<Integer> {
     private final Terminal terminal;
@@ -58,6 +64,9 @@ public final class CreateCommand implements Callable<Integer> {
 
     @ArgGroup(validate = false, order = 5, heading = "%nRequirements:%n")
     private RequirementOptions requirements = new RequirementOptions();
+
+    @ArgGroup(validate = false, order = 6, heading = "%nReplicated database:%n")
+    private ReplicationOptions replication = new ReplicationOptions();
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -83,11 +92,18 @@ public final class CreateCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         var wanted = group();
+        var reader = replication.readGroup(wanted);
         try (var client = options.open()) {
+            // A mistake in it should not leave the database without it. Its requirement cannot be checked yet.
+            reader.ifPresent(group -> client.groups().create(group.toBuilder().setSpec(group.getSpec().toBuilder()
+                    .setPlacement(group.getSpec().getPlacement().toBuilder().clearRequires())).build(),
+                    r -> r.setRequestId(readerRequestId()).setValidateOnly(true)));
             var committed = client.groups()
                     .create(GroupSecrets.restored(wanted, client.groups()::get),
                             r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
             SpecWarnings.print(terminal, wanted.getName(), committed.group().getStatus().getSpecWarningsList());
+            reader.filter(_ -> !options.dryRun())
+                    .ifPresent(group -> client.groups().create(group, r -> r.setRequestId(readerRequestId())));
             committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
             var group = options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed);
             show(group);
@@ -97,9 +113,16 @@ public final class CreateCommand implements Callable<Integer> {
         }
     }
 
+    private String readerRequestId() {
+        return options.requestId().isEmpty()
+                ? ""
+                : UUID.nameUUIDFromBytes(options.requestId().getBytes(UTF_8)).toString();
+    }
+
     private Group group() {
         if (file != null) {
-            if (name != null || reach.isGiven() || processes.isGiven() || requirements.isGiven()) {
+            if (name != null || reach.isGiven() || processes.isGiven() || requirements.isGiven()
+                    || replication.isGiven()) {
                 throw new ParameterException(spec.commandLine(),
                         "define the group with a file or with options, not both");
             }
@@ -116,6 +139,7 @@ public final class CreateCommand implements Callable<Integer> {
         placement.addTo(instance);
         requirements.addTo(instance);
         reach.addTo(instance);
+        replication.addTo(instance);
         processes.resources(limits).forEach(instance::resource);
         if (offline) {
             instance.offline();
@@ -144,7 +168,7 @@ public final class CreateCommand implements Callable<Integer> {
                         + String.join(", ", group.getStatus().getInstance().getAddressesList()) + ")"
                 : "";
         return group.getStatus().getState() == GroupStatus.State.STATE_ONLINE
-                ? terminal.mark(true) + shown + " is online on " + ShortNames.of(group.getStatus().getOwner()) + reach
+                ? terminal.mark(true) + shown + " is online on " + CopyLines.place(group.getStatus()) + reach
                 : shown + " is created, " + Words.of(group.getStatus().getState()) + reach;
     }
 }

@@ -29,6 +29,10 @@ public final class OnlineCommand implements Callable<Integer> {
     @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Start the group on this node. Default: the best eligible node.")
     private String node;
 
+    @Option(names = "--accept-data-loss", description = "If no copy of the group's data is known to have every commit, start"
+            + " from the one on --node. The other copies stay untouched until 'fci rebuild'.")
+    private boolean acceptDataLoss;
+
     OnlineCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -37,7 +41,7 @@ public final class OnlineCommand implements Callable<Integer> {
     public Integer call() {
         try (var client = options.open()) {
             var handle = client.groups()
-                    .online(group, r -> r.setNode(node)
+                    .online(group, r -> r.setNode(node).setAcceptDataLoss(acceptDataLoss)
                             .setRequestId(options.requestId())
                             .setValidateOnly(options.dryRun()));
             var ended = options.follow(client, handle, terminal);
@@ -49,7 +53,7 @@ public final class OnlineCommand implements Callable<Integer> {
     private String sentence(Operation ended) {
         return ended.getName().isEmpty()
                 ? ShortNames.of(group) + " is online already."
-                : terminal.mark(true) + ShortNames.of(group) + " is online on " + ShortNames.of(ended.getToNode())
-                        + ".";
+                : terminal.mark(true) + ShortNames.of(group) + " is online"
+                        + (ended.getToNode().isEmpty() ? "" : " on " + ShortNames.of(ended.getToNode())) + ".";
     }
 }

@@ -12,6 +12,7 @@ import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.StatusScreen;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
+import io.fci.client.NotFoundException;
 import io.fci.client.ServerException;
 import io.fci.client.UnavailableException;
 import io.fci.client.Watch;
@@ -151,7 +152,7 @@ public final class StatusCommand implements Callable<Integer> {
             health = health(client, first);
         }
         List<Group> groups = names.isEmpty()
-                ? groups(client, after)
+                ? groups(client, after).stream().map(group -> withLag(client, group, after)).toList()
                 : names.stream().map(name -> group(client, name, after)).toList();
         var members = new MembershipSummary(nodes.getNodesList(), nodes.getMembership());
         // A local read succeeds on a partitioned node too, whose state is then out of date.
@@ -190,6 +191,17 @@ public final class StatusCommand implements Callable<Integer> {
         return (output.format() == Format.JSON
                 ? groups.list(read, selector.text())
                 : groups.overview(read, selector.text())).getGroupsList();
+    }
+
+    /// A list has no lag, which only the primary's node knows.
+    private static Group withLag(FciClient client, Group listed, ReadOptions read) {
+        try {
+            return listed.getStatus().getCopiesCount() > 0 && !listed.getStatus().getOwner().isEmpty()
+                    ? group(client, listed.getName(), read)
+                    : listed;
+        } catch (NotFoundException deleted) {
+            return listed;
+        }
     }
 
     private static Group group(FciClient client, String name, ReadOptions read) {

@@ -3,6 +3,7 @@ package io.fci.cli.command;
 import com.google.protobuf.FieldMask;
 import io.fci.cli.file.GroupFile;
 import io.fci.cli.option.OperationOptions;
+import io.fci.cli.output.CopyLines;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.Json;
@@ -89,7 +90,7 @@ public final class UpdateCommand implements Callable<Integer> {
         return terminal.mark(true) + shown + " is at generation " + group.getMeta().getGeneration() + ", "
                 + Words.of(group.getStatus().getState())
                 + (group.getStatus().getState() == GroupStatus.State.STATE_ONLINE
-                        ? " on " + ShortNames.of(group.getStatus().getOwner())
+                        ? " on " + CopyLines.place(group.getStatus())
                         : "")
                 + (waits.isEmpty()
                         ? ""

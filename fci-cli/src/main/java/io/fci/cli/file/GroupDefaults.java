@@ -14,7 +14,9 @@ import io.fci.v1.IpAddress;
 import io.fci.v1.Ipv6TunnelAddress;
 import io.fci.v1.NetworkName;
 import io.fci.v1.Ocf;
+import io.fci.v1.Postgresql;
 import io.fci.v1.Process;
+import io.fci.v1.Replication;
 import io.fci.v1.Requirement;
 import io.fci.v1.Resource;
 import io.fci.v1.ResourcePolicy;
@@ -49,6 +51,8 @@ final class GroupDefaults {
             Ipv6TunnelAddress.newBuilder().setResetConnections(true),
             NetworkName.newBuilder().setTtl(Durations.fromSeconds(5)),
             Process.newBuilder().setStopSignal("SIGTERM"),
+            Replication.newBuilder().setStandbyTimeout(Durations.fromSeconds(2)),
+            Postgresql.newBuilder().setUser("postgres"),
             Ocf.newBuilder().setMonitorTimeout(Durations.fromSeconds(30)),
             FileSystem.newBuilder().setFsck(FileSystem.Fsck.FSCK_REPAIR))
             .collect(Collectors.toUnmodifiableMap(Message.Builder::getDescriptorForType, Message.Builder::build));

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 public final class GroupYaml {
     private static final int MAX_COLUMNS = 100;
     private static final Set<String> NAMES = Set.of("fci.v1.Group.name", "fci.v1.Placement.possible_nodes",
-            "fci.v1.Placement.preferred_nodes", "fci.v1.Requirement.OnlineGroup.name");
+            "fci.v1.Placement.preferred_nodes", "fci.v1.Requirement.OnlineGroup.name", "fci.v1.Replication.data_from");
     /// The long parts, which read better after the short ones.
     private static final Set<String> LAST = Set.of("spec", "resources", "policy");
     /// Strings in YAML 1.2 and also in YAML 1.1, which Ansible and other tools that process these files use. The

@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 /// Parses a requirement: a health check, or unit:haproxy, link:eth1, gateway:192.0.2.1, group:db. It may follow NAME=.
 final class RequirementConverter implements ITypeConverter<Requirement> {
     static final String FORMS = "tcp:PORT, http:PORT/PATH, https:PORT/PATH, grpc:PORT[/SERVICE], exec:COMMAND,"
-            + " unit:UNIT, link:INTERFACE, gateway:ADDRESS or group:GROUP";
+            + " unit:UNIT, link:INTERFACE, gateway:ADDRESS, group:GROUP, local:GROUP or standby:GROUP";
     private static final Pattern NAMED = Pattern.compile("([^:=]+)=(.*)", Pattern.DOTALL);
     private static final List<String> SHELL_OPERATORS = List.of("|", "|&", "||", "&&", "&", ";", "<", ">", ">>", "2>",
             "2>&1", ">/dev/null", "2>/dev/null");
@@ -36,6 +36,8 @@ final class RequirementConverter implements ITypeConverter<Requirement> {
             case "link" -> result.setLink(parts[1]);
             case "gateway" -> result.setGateway(parts[1]);
             case "group" -> result.setGroup(Requirement.OnlineGroup.newBuilder().setName(parts[1]).setAnywhere(true));
+            case "local", "standby" -> result.setGroup(
+                    Requirement.OnlineGroup.newBuilder().setName(parts[1]).setStandby(parts[0].equals("standby")));
             default -> throw malformed(text);
         }).build();
     }

@@ -106,6 +106,10 @@ public final class GroupSecrets {
         if (resource.hasProcess()) {
             resource.getProcess().getEnvironmentMap().forEach(
                     (name, value) -> resource.getProcessBuilder().putEnvironment(name, change.apply(name, value)));
+        } else if (resource.hasReplicated()) {
+            resource.getReplicated().getProcess().getEnvironmentMap()
+                    .forEach((name, value) -> resource.getReplicatedBuilder()
+                            .getProcessBuilder().putEnvironment(name, change.apply(name, value)));
         } else if (resource.hasOcf()) {
             // Agents that mount take their options under that name.
             resource.getOcf().getParametersMap().forEach((name, value) -> resource.getOcfBuilder().putParameters(name,

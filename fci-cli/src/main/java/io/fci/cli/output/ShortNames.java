@@ -18,6 +18,8 @@ public final class ShortNames {
             Map.entry("fci.v1.GroupStatus.Obstacle", Set.of("node")),
             Map.entry("fci.v1.Requirement.OnlineGroup", Set.of("name")),
             Map.entry("fci.v1.RequirementStatus.Result", Set.of("node")),
+            Map.entry("fci.v1.Replication", Set.of("data_from")),
+            Map.entry("fci.v1.CopyStatus", Set.of("node")),
             Map.entry("fci.v1.Instance", Set.of("group", "owner")),
             Map.entry("fci.v1.ResourceStatus", Set.of("name")),
             Map.entry("fci.v1.Node", Set.of("name")),

@@ -51,6 +51,7 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         } else {
             lines.addAll(Tables.groups("  ", groups));
         }
+        groups.forEach(group -> lines.addAll(CopyLines.of(group)));
         if (detailed) {
             for (var group : groups) {
                 lines.add("");
@@ -64,6 +65,9 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                 group.getStatus().getNotRecognisedByProbeList()
                         .forEach(name -> lines.add("  probes cannot recognise a second copy of " + ShortNames.of(name)
                                 + ": give it an exec check and probe: PROBE_CHECKS"));
+                if (group.getSpec().getPlacement().getEveryNode()) {
+                    continue;
+                }
                 lines.add("  if its node is lost, another one takes over " + takeover(group)
                         + (group.getStatus().getStandbyNodesCount() == 0 ? "; at present, no node could" : ""));
                 if (group.getStatus().hasSuspension()) {

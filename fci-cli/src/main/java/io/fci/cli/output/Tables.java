@@ -126,9 +126,9 @@ public final class Tables {
             var status = group.getStatus();
             var standby = Words.abbreviated(ShortNames.of(status.getStandbyNodesList()), ",");
             var owned = !status.getOwner().isEmpty();
-            table.row(ShortNames.of(group.getName()), Words.of(status), ShortNames.of(status.getOwner()),
+            table.row(ShortNames.of(group.getName()), Words.of(status), CopyLines.place(status),
                     owned ? Long.toString(status.getOwnerEpoch()) : "", since(status),
-                    standby.isEmpty() ? "none" : standby,
+                    standby.isEmpty() && (owned || status.getCopiesCount() == 0) ? "none" : standby,
                     String.join(",", addresses(group)), lastChange(status));
         }
         return table.lines();

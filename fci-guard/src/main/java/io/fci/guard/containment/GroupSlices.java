@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 /// @param unmasked the same cgroup in the second mount, which `fci-unit` creates before the first mask
 public record GroupSlices(Path parent, Path unmasked) {
     private static final Path SECOND_MOUNT = Path.of("/run/fci-units/cgroup");
+    private static final String AT = ":_:";
     private static final Pattern NAME = Pattern.compile("fci-([^-.]+\\.[0-9]+)\\.slice");
 
     public GroupSlices(Path parent) {
@@ -42,11 +43,11 @@ public record GroupSlices(Path parent, Path unmasked) {
         return Files.exists(file) && !Files.isRegularFile(file);
     }
 
-    /// A dash would nest the slice in another one.
+    /// A dash would nest the slice in another one, and systemd reserves the at sign for templates.
     ///
     /// @param group the group's own cgroup
     public Path of(Path group) {
-        return parent.resolve("fci-" + Cgroups.name(group).replace('-', ':') + ".slice");
+        return parent.resolve("fci-" + Cgroups.name(group).replace('-', ':').replace("@", AT) + ".slice");
     }
 
     public List<Path> all() throws IOException {
@@ -56,7 +57,7 @@ public record GroupSlices(Path parent, Path unmasked) {
     /// The name of the group's own cgroup; empty if this is no slice of a group.
     public static Optional<String> groupOf(Path slice) {
         var name = NAME.matcher(Cgroups.name(slice));
-        return name.matches() ? Optional.of(name.group(1).replace(':', '-')) : Optional.empty();
+        return name.matches() ? Optional.of(name.group(1).replace(AT, "@").replace(':', '-')) : Optional.empty();
     }
 
     /// Whether the cgroup is part of a service in the slice of a group.

@@ -17,6 +17,14 @@ final class NameShape {
         return name;
     }
 
+    /// A group that is pinned to one node is named `group@node`.
+    static String checkGroup(String name) {
+        for (var part : name.split("@", 2)) {
+            check("group", part);
+        }
+        return name;
+    }
+
     /// By hand, because it is asked of every datagram.
     private static boolean isName(String name) {
         if (name.isEmpty() || name.length() > LONGEST || !letterOrDigit(name.charAt(0))) {

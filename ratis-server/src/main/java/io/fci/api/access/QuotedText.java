@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class QuotedText {
     private static final Set<String> EXPLANATIONS = Set.of("message", "ended", "concerns", "failure", "down_reason",
             "fencing_progress", "probe_wait", "requirement_warning", "left_out", "headline", "next_action", "refused",
-            "warnings", "text", "remedy");
+            "warnings", "text", "remedy", "detail", "copy_summary");
     /// The fields of each type that are explanations or lead to some.
     private static final Map<Descriptor, List<FieldDescriptor>> PATHS = new ConcurrentHashMap<>();
 

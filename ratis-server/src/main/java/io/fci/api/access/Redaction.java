@@ -14,6 +14,7 @@ import io.fci.v1.Node;
 import io.fci.v1.NotificationSpec;
 import io.fci.v1.Ocf;
 import io.fci.v1.Process;
+import io.fci.v1.Replicated;
 import io.fci.v1.Requirement;
 import io.fci.v1.RequirementStatus;
 import java.util.HashSet;
@@ -29,7 +30,8 @@ import java.util.stream.Collectors;
 public final class Redaction {
     public static final String MARK = CredentialText.MARK;
 
-    private static final Set<Descriptor> WITH_SECRETS = Set.of(Process.getDescriptor(), Ocf.getDescriptor(),
+    private static final Set<Descriptor> WITH_SECRETS = Set.of(Process.getDescriptor(), Replicated.getDescriptor(),
+            Ocf.getDescriptor(),
             FileSystem.getDescriptor(), HealthCheck.Exec.getDescriptor(), HealthCheck.Http.getDescriptor(),
             FencingDevice.getDescriptor(), CustomResource.getDescriptor(), NotificationSpec.getDescriptor(),
             Requirement.Exec.getDescriptor(), RequirementStatus.Result.getDescriptor());
@@ -62,6 +64,9 @@ public final class Redaction {
             case Process process -> process.toBuilder().putAllEnvironment(hidden(process.getEnvironmentMap()))
                     .clearCommand().addAllCommand(program(process.getCommandList()))
                     .clearStopCommand().addAllStopCommand(program(process.getStopCommandList())).build();
+            case Replicated replicated ->
+                replicated.toBuilder().setProcess((Process) withoutSecrets(replicated.getProcess()))
+                        .clearDriver().addAllDriver(program(replicated.getDriverList())).build();
             case Ocf ocf -> ocf.toBuilder().putAllParameters(hidden(ocf.getParametersMap())).build();
             case CustomResource custom ->
                 custom.toBuilder().putAllParameters(hidden(custom.getParametersMap())).build();
@@ -93,6 +98,7 @@ public final class Redaction {
         return switch (message) {
             case Process process -> process.getEnvironmentMap().containsValue(MARK)
                     || process.getCommandList().contains(MARK) || process.getStopCommandList().contains(MARK);
+            case Replicated replicated -> isIn(replicated.getProcess()) || replicated.getDriverList().contains(MARK);
             case Ocf ocf -> ocf.getParametersMap().containsValue(MARK);
             case CustomResource custom -> custom.getParametersMap().containsValue(MARK);
             case FileSystem mount -> mount.getOptions().contains(MARK);

@@ -45,7 +45,8 @@ public final class ApiNames {
     }
 
     public static GroupName group(String field, String text) {
-        return new GroupName(label("group", field, shortened(GROUPS, text)));
+        var name = shortened(GROUPS, text);
+        return new GroupName(GroupName.isValid(name) ? name : label("group", field, name));
     }
 
     public static NodeName node(String field, String text) {

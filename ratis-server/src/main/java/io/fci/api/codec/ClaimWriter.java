@@ -4,6 +4,7 @@ import io.fci.core.state.Claims;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Need;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
@@ -50,6 +51,9 @@ public final class ClaimWriter {
         }
         if (SharedStorage.needingFencing(resource.kind()).isPresent()) {
             claims.add(named(name, Scope.SCOPE_ADVISORY, ANY_STORAGE));
+        }
+        if (resource.kind() instanceof Replicated(Replicated.Postgresql postgresql, _)) {
+            claims.add(named(name, Scope.SCOPE_ADVISORY, "data directory " + postgresql.identity()));
         }
         Claims.program(resource.kind()).ifPresent(claim -> claims.add(reservable(name, claim)));
         return claims;

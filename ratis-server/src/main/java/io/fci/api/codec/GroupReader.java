@@ -53,6 +53,7 @@ public final class GroupReader {
     private GroupSpec spec(Problems problems, String field, io.fci.v1.GroupSpec spec) {
         problems.or(spec, () -> {
             UnknownFields.refuse(field, spec);
+            ReplicationReader.requireResource(field + ".replication", spec);
             return spec;
         });
         return new GroupSpec(
@@ -71,7 +72,7 @@ public final class GroupReader {
                 spec.hasPriority() ? spec.getPriority() : GroupSpec.DEFAULT_PRIORITY,
                 problems.or(List.of(), () -> RequirementReader.read(problems, field + ".placement.requires",
                         spec.getPlacement().getRequiresList())),
-                problems.or(OptionalLong.empty(), () -> suspendLimit(field, spec)));
+                problems.or(OptionalLong.empty(), () -> suspendLimit(field, spec)), spec.getPlacement().getEveryNode());
     }
 
     private static OptionalLong suspendLimit(String field, io.fci.v1.GroupSpec spec) {
@@ -131,7 +132,7 @@ public final class GroupReader {
         }
         var list = new ArrayList<ResourceSpec>();
         for (int i = 0; i < spec.getResourcesCount(); i++) {
-            list.add(resources.read(problems, field + "[" + i + "]", spec.getResources(i)));
+            list.add(resources.read(problems, field + "[" + i + "]", spec.getResources(i), spec.getReplication()));
         }
         return list;
     }

@@ -4,6 +4,7 @@ import io.fci.core.explain.GroupFailure;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Children;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -58,7 +59,7 @@ public final class GroupWriter {
     /// Enough for one row of a table, or a [#summary] if the group may need an explanation.
     public static io.fci.v1.Group overview(State state, Group group) {
         var status = status(state, group, notableResources(state, group));
-        if (status.getState() != GroupStatus.State.STATE_OFFLINE
+        if (status.getState() != GroupStatus.State.STATE_OFFLINE && !group.spec().everyNode()
                 && (status.getState() != GroupStatus.State.STATE_ONLINE || status.getStandbyNodesCount() == 0)) {
             return summary(state, group);
         }
@@ -149,7 +150,10 @@ public final class GroupWriter {
                 .setState(stateOf(summary))
                 .setRecentFailovers(group.failovers().size());
         group.owner().ifPresent(o -> message.setOwner(ApiNames.of(o.node())).setOwnerEpoch(o.epoch()));
-        resources.forEach(resource -> message.addResources(resource(state, group, resource, unknown.isPresent())));
+        var shown = representative(state, group);
+        resources.forEach(resource -> message.addResources(resource(state,
+                shown.resources().containsKey(resource.name()) ? shown : group, resource, unknown.isPresent())
+                .setName(ApiNames.of(group.name(), resource.name()))));
         if (unknown.isEmpty()) {
             stops(state, group, message);
         }
@@ -166,8 +170,18 @@ public final class GroupWriter {
         group.holds().maintenance().map(HoldWriter::write).ifPresent(message::setMaintenance);
         safety(state, group, message);
         RequirementWriter.status(state, group, message);
+        CopyWriter.status(state, group, message);
         instance(state, group, summary).ifPresent(message::setInstance);
         return message;
+    }
+
+    /// The resources of a group on every node are shown as on a node that is in the group's state.
+    private static Group representative(State state, Group group) {
+        return group.spec().everyNode()
+                ? Children.of(state, group).stream()
+                        .filter(child -> GroupStates.shown(state, child) == GroupStates.shown(state, group)).findFirst()
+                        .orElse(group)
+                : group;
     }
 
     private static void safety(State state, Group group, GroupStatus.Builder message) {
@@ -214,10 +228,9 @@ public final class GroupWriter {
         };
     }
 
-    private static ResourceStatus resource(State state, Group group, ResourceSpec spec, boolean unknown) {
+    private static ResourceStatus.Builder resource(State state, Group group, ResourceSpec spec, boolean unknown) {
         var its = group.resource(spec.name());
         var message = ResourceStatus.newBuilder()
-                .setName(ApiNames.of(group.name(), spec.name()))
                 .setDependencyExpression(DependencyExpression.text(spec.dependsOn()))
                 .setState(unknown
                         ? ResourceStatus.State.STATE_UNKNOWN
@@ -233,7 +246,7 @@ public final class GroupWriter {
         Overlooked.of(state, group, spec.name()).ifPresent(message::setEnded);
         its.health().map(HealthWriter::write).ifPresent(message::setHealth);
         its.failure().ifPresent(why -> message.setLastFailure(OperationWriter.failure("RESOURCE_FAILED", why)));
-        return message.build();
+        return message;
     }
 
     private static void stops(State state, Group group, GroupStatus.Builder message) {

@@ -57,7 +57,8 @@ public final class NodeWriter {
                 .setMessage(UnattendedText.cause(why)));
         node.maintenance().map(HoldWriter::write).ifPresent(status::setMaintenance);
         node.lease().teardown().ifPresent(teardown -> status.setLastTeardown(write(teardown)));
-        state.groups().ownedBy(node.name()).map(group -> group.name()).sorted().map(ApiNames::of)
+        state.groups().ownedBy(node.name()).map(group -> group.name()).filter(name -> !name.isChild()).sorted()
+                .map(ApiNames::of)
                 .forEach(status::addOwnedGroups);
         return io.fci.v1.Node.newBuilder()
                 .setName(ApiNames.of(node.name()))

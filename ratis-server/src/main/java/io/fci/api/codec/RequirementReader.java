@@ -1,6 +1,7 @@
 package io.fci.api.codec;
 
 import io.fci.core.state.GroupRequirement;
+import io.fci.core.state.GroupRequirement.Where;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.Networks;
 import io.fci.core.state.NodeRequirement;
@@ -71,16 +72,18 @@ final class RequirementReader {
 
     private static GroupRequirement group(String field, Requirement given) {
         var name = ApiNames.group(field + ".group.name", given.getGroup().getName());
-        if (!given.getGroup().getAnywhere()) {
-            throw Malformed.field(field + ".group.anywhere", "group '" + name
-                    + "' cannot be required on the same node; set anywhere, or put the resources into one group");
+        if (given.getGroup().getAnywhere() && given.getGroup().getStandby()) {
+            throw Malformed.field(field + ".group.anywhere",
+                    "a standby of group '" + name + "' is required on the same node; leave out anywhere");
         }
         if (!given.toBuilder().clearGroup().build().equals(Requirement.getDefaultInstance())) {
             throw Malformed.field(field,
                     "a required group only orders starts; leave out interval, timeout, failures, passes and strict,"
                             + " and give it no name or weight");
         }
-        return new GroupRequirement.OnlineGroup(name);
+        return new GroupRequirement.OnlineGroup(name, given.getGroup().getAnywhere()
+                ? Where.ANYWHERE
+                : given.getGroup().getStandby() ? Where.STANDBY : Where.SAME_NODE);
     }
 
     private static NodeRequirement.Target target(String field, Requirement given) {

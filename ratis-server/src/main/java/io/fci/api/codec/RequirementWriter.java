@@ -1,11 +1,14 @@
 package io.fci.api.codec;
 
+import io.fci.core.placement.LocalRequirements;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
+import io.fci.core.state.GroupRequirement.Where;
 import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.State;
 import io.fci.core.wording.Wording;
@@ -20,8 +23,8 @@ final class RequirementWriter {
     static Requirement write(GroupRequirement requirement) {
         var out = Requirement.newBuilder();
         switch (requirement) {
-            case GroupRequirement.OnlineGroup(var group) ->
-                out.getGroupBuilder().setName(ApiNames.of(group)).setAnywhere(true);
+            case GroupRequirement.OnlineGroup(var group, var where) -> out.getGroupBuilder().setName(ApiNames.of(group))
+                    .setAnywhere(where == Where.ANYWHERE).setStandby(where == Where.STANDBY);
             case NodeRequirement check -> target(check.target(), out.setInterval(Durations.of(check.intervalMillis()))
                     .setTimeout(Durations.of(check.timeoutMillis())).setFailures(check.failures())
                     .setPasses(check.passes()).setStrict(check.strict()).setName(check.name().orElse(""))
@@ -54,7 +57,11 @@ final class RequirementWriter {
         for (var requirement : group.spec().requires()) {
             var out = status.addRequirementsBuilder().setDescription(requirement.description());
             switch (requirement) {
-                case GroupRequirement.OnlineGroup(var required) -> out.addResults(result(state, required));
+                case GroupRequirement.OnlineGroup(var required, var where) when where == Where.ANYWHERE ->
+                    out.addResults(result(state, required));
+                case GroupRequirement.OnlineGroup local ->
+                    state.nodes().values().stream().filter(node -> !node.witness() && group.spec().lists(node.name()))
+                            .forEach(node -> out.addResults(result(state, local, node.name())));
                 case NodeRequirement check -> out.setStrict(check.strict()).addAllResults(
                         state.nodes().values().stream().filter(node -> node.mayHost(group.spec()))
                                 .map(node -> result(state, group, node, check)).toList());
@@ -72,6 +79,14 @@ final class RequirementWriter {
                 ? out.setState(RequirementStatus.State.STATE_PASSING).build()
                 : out.setState(RequirementStatus.State.STATE_FAILING)
                         .setMessage(Wording.of(StartOrder.notOnline(state, required))).build();
+    }
+
+    private static RequirementStatus.Result result(State state, GroupRequirement.OnlineGroup local, NodeName node) {
+        var out = RequirementStatus.Result.newBuilder().setNode(ApiNames.of(node));
+        return LocalRequirements.passes(state, local, node)
+                ? out.setState(RequirementStatus.State.STATE_PASSING).build()
+                : out.setState(RequirementStatus.State.STATE_FAILING)
+                        .setMessage(node + " " + Wording.of(LocalRequirements.failure(local))).build();
     }
 
     private static RequirementStatus.Result result(State state, Group group, Node node, NodeRequirement check) {

@@ -55,12 +55,12 @@ final class ResourceReader {
     }
 
     /// In the place of what cannot be read stands a process without a command, and a name that no request can carry.
-    ResourceSpec read(Problems problems, String field, Resource resource) {
+    ResourceSpec read(Problems problems, String field, Resource resource, io.fci.v1.Replication replication) {
         var policy = policy(problems, field + ".policy", resource.getPolicy());
         return new ResourceSpec(
                 problems.or(UNREADABLE, () -> ApiNames.resource(field + ".id", resource.getId())),
                 problems.or(List.of(), () -> dependsOn(field, resource)), policy,
-                problems.or(NOTHING, () -> kind(field, resource)),
+                problems.or(NOTHING, () -> kind(field, resource, replication)),
                 HealthReader.read(problems, field + ".checks", resource, policy.checkIntervalMillis()),
                 problems.or(ProbeMethod.Setting.AUTOMATIC, () -> probe(field + ".probe", resource)));
     }
@@ -169,7 +169,7 @@ final class ResourceReader {
         };
     }
 
-    private ResourceKind kind(String field, Resource resource) {
+    private ResourceKind kind(String field, Resource resource, io.fci.v1.Replication replication) {
         return switch (resource.getKindCase()) {
             case IP_ADDRESS -> address(field + ".ip_address", resource.getIpAddress());
             case IPV6_TUNNEL_ADDRESS -> TunnelReader.read(field + ".ipv6_tunnel_address",
@@ -179,6 +179,7 @@ final class ResourceReader {
             case SYSTEMD_UNIT -> ServiceReader.unit(field + ".systemd_unit.unit", resource.getSystemdUnit().getUnit());
             case OCF -> OcfReader.read(field + ".ocf", resource.getOcf());
             case FILE_SYSTEM -> FileSystemReader.read(field + ".file_system", resource.getFileSystem());
+            case POSTGRESQL, REPLICATED -> ReplicationReader.read(field, resource, replication);
             case CUSTOM -> throw unknownType(field + ".custom.type",
                     "resource '" + resource.getId() + "' has the type '"
                             + Names.abbreviate(resource.getCustom().getType()) + "', which no node knows",

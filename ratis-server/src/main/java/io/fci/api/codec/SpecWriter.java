@@ -5,6 +5,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Readiness;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
@@ -49,6 +50,8 @@ public final class SpecWriter {
         message.setFailback(FailbackWriter.write(spec.failback())).setPriority(spec.priority());
         message.getSafetyBuilder().setTakeover(write(spec.takeover()));
         spec.suspendLimitMillis().ifPresent(millis -> message.setSuspendLimit(Durations.of(millis)));
+        placement.setEveryNode(spec.everyNode());
+        spec.replicated().ifPresent(replicated -> message.setReplication(write(replicated.policy())));
         resources.forEach(resource -> message.addResources(write(spec, resource)));
         return message.build();
     }
@@ -82,6 +85,7 @@ public final class SpecWriter {
                             .setRegisterAll(name.all()).addAllAliases(name.aliases()).setPublishPtr(name.pointers()));
             case ResourceKind.Process process -> message.setProcess(write(process));
             case ResourceKind.SystemdUnit(var unit) -> message.setSystemdUnit(SystemdUnit.newBuilder().setUnit(unit));
+            case Replicated replicated -> write(replicated.engine(), message);
             case FileSystem system -> message.setFileSystem(io.fci.v1.FileSystem.newBuilder()
                     .setDevice(system.device()).setDirectory(system.directory()).setType(system.format())
                     .setOptions(system.options()).setFsck(system.repairs() ? Fsck.FSCK_REPAIR : Fsck.FSCK_SKIP)
@@ -95,6 +99,25 @@ public final class SpecWriter {
                             .toList()));
         }
         return message.build();
+    }
+
+    private static io.fci.v1.Replication write(Replicated.Policy policy) {
+        var message = io.fci.v1.Replication.newBuilder().setDataFrom(ApiNames.of(policy.dataFrom()))
+                .setStandbyTimeout(Durations.of(policy.standbyTimeoutMillis())).setAllowDataLoss(policy.asynchronous());
+        policy.minCopies().ifPresent(message::setMinCopies);
+        return message.build();
+    }
+
+    private static void write(Replicated.Engine engine, Resource.Builder message) {
+        switch (engine) {
+            case Replicated.Postgresql pg -> message.getPostgresqlBuilder().setCluster(pg.cluster())
+                    .setDataDirectory(pg.dataDirectory()).setBinDirectory(pg.binDirectory())
+                    .setConfigFile(pg.configFile())
+                    .setUser(pg.user())
+                    .setWalLimit(pg.walLimitBytes() == 0 ? "" : LimitReader.bytes(pg.walLimitBytes()));
+            case Replicated.Driven(var server, var driver) ->
+                message.getReplicatedBuilder().setProcess(write(server)).addAllDriver(driver);
+        }
     }
 
     private static io.fci.v1.ResourcePolicy write(ResourcePolicy policy) {

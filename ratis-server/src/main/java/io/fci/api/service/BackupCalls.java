@@ -100,7 +100,7 @@ public final class BackupCalls extends BackupServiceGrpc.BackupServiceImplBase {
                 .setCreateTime(Timestamps.of(System.currentTimeMillis()))
                 .setRelease(release)
                 .setFeatureLevel(state.featureLevel())
-                .setGroupCount(state.groups().size());
+                .setGroupCount((int) state.groups().withoutChildren().count());
         state.nodes().forEach((name, node) -> info.putMembers(name.value(), node.addresses().api()));
         return info.build();
     }

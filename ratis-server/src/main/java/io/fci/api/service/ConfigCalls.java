@@ -59,7 +59,7 @@ public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
             plan.addMoves(written);
         }
         var after = simulated.after();
-        for (var group : after.groups().values()) {
+        for (var group : after.groups().withoutChildren().toList()) {
             if (group.desired() == Group.Desired.ONLINE && !isOnline(GroupStates.shown(after, group))) {
                 var written = bytes < maxDetailBytes
                         ? ExplainWriter.write(after, group, after.clusterTime())

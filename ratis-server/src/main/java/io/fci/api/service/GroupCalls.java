@@ -1,15 +1,18 @@
 package io.fci.api.service;
 
 import com.google.protobuf.Message;
+import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.Mutations;
 import io.fci.api.call.Mutations.Done;
 import io.fci.api.call.Pages;
 import io.fci.api.call.SizeLimits;
+import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.ClaimWriter;
+import io.fci.api.codec.CopyWriter;
 import io.fci.api.codec.Etag;
 import io.fci.api.codec.ExplainWriter;
 import io.fci.api.codec.GroupReader;
@@ -18,6 +21,7 @@ import io.fci.api.codec.LabelSelector;
 import io.fci.api.validation.SiteChecks;
 import io.fci.api.validation.Validation;
 import io.fci.core.command.Command;
+import io.fci.core.state.Access.Role;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -44,6 +48,8 @@ import io.fci.v1.MoveGroupRequest;
 import io.fci.v1.MoveGroupResponse;
 import io.fci.v1.Notice;
 import io.fci.v1.Operation;
+import io.fci.v1.RebuildCopyRequest;
+import io.fci.v1.RebuildCopyResponse;
 import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.RenameGroupResponse;
 import io.fci.v1.TakeGroupOfflineRequest;
@@ -86,9 +92,11 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         answers.unary(caller, () -> {
             var name = ApiNames.group("name", request.getName());
             var state = consensus.read(request.getRead());
+            var group = find(state, name);
             return GetGroupResponse.newBuilder()
                     .setHeader(consensus.header(state.revision()))
-                    .setGroup(GroupWriter.write(state, find(state, name)))
+                    .setGroup(CopyWriter.withLags(GroupWriter.write(state, group),
+                            site.copies().lags().apply(state, group)))
                     .build();
         });
     }
@@ -132,7 +140,7 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .orElse(state.groups())
                     .values()
                     .stream()
-                    .filter(g -> !last.equals(Optional.of(g.name())))
+                    .filter(g -> !last.equals(Optional.of(g.name())) && !g.name().isChild())
                     .filter(g -> owner.isEmpty() || g.owner().map(o -> o.node().equals(owner.get())).orElse(false))
                     .filter(g -> selector.matches(g.labels()))
                     .limit(Pages.ENOUGH)
@@ -202,6 +210,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                 reader.labels("group.labels", group), desired);
         return limits.admit(consensus.journal().state(), name, Footprint.of(command.spec(), command.labels()), () -> {
             site.require(command.spec(), Optional.empty(), desired);
+            if (consensus.journal().state().group(name).isEmpty()) {
+                site.copies().requireLayouts(consensus.journal().state(), name, command.spec());
+            }
             if (desired == Group.Desired.OFFLINE) {
                 warnings.set(site.wire().warnings(command.spec()));
             }
@@ -259,12 +270,33 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     public void bringGroupOnline(BringGroupOnlineRequest request, StreamObserver<BringGroupOnlineResponse> caller) {
         answers.unary(caller, () -> {
             var name = ApiNames.group("name", request.getName());
-            var done = decide(request, name, request.getEtag(), generation -> new Command.BringOnline(name,
-                    ApiNames.optionalNode("node", request.getNode()), generation));
+            var done = decide(request, name, request.getEtag(), generation -> online(name, request, generation));
             return BringGroupOnlineResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setOperation(Mutations.operationOrNothing(done, Operation.Kind.KIND_ONLINE, name))
                     .build();
+        });
+    }
+
+    private static Command online(GroupName name, BringGroupOnlineRequest request, OptionalLong generation) {
+        var node = ApiNames.optionalNode("node", request.getNode());
+        if (!request.getAcceptDataLoss()) {
+            return new Command.BringOnline(name, node, generation);
+        }
+        Caller.current().require(Role.ADMIN, "accepting data loss");
+        return new Command.AcceptDataLoss(name,
+                node.orElseThrow(() -> Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD,
+                        "name the node whose copy is to become the primary", "field", "node")),
+                generation);
+    }
+
+    @Override
+    public void rebuildCopy(RebuildCopyRequest request, StreamObserver<RebuildCopyResponse> caller) {
+        answers.unary(caller, () -> {
+            var done = mutations.decide(request,
+                    () -> new Command.RebuildCopy(ApiNames.group("name", request.getName()),
+                            ApiNames.node("node", request.getNode())));
+            return RebuildCopyResponse.newBuilder().setHeader(consensus.header(done.revision())).build();
         });
     }
 
@@ -312,6 +344,6 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
 
     private static StatusRuntimeException unknown(State state, GroupName name) {
         return Unknown.of(ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "group", name.value(),
-                state.groups().keySet().stream().map(GroupName::value).toList());
+                state.groups().withoutChildren().map(group -> group.name().value()).toList());
     }
 }

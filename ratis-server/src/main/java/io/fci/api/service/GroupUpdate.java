@@ -159,6 +159,7 @@ final class GroupUpdate {
         var before = stored.spec();
         if (checked == null || !checked.before().equals(before) || !checked.after().equals(spec)) {
             site.require(spec, Optional.of(before), stored.desired());
+            site.copies().requireLayouts(state, name, spec);
             boolean mayGetOwner = stored.owner().isEmpty() && !before.hasSameResourcesAndNodes(spec);
             checked = new Checked(before, spec, mayGetOwner ? site.nodes().lacks(state, name, spec) : Sorted.empty());
         }

@@ -85,7 +85,7 @@ public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBas
     /// About it, about what is below it, or seen on it.
     private static boolean about(Event event, List<String> subjects) {
         return subjects.isEmpty() || subjects.stream().anyMatch(subject -> event.subject().equals(subject)
-                || event.subject().startsWith(subject + "/")
+                || event.subject().startsWith(subject + "/") || event.subject().startsWith(subject + "@")
                 || event.node().map(ApiNames::of).filter(subject::equals).isPresent());
     }
 

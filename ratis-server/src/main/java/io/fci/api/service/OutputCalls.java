@@ -6,6 +6,7 @@ import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.Malformed;
+import io.fci.core.state.Children;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
@@ -113,9 +114,21 @@ public final class OutputCalls extends OutputServiceGrpc.OutputServiceImplBase i
                     .put(ApiNames.resourceOfGroup("after.resource", place.getResource()).resource().value(),
                             place.getPlace());
         }
-        var question = new Question(group, resource.map(ApiNames.FullName::resource), node, lines, after);
+        var question = new Question(printer(state, group, resource.map(ApiNames.FullName::resource), node),
+                resource.map(ApiNames.FullName::resource), node, lines, after);
         require(question, state);
         return question;
+    }
+
+    /// A copy prints in a child of its group: on the given node, or else on the primary or the first node.
+    private static GroupName printer(State state, GroupName name, Optional<ResourceName> resource,
+            Optional<NodeName> node) {
+        return state.group(name).flatMap(group -> node.or(group::lastOwner)
+                .or(() -> group.spec().replicated().map(replicated -> replicated.policy().dataFrom()))
+                .map(chosen -> Children.on(state, group, chosen))
+                .orElseGet(() -> Children.of(state, group).stream().findFirst()))
+                .filter(child -> resource.map(child.resources()::containsKey).orElse(true)).map(child -> child.name())
+                .orElse(name);
     }
 
     private static void require(Question question, State state) {

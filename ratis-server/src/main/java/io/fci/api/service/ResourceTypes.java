@@ -38,6 +38,8 @@ public final class ResourceTypes {
             type("systemd_unit", "a systemd service"),
             type("ocf", "a resource managed by an OCF agent"),
             type("file_system", "a file system mounted on the group's node"),
+            type("postgresql", "a PostgreSQL primary, with a standby on each other node"),
+            type("replicated", "a server with a copy on each node, controlled by a driver program"),
             type("ip_address", "an IPv4 or IPv6 address that moves with the group"),
             type("ipv6_tunnel_address", "an IPv6 address for clients whose network has IPv4 only"),
             type("network_name", "a name in DNS that follows the group"));

@@ -1,5 +1,6 @@
 package io.fci.api.validation;
 
+import io.fci.api.call.Caller;
 import io.fci.api.call.Consensus;
 import io.fci.api.call.SizeLimits;
 import io.fci.api.call.Statuses;
@@ -10,6 +11,7 @@ import io.fci.api.codec.Malformed;
 import io.fci.core.Cluster;
 import io.fci.core.command.Refusal;
 import io.fci.core.placement.Placement;
+import io.fci.core.state.Access.Role;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupName;
@@ -80,7 +82,7 @@ public final class Validation {
     private void places(State state, GroupName name, GroupSpec spec, ValidateGroupResponse.Builder response) {
         var lacks = site.nodes().lacks(state, name, spec);
         response.addAllObstacles(GroupWriter.obstacles(state, name, spec));
-        for (var node : Placement.standbyOf(state, name, spec)) {
+        for (var node : Placement.standbyOf(state, name, spec.withEveryNode(false))) {
             if (lacks.containsKey(node)) {
                 response.addObstaclesBuilder().setNode(ApiNames.of(node)).setMessage(Lack.words(lacks.get(node)));
             } else {
@@ -109,6 +111,11 @@ public final class Validation {
                         ServedZone.FIELD, sentence)));
         site.agents().objections(spec, before).forEach(sentence -> objections
                 .add(of(ErrorReason.ERROR_REASON_INVALID_FIELD, OcfCheck.FIELD, sentence)));
+        // The check runs programs that the specification names.
+        if (spec.role().isPresent() && Caller.current().role().includes(Role.ADMIN)) {
+            site.copies().layouts().objections(state, name, spec).forEach(sentence -> objections
+                    .add(of(ErrorReason.ERROR_REASON_INVALID_FIELD, CopyProbe.FIELD, sentence)));
+        }
         var wire = site.wire();
         wire.withoutInterface(spec).forEach(sentence -> objections
                 .add(of(ErrorReason.ERROR_REASON_INVALID_FIELD, WireCheck.INTERFACE, sentence)));

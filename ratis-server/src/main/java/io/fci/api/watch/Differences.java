@@ -33,7 +33,7 @@ final class Differences {
     static Stream<LazyChange> all(State state, Optional<NodeName> leader) {
         // Not flatMap: its iterator would buffer all groups.
         return Stream.concat(state.nodes().values().stream().map(node -> put(state, node, leader)),
-                Stream.concat(state.groups().values().stream().map(group -> put(state, group)),
+                Stream.concat(state.groups().withoutChildren().map(group -> put(state, group)),
                         state.operations().values().stream().map(Differences::put)));
     }
 
@@ -79,7 +79,7 @@ final class Differences {
     }
 
     private static Optional<NodeName> owner(Optional<Group> group) {
-        return group.flatMap(Group::owner).map(o -> o.node());
+        return group.filter(each -> !each.name().isChild()).flatMap(Group::owner).map(o -> o.node());
     }
 
     /// A group shows its last operation and which nodes could take it, so it changes with them. Whether it is
@@ -99,11 +99,11 @@ final class Differences {
             }
         }
         for (var name : names) {
-            after.group(name).ifPresent(group -> changes.add(put(after, group)));
+            after.group(name).filter(_ -> !name.isChild()).ifPresent(group -> changes.add(put(after, group)));
         }
         for (var name : touched) {
             var labels = after.group(name).map(Group::labels);
-            before.group(name).filter(group -> !labels.equals(Optional.of(group.labels())))
+            before.group(name).filter(group -> !name.isChild() && !labels.equals(Optional.of(group.labels())))
                     .ifPresent(group -> changes.add(deleted(before, group, labels)));
         }
     }

@@ -25,7 +25,8 @@ public final class GroupSummary {
     /// name; the kind, time and outage of its last change; and if it is online, its standbys or else the obstacles.
     public static GroupStatus of(State state, Group group) {
         var summary = GroupStates.shown(state, group);
-        if ((summary != GroupState.ONLINE && summary != GroupState.OFFLINE) || hasRemarks(state, group)) {
+        if ((summary != GroupState.ONLINE && summary != GroupState.OFFLINE) || group.spec().hasChildren()
+                || hasRemarks(state, group)) {
             return GroupWriter.write(state, group).getStatus();
         }
         var status = GroupStatus.newBuilder().setState(

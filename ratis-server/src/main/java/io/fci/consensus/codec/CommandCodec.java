@@ -58,6 +58,7 @@ final class CommandCodec {
             case Command.ChangeSettings c -> out.setChangeSettings(SettingsCodec.encode(c.values()));
             case Command.OfInterruptions c -> SuspensionCodec.encode(c, out);
 
+            case Command.OfCopies c -> out.setChangeCopies(ReplicationCodec.encode(c));
             case Command.Released c -> out.setReleased(ReportCodec.encode(c));
             case Command.ReportResource c -> out.setReportResource(ReportCodec.encode(c));
         }
@@ -147,6 +148,7 @@ final class CommandCodec {
             case REPORT_UNATTENDED -> SuspensionCodec.decode(in.getReportUnattended(), at.in("report_unattended"));
             case REPORT_ATTENDED -> SuspensionCodec.decode(in.getReportAttended(), at.in("report_attended"));
 
+            case CHANGE_COPIES -> ReplicationCodec.decode(in.getChangeCopies(), at.in("change_copies"));
             case RELEASED -> ReportCodec.decode(in.getReleased(), at.in("released"));
             case REPORT_RESOURCE -> ReportCodec.decode(in.getReportResource(), at.in("report_resource"));
 

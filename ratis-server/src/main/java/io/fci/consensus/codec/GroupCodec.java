@@ -10,6 +10,7 @@ import io.fci.core.state.Holds;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeState;
+import io.fci.core.state.Replication;
 import io.fci.core.state.RequirementState;
 import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceName;
@@ -59,6 +60,9 @@ final class GroupCodec {
         if (!group.epochState().equals(EpochState.NONE)) {
             out.setEpochState(SuspensionCodec.encode(group.epochState()));
         }
+        if (!group.replication().equals(Replication.NONE)) {
+            out.setReplication(ReplicationCodec.encode(group.replication()));
+        }
         if (!group.holds().equals(Holds.NONE)) {
             out.setHolds(HoldCodec.encode(group.holds()));
         }
@@ -97,7 +101,9 @@ final class GroupCodec {
                 history,
                 at.optional("probes", in.hasProbes(), in.getProbes(), ProbeCodec::decode).orElse(ProbeState.NONE),
                 at.optional("requirements", in.hasRequirements(), in.getRequirements(), RequirementCodec::decode)
-                        .orElse(RequirementState.NONE));
+                        .orElse(RequirementState.NONE),
+                at.optional("replication", in.hasReplication(), in.getReplication(), ReplicationCodec::decode)
+                        .orElse(Replication.NONE));
     }
 
     private static Reservation reservation(StateProto.AddressReservation in, At at) {

@@ -23,7 +23,9 @@ final class RequirementCodec {
     static SpecProto.Requirement encode(GroupRequirement requirement) {
         var out = SpecProto.Requirement.newBuilder();
         return switch (requirement) {
-            case GroupRequirement.OnlineGroup(var group) -> out.setOnlineGroup(group.value()).build();
+            case GroupRequirement.OnlineGroup(var group, var where) ->
+                (where == GroupRequirement.Where.ANYWHERE ? out : out.setWhere(where.name()))
+                        .setOnlineGroup(group.value()).build();
             case NodeRequirement check -> out.setNode(encodeCheck(check)).build();
         };
     }
@@ -32,7 +34,9 @@ final class RequirementCodec {
         at.known(in);
         return switch (in.getKindCase()) {
             case ONLINE_GROUP ->
-                new GroupRequirement.OnlineGroup(GROUP.apply(in.getOnlineGroup(), at.in("online_group")));
+                new GroupRequirement.OnlineGroup(GROUP.apply(in.getOnlineGroup(), at.in("online_group")),
+                        at.optional("where", in.hasWhere(), in.getWhere(), At.text(GroupRequirement.Where::valueOf))
+                                .orElse(GroupRequirement.Where.ANYWHERE));
             case NODE -> decode(in.getNode(), at.in("node"));
             case KIND_NOT_SET -> throw at.in("kind").wrong("missing");
         };

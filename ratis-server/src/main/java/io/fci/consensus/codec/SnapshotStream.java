@@ -133,7 +133,8 @@ public final class SnapshotStream {
         var group = GroupCodec.decode(message, at);
         groups.put(name, previous.group(name).map(Group::specified).filter(group.specified()::equals)
                 .map(shared -> new Group(group.meta(), shared, group.ownership(), group.resources(),
-                        group.administration(), group.history(), group.probes(), group.requirements()))
+                        group.administration(), group.history(), group.probes(), group.requirements(),
+                        group.replication()))
                 .orElse(group));
     }
 

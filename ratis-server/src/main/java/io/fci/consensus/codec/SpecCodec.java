@@ -10,6 +10,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.OcfAgent;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -46,7 +47,8 @@ final class SpecCodec {
             out.setPriority(spec.priority());
         }
         spec.suspendLimitMillis().ifPresent(out::setSuspendLimitMillis);
-        return out.setFailover(failover).setDescription(spec.description()).setTakeover(encode(spec.takeover()))
+        return out.setEveryNode(spec.everyNode()).setFailover(failover).setDescription(spec.description())
+                .setTakeover(encode(spec.takeover()))
                 .build();
     }
 
@@ -63,7 +65,8 @@ final class SpecCodec {
                         .orElse(GroupSpec.Apart.NONE),
                 in.hasPriority() ? at.natural("priority", in.getPriority()) : GroupSpec.DEFAULT_PRIORITY,
                 at.list("requires", in.getRequiresList(), RequirementCodec::decode),
-                at.natural("suspend_limit_millis", in.hasSuspendLimitMillis(), in.getSuspendLimitMillis()));
+                at.natural("suspend_limit_millis", in.hasSuspendLimitMillis(), in.getSuspendLimitMillis()),
+                in.getEveryNode());
     }
 
     static SpecProto.Takeover encode(Takeover takeover) {
@@ -112,6 +115,7 @@ final class SpecCodec {
                 out.setSystemdUnit(SpecProto.SystemdUnit.newBuilder().setUnit(unit));
             case FileSystem system -> out.setFileSystem(ServiceCodec.encode(system));
             case OcfAgent ocf -> out.setOcf(ServiceCodec.encode(ocf));
+            case Replicated replicated -> out.setReplicated(encode(replicated));
         }
         return out.build();
     }
@@ -133,6 +137,7 @@ final class SpecCodec {
                     }
                     case FILE_SYSTEM -> ServiceCodec.decode(in.getFileSystem(), at.in("file_system"));
                     case OCF -> ServiceCodec.decode(in.getOcf(), at.in("ocf"));
+                    case REPLICATED -> decode(in.getReplicated(), at.in("replicated"));
                     case KIND_NOT_SET -> throw at.in("kind").wrong("missing");
                 }, at.list("checks", in.getChecksList(), HealthCodec::decode),
                 ProbeCodec.decode(in.getProbe(), at.in("probe")));
@@ -261,7 +266,7 @@ final class SpecCodec {
         return out.build();
     }
 
-    private static ResourceKind decode(SpecProto.Process in, At at) {
+    private static ResourceKind.Process decode(SpecProto.Process in, At at) {
         at.known(in);
         return new ResourceKind.Process(in.getCommandList(), labels("environment", in.getEnvironmentList(), at),
                 at.optional("user", in.hasUser(), in.getUser(), At::text),
@@ -269,6 +274,44 @@ final class SpecCodec {
                 at.natural("stop_signal", in.getStopSignal()), in.getStopCommandList(),
                 ServiceCodec.readiness(in, at),
                 ServiceCodec.provision(in, at));
+    }
+
+    private static SpecProto.Replicated encode(Replicated replicated) {
+        var policy = replicated.policy();
+        var out = SpecProto.Replicated.newBuilder().setDataFrom(policy.dataFrom().value())
+                .setStandbyTimeoutMillis(policy.standbyTimeoutMillis()).setAsynchronous(policy.asynchronous());
+        policy.minCopies().ifPresent(out::setMinCopies);
+        switch (replicated.engine()) {
+            case Replicated.Postgresql pg ->
+                out.getPostgresqlBuilder().setCluster(pg.cluster()).setDataDirectory(pg.dataDirectory())
+                        .setBinDirectory(pg.binDirectory()).setConfigFile(pg.configFile()).setUser(pg.user())
+                        .setWalLimitBytes(pg.walLimitBytes());
+            case Replicated.Driven(var server, var driver) ->
+                out.getDrivenBuilder().setServer(encode(server)).addAllDriver(driver);
+        }
+        return out.build();
+    }
+
+    private static ResourceKind decode(SpecProto.Replicated in, At at) {
+        at.known(in);
+        Replicated.Engine engine = switch (in.getEngineCase()) {
+            case POSTGRESQL -> at.required("postgresql", true, in.getPostgresql(), (pg, place) -> {
+                place.known(pg);
+                return new Replicated.Postgresql(pg.getCluster(), pg.getDataDirectory(), pg.getBinDirectory(),
+                        pg.getConfigFile(),
+                        pg.getUser(), place.natural("wal_limit_bytes", pg.getWalLimitBytes()));
+            });
+            case DRIVEN -> at.required("driven", true, in.getDriven(), (driven, place) -> {
+                place.known(driven);
+                return new Replicated.Driven(
+                        place.required("server", driven.hasServer(), driven.getServer(), SpecCodec::decode),
+                        driven.getDriverList());
+            });
+            case ENGINE_NOT_SET -> throw at.in("engine").wrong("missing");
+        };
+        return new Replicated(engine, new Replicated.Policy(NODE.apply(in.getDataFrom(), at.in("data_from")),
+                at.natural("min_copies", in.hasMinCopies(), in.getMinCopies()),
+                at.natural("standby_timeout_millis", in.getStandbyTimeoutMillis()), in.getAsynchronous()));
     }
 
     static List<SpecProto.Label> encode(SortedMap<String, String> labels) {

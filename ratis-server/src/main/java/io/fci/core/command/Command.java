@@ -3,6 +3,8 @@ package io.fci.core.command;
 import io.fci.core.state.Access;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Conditions;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
@@ -18,6 +20,7 @@ import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.Replication;
 import io.fci.core.state.Requests;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceName;
@@ -540,6 +543,44 @@ public sealed interface Command {
     /// @param lease why the lease was suspended, or why the node had no daemon
     /// @param stoppedMillis for how long the group has been out of service, as far as that is known
     record GuardStop(StopReason reason, LossReason lease, long stoppedMillis) {}
+
+    /// Changes what the log knows of the copies of replicated data.
+    sealed interface OfCopies extends Command {
+        GroupName group();
+
+        NodeName node();
+
+        @Override
+        default Optional<Feature> needs() {
+            return Optional.of(Feature.COPIES);
+        }
+    }
+
+    /// Replaces the report of a node's copy.
+    ///
+    /// @param secret becomes the group's if that has none yet, because rules cannot draw random numbers
+    record ReportCopy(GroupName group, NodeName node, CopyReport report, Replication.Secret secret) implements OfCopies {}
+
+    /// The owner has promoted its copy, and replaces the set. New members are joining.
+    ///
+    /// @param version of the set that it replaces
+    /// @param members with their data IDs, the owner included
+    /// @param reconfirm commits may have skipped the members, so all standbys are joining again
+    record SetCopies(GroupName group, NodeName node, long version, CopyPosition fork, SortedMap<NodeName, String> members,
+            boolean reconfirm) implements OfCopies {
+        public SetCopies {
+            members = Sorted.copyOf(members);
+        }
+    }
+
+    /// The owner has seen that the copy on the node has all that was written before commits began to wait for it.
+    record ConfirmCopy(GroupName group, NodeName node, long version) implements OfCopies {}
+
+    /// An operator starts the group from a copy that may lack commits.
+    record AcceptDataLoss(GroupName group, NodeName node, OptionalLong generation) implements OfCopies {}
+
+    /// An operator has a copy replaced by a clone of the primary.
+    record RebuildCopy(GroupName group, NodeName node) implements OfCopies {}
 
     /// Sets the named settings, in milliseconds. The others stay.
     record ChangeSettings(SortedMap<ClusterSetting, Long> values) implements Command {

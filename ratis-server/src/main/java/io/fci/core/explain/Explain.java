@@ -14,6 +14,7 @@ import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Children;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -58,8 +59,23 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     /// @param now cluster time in milliseconds; later than that of the state when nothing has happened for a while
     public static Explain of(State state, Group group, long now) {
+        if (group.spec().everyNode()) {
+            return onEveryNode(state, group);
+        }
         return new Explain(headline(state, group) + held(state, group), candidates(state, group),
                 next(state, group, now), nextIn(state, group, now));
+    }
+
+    /// Each node is a candidate for its own child.
+    private static Explain onEveryNode(State state, Group group) {
+        var candidates = Children.of(state, group).stream().map(child -> new Candidate(
+                Verdicts.of(state, state.nodes().get(Children.nodeOf(child)), child.name(), child.spec()),
+                child.owner().isPresent(), 0)).toList();
+        boolean online = group.desired() == Group.Desired.ONLINE;
+        return new Explain(
+                group.name() + (online ? " runs on every node" : " is offline, as requested") + held(state, group),
+                candidates, online ? "each node restarts its own copy; none fails over" : "nothing",
+                OptionalLong.empty());
     }
 
     private static List<Candidate> candidates(State state, Group group) {
@@ -140,6 +156,12 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     /// What persons hold it by, to follow anything.
     private static String held(State state, Group group) {
         var clauses = new ArrayList<String>();
+        if (group.desired() == Group.Desired.ONLINE && CopySummary.of(state, group).isPresent()) {
+            clauses.add(CopySummary.of(state, group).orElseThrow());
+            clauses.addAll(CopySummary.waitingCommits(state, group).isEmpty()
+                    ? CopySummary.incomplete(state, group)
+                    : List.of());
+        }
         UnattendedText.ofOwner(state, group).ifPresent(clauses::add);
         group.owner().flatMap(o -> state.node(o.node())).ifPresent(node -> node.maintenance().ifPresent(
                 hold -> clauses.add(node.name() + " is in maintenance" + Wording.of(hold.words()))));
@@ -236,6 +258,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 case REQUIREMENTS -> startsWhenPossible(state, group);
                 case OWNER -> "it starts when its previous owner is back, or in " + left + " on another node";
                 case RECOVERY -> "it starts in " + left + ", if a node may run it";
+                case OFFERS -> "it starts on the in-sync copy with the most data";
             };
         }).orElseGet(() -> startsWhenPossible(state, group));
     }
@@ -321,6 +344,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static String takenOver(Group group, NodeName owner, List<NodeName> order) {
+        if (group.name().isChild()) {
+            return "it waits for that node";
+        }
         if (group.hasOutsideService() && group.takeover() == Takeover.LEASE) {
             return "it waits for an operator, because work that it handed to systemd, Docker or atd would go on";
         }
@@ -332,12 +358,14 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             return "it waits until an operator brings it online: its priority is 0";
         }
         return order.stream().findFirst()
-                .map(n -> n + " takes over" + switch (group.takeover()) {
-                    case LEASE -> "";
-                    case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
-                    case MANUAL -> " once an operator has confirmed that " + owner + " is down";
-                } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
-                        .collect(Collectors.joining()))
+                .map(n -> (group.spec().role().isPresent() && order.size() > 1
+                        ? "whichever of " + Majority.list(order, "and") + " has more data"
+                        : n) + " takes over" + switch (group.takeover()) {
+                            case LEASE -> "";
+                            case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
+                            case MANUAL -> " once an operator has confirmed that " + owner + " is down";
+                        } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
+                                .collect(Collectors.joining()))
                 .orElse("no node can take over");
     }
 

@@ -10,6 +10,7 @@ import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
+import java.util.List;
 import java.util.Optional;
 
 /// Why a group is not as it should be. [Waits] explains a recovering group.
@@ -20,6 +21,12 @@ public record GroupFailure(Reason reason, String message) {
     }
 
     public static Optional<GroupFailure> of(State state, Group group, GroupState summary) {
+        if (group.spec().everyNode()) {
+            return Optional.of(summary).filter(List.of(GroupState.FAILED, GroupState.BLOCKED)::contains)
+                    .map(_ -> new GroupFailure(
+                            summary == GroupState.FAILED ? Reason.RESOURCE_FAILED : Reason.NO_ELIGIBLE_NODE,
+                            "it runs on no node: " + String.join("; ", CopySummary.incomplete(state, group))));
+        }
         var failure = switch (summary) {
             case BLOCKED -> blocked(state, group);
             case FAILED -> group.resources().entrySet().stream().filter(each -> each.getValue().abandoned()).findFirst()

@@ -28,7 +28,7 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
             var problems = new ArrayList<>(NodeProblems.of(state));
             boolean expectStandby = !NodeProblems.isQuorumAtRisk(state);
             var times = new EventTimes(state);
-            state.groups().values()
+            state.groups().withoutChildren()
                     .forEach(group -> problems.addAll(GroupProblems.of(state, times, group, expectStandby)));
             return new Survey(state, List.copyOf(problems));
         }

@@ -1,5 +1,7 @@
 package io.fci.core.health;
 
+import io.fci.core.explain.CopySummary;
+import io.fci.core.explain.CopyView;
 import io.fci.core.explain.GroupFailure;
 import io.fci.core.explain.Waits;
 import io.fci.core.health.Problem.Subject;
@@ -8,6 +10,7 @@ import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Children;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -47,7 +50,14 @@ final class GroupProblems {
     static List<Problem> of(State state, EventTimes times, Group group, boolean expectStandby) {
         var found = new GroupProblems(state, times, group);
         var requirement = RequirementResults.warning(state, group);
-        found.availability(expectStandby && requirement.isEmpty());
+        var commitsWait = CopySummary.waitingCommits(state, group);
+        if (commitsWait.isPresent()) {
+            found.add(ProblemCode.COMMITS_WAIT, Problem.UNKNOWN, "is stalled: " + commitsWait.get(),
+                    "bring a copy back, or lower replication.min_copies");
+        } else {
+            found.availability(expectStandby && requirement.isEmpty() && !group.spec().hasChildren());
+            found.copies(expectStandby);
+        }
         requirement.ifPresent(why -> found.problems.add(new Problem(ProblemCode.REQUIREMENT_FAILED,
                 Subject.of(group.name()), found.requirementFailedSince(), group.name() + ": " + Wording.of(why),
                 "repair what the requirement checks; 'fci status " + group.name() + "' shows each node's result")));
@@ -70,6 +80,25 @@ final class GroupProblems {
             case STOPPING -> changing("stopping");
             case ONLINE, PARTIAL -> failure.ifPresentOrElse(this::impaired, () -> online(expectStandby));
             case OFFLINE -> stoppedByApply();
+        }
+    }
+
+    /// A group on every node is complete without the nodes that are down or drained; replicated data is not.
+    private void copies(boolean expectStandby) {
+        if (!group.spec().hasChildren() || GroupStates.shown(state, group) != GroupStates.GroupState.ONLINE) {
+            return;
+        }
+        var incomplete = CopyView.of(state, group).stream()
+                .filter(copy -> !copy.isComplete() && (group.spec().role().isPresent()
+                        || Children.isExpected(state, Children.on(state, group, copy.node()).orElseThrow())))
+                .toList();
+        if (!incomplete.isEmpty()) {
+            add(ProblemCode.COPY_INCOMPLETE, Problem.UNKNOWN,
+                    "has " + (incomplete.size() == 1 ? "an incomplete copy: " : "incomplete copies: ")
+                            + abbreviated(incomplete.stream().map(CopyView::sentence).toList(), "; "),
+                    "if this lasts, run 'fci logs " + name.on(incomplete.getFirst().node()) + "'");
+        } else if (expectStandby && group.owner().isPresent() && Placement.standby(state, group).isEmpty()) {
+            add(ProblemCode.NO_STANDBY, withoutStandbySince(), "is online, but " + whyNoStandby(), explain());
         }
     }
 

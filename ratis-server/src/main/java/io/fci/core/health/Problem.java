@@ -20,7 +20,7 @@ public record Problem(ProblemCode code, Subject subject, long sinceWall, String 
         }
 
         static Subject of(GroupName group) {
-            return new Subject("groups/" + group, Optional.of(group));
+            return new Subject("groups/" + group, Optional.of(group.root()));
         }
 
         static Subject of(GroupName group, ResourceName resource) {

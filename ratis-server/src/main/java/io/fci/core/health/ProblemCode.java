@@ -54,6 +54,10 @@ public enum ProblemCode {
     RESOURCE_EXITED(Severity.WARNING),
     /// No other node could take the group over.
     NO_STANDBY(Severity.WARNING),
+    /// Too few copies of the group's data acknowledge commits.
+    COMMITS_WAIT(Severity.CRITICAL),
+    /// A copy is not in sync, or a group is not running on one of its nodes.
+    COPY_INCOMPLETE(Severity.WARNING),
     /// The group stays on a node that fails a requirement.
     REQUIREMENT_FAILED(Severity.CRITICAL),
     /// A probe has failed, or found something outside the group.

@@ -25,7 +25,9 @@ public final class Deadlines {
                 .flatMapToLong(group -> LongStream.concat(StartOrder.deadline(state, group).stream(),
                         PreferenceRanking.move(state, group).stream().mapToLong(PreferenceRanking.Move::due)));
         var events = state.suspensions().pending().stream().mapToLong(Interruption::due);
-        return LongStream.concat(all(state), LongStream.concat(starts, events)).min();
+        var rollouts = state.groups().parents().flatMap(parent -> Rollout.next(state, parent).stream())
+                .mapToLong(Rollout.Step::due);
+        return Stream.of(all(state), starts, events, rollouts).flatMapToLong(each -> each).min();
     }
 
     private static LongStream all(State state) {

@@ -35,6 +35,10 @@ public record Finding(Rule rule, Message words, String remedy) {
         REQUIREMENT_UNKNOWN(true),
         /// A required group is neither online nor about to be.
         REQUIRED_GROUP(true),
+        /// Its copy of the group's data may lack commits, or does not run.
+        NO_COMPLETE_COPY(true),
+        /// Its copy should have every commit, but is not ready to be promoted yet.
+        COPY_STARTING(true),
         /// A resource of the group is, or may be, active outside the group on one of its possible owners.
         ACTIVE_OUTSIDE_GROUP(true),
         /// It runs a group that must not run beside this one.

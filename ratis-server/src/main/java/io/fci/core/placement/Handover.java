@@ -113,7 +113,7 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
                 .stream()
                 .filter(node -> isVoter(view.state(), node) && fit(view, node))
                 .min(Comparator.<NodeName, Boolean>comparing(node -> view.state().isWitness(node))
-                        .thenComparingLong(node -> view.state().groups().countOwnedBy(node))
+                        .thenComparingLong(node -> view.state().groups().countMovableOn(node))
                         .thenComparing(Comparator.naturalOrder()));
         return best.flatMap(to -> reason(view, to).map(reason -> new Wish(to, reason, why(view, to, reason))));
     }
@@ -136,8 +136,8 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
             return Optional.of(Reason.WITNESS);
         }
         boolean idle = !view.state().operations().anyRuns();
-        long own = view.state().groups().countOwnedBy(view.self());
-        return idle && own > 0 && 2L * view.state().groups().countOwnedBy(to) <= own
+        long own = view.state().groups().countMovableOn(view.self());
+        return idle && own > 0 && 2L * view.state().groups().countMovableOn(to) <= own
                 ? Optional.of(Reason.FEWER_GROUPS)
                 : Optional.empty();
     }
@@ -149,8 +149,8 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
             case DEAF -> "it receives no heartbeats from " + Verdicts.join(List.copyOf(unheard(view)))
                     + ", but the other nodes do";
             case WITNESS -> "it is a witness";
-            case FEWER_GROUPS -> "it owns more groups (" + view.state().groups().countOwnedBy(view.self()) + ") than "
-                    + to + " (" + view.state().groups().countOwnedBy(to) + ")";
+            case FEWER_GROUPS -> "it owns more groups (" + view.state().groups().countMovableOn(view.self()) + ") than "
+                    + to + " (" + view.state().groups().countMovableOn(to) + ")";
         };
     }
 

@@ -1,6 +1,7 @@
 package io.fci.core.placement;
 
 import io.fci.core.placement.Finding.Rule;
+import io.fci.core.state.Children;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -35,6 +36,11 @@ public final class RequirementResults {
 
     /// Whether a required group is known to be online. While a loss is applied, it may still name the lost owner.
     public static boolean isOnline(State state, GroupName required) {
+        var parent = state.group(required).filter(group -> group.spec().everyNode());
+        if (parent.isPresent()) {
+            return parent.get().desired() == Group.Desired.ONLINE
+                    && Children.of(state, parent.get()).stream().anyMatch(child -> isOnline(state, child.name()));
+        }
         return state.group(required).filter(group -> GroupStates.shown(state, group) == GroupState.ONLINE)
                 .flatMap(Group::owner)
                 .filter(owner -> state.nodes().get(owner.node()).life().equals(new Life.Up(owner.incarnation())))
@@ -60,6 +66,7 @@ public final class RequirementResults {
         spec.requiredGroups().stream().filter(required -> !StartOrder.isExpected(state, required))
                 .map(required -> MessageCode.CANNOT_START_WHILE.of(StartOrder.notOnline(state, required)))
                 .forEach(words -> findings.add(new Finding(Rule.REQUIRED_GROUP, words, "")));
+        LocalRequirements.findings(state, spec, node.name()).forEach(findings::add);
         return findings;
     }
 
@@ -88,8 +95,10 @@ public final class RequirementResults {
 
     /// Whether the owner fails no requirement but preferences.
     public static boolean ownerQualifies(State state, Group group) {
-        return failures(state, group, group.owner().orElseThrow().node(), group.spec().nodeRequirements().stream())
-                .allMatch(failed -> failed.requirement().isPreference());
+        var owner = group.owner().orElseThrow().node();
+        return LocalRequirements.failed(state, group.spec(), owner).findAny().isEmpty()
+                && failures(state, group, owner, group.spec().nodeRequirements().stream())
+                        .allMatch(failed -> failed.requirement().isPreference());
     }
 
     /// The requirement that the owner of a running group fails; the strictest if there are several. It is in the past
@@ -105,7 +114,14 @@ public final class RequirementResults {
                         group.spec().nodeRequirements().stream()
                                 .sorted(Comparator.comparing((NodeRequirement each) -> !each.strict())
                                         .thenComparing(NodeRequirement::isPreference)))
-                        .findFirst().map(failed -> MessageCode.NODE_IS.of(owner.node(), failed.as(code))));
+                        .findFirst()
+                        .filter(failed -> !failed.requirement().isPreference() || ownerQualifies(state, group))
+                        .map(failed -> failed.as(code))
+                        .or(() -> LocalRequirements.failed(state, group.spec(), owner.node()).findFirst()
+                                .map(code == MessageCode.FAILED_REQUIREMENT
+                                        ? LocalRequirements::pastFailure
+                                        : LocalRequirements::failure))
+                        .map(failure -> MessageCode.NODE_IS.of(owner.node(), failure)));
     }
 
     /// Why the group stays on an owner that fails a requirement.

@@ -9,6 +9,7 @@ import io.fci.core.state.NodeRequirement;
 import io.fci.core.state.RequirementState.Awaits;
 import io.fci.core.state.RequirementState.DeferredStart;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import java.util.List;
@@ -33,7 +34,8 @@ public final class StartOrder {
     /// Whether a group is online, starting or moving. Its dependants keep their standbys meanwhile, so that a drain
     /// can move them together.
     static boolean isExpected(State state, GroupName name) {
-        return state.group(name).filter(group -> group.desired() == Group.Desired.ONLINE).map(GroupStates::of)
+        return state.group(name).filter(group -> group.desired() == Group.Desired.ONLINE)
+                .map(group -> group.spec().everyNode() ? GroupStates.of(state, group) : GroupStates.of(group))
                 .filter(List.of(GroupState.ONLINE, GroupState.STARTING, GroupState.STOPPING)::contains).isPresent();
     }
 
@@ -59,6 +61,11 @@ public final class StartOrder {
             case OWNER -> MessageCode.START_AWAITS_OWNER.of(Verdicts.join(group.destination().stream().toList()),
                     OWNER_WAIT_MILLIS / 1_000);
             case RECOVERY -> MessageCode.START_AWAITS_RECOVERY.of();
+            case OFFERS -> (group.replication().copies().keySet().stream()
+                    .anyMatch(node -> CopyStates.isCurrentStandby(state, group, node))
+                            ? MessageCode.START_AWAITS_OFFERS
+                            : MessageCode.START_AWAITS_COPIES)
+                    .of();
         };
     }
 
@@ -73,6 +80,7 @@ public final class StartOrder {
             case REQUIREMENTS -> start.since() + requirementWaitMillis(state, group);
             case OWNER -> start.since() + OWNER_WAIT_MILLIS;
             case RECOVERY -> state.suspensions().startsFrom();
+            case OFFERS -> Offers.deadline(state, group, start.since());
         }).findFirst();
     }
 

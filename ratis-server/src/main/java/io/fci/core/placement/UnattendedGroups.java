@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Children;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -25,7 +26,13 @@ public final class UnattendedGroups {
         state.groups().ownedBy(node).forEach(group -> {
             var intent = group.owner().orElseThrow().intent();
             var apart = group.spec().apart();
-            if (mustStop(intent)) {
+            var copy = Children.on(state, group, node).filter(child -> child.owner().isPresent());
+            if (copy.isPresent()) {
+                // Only a daemon can demote the copy, so the guard has to stop it before another one is promoted.
+                if (intent instanceof Intent.Stop || (mayLeave(group, intent) && hasSuccessor(state, group, node))) {
+                    chosen.add(copy.get());
+                }
+            } else if (mustStop(intent)) {
                 chosen.add(group);
             } else if (mayLeave(group, intent) && hasSuccessor(state, group, node)
             // Two groups that are kept apart may count on the same free node, so they leave one at a time.
@@ -34,7 +41,7 @@ public final class UnattendedGroups {
                 keys.addAll(apart.keys());
             }
         });
-        return chosen;
+        return chosen.stream().distinct().toList();
     }
 
     /// A stop without a target was ordered whether or not the group can start elsewhere.

@@ -59,6 +59,8 @@ public final class Verdicts {
                         MessageCode.ACTIVE_ELSEWHERE.of(MessageCode.UNTRACKED_WORK_ON.of(owner)), "")));
         lacks(stored, node, spec).ifPresent(words -> findings.add(new Finding(Rule.LACKS, words, "")));
         findings.addAll(RequirementResults.findings(state, node, group, spec));
+        stored.filter(its -> its.spec().role().isPresent() && spec.mayRunOn(node.name()))
+                .flatMap(its -> CopyEligibility.finding(state, its, node)).ifPresent(findings::add);
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
                 spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other)
                         ? MessageCode.RUNS_APART
@@ -121,12 +123,19 @@ public final class Verdicts {
 
     /// Why nothing starts a group that should be online and that nobody owns.
     public static Message idle(State state, Group group) {
+        if (group.spec().everyNode()) {
+            return MessageCode.RUNS_ON_EVERY_NODE.of();
+        }
         if (group.outsideServiceBlock().isPresent()) {
             return group.outsideServiceBlock().get();
         }
         var required = StartOrder.firstNotOnline(state, group.spec());
         if (required.isPresent()) {
             return StartOrder.notOnline(state, required.get());
+        }
+        var incomplete = CopyEligibility.noCompleteCopy(state, group);
+        if (incomplete.isPresent()) {
+            return incomplete.get();
         }
         return !group.spec().startsByItself() && !Placement.next(state, group).isEmpty()
                 ? MessageCode.MANUAL_START_ONLY.of()

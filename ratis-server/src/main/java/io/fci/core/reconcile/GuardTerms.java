@@ -2,6 +2,7 @@ package io.fci.core.reconcile;
 
 import io.fci.core.state.Group;
 import io.fci.core.state.MountOrder;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -41,7 +42,9 @@ public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> sto
         var removed = present.stream().filter(spec -> specified.resource(spec.name()).isEmpty()).toList();
         return new GuardTerms(suspension.limitMillis(), suspension.fenced(),
                 Stream.concat(dependantsFirst(removed), dependantsFirst(specified.resources()))
-                        .filter(spec -> !(spec.kind() instanceof ResourceKind.NetworkName)).map(GuardTerms::stop)
+                        .filter(spec -> !(spec.kind() instanceof ResourceKind.NetworkName
+                                || spec.kind() instanceof Replicated))
+                        .map(GuardTerms::stop)
                         .limit(MAX_STOPS).toList(),
                 group.hasOutsideService());
     }

@@ -4,6 +4,7 @@ import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Holds;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
@@ -110,12 +111,13 @@ public record Orders(List<GroupOrder> groups) {
 
     private static GroupOrder order(State state, Group group, Ownership.Owned owner) {
         boolean here = state.node(owner.node()).flatMap(Node::maintenance).isPresent();
+        var inherited = group.name().isChild() ? state.group(group.name().root()).orElseThrow().holds() : Holds.NONE;
         var foreign = Foreign.where(state, group);
         var resources = new TreeMap<ResourceName, ResourceOrder>();
         group.resources()
                 .forEach((name, r) -> resources.put(name, new ResourceOrder(r.attempt(), r.rests(), r.vacated(),
                         group.kept().contains(name) || foreign.contains(name) || group.probes().holds(name),
-                        here || group.holds().maintains(name),
+                        here || group.holds().maintains(name) || inherited.maintains(name),
                         r.restarts().size(), Reservation.blocks(state, group, name))));
         return new GroupOrder(group.name(), owner.incarnation(), owner.epoch(), owner.intent() instanceof Intent.Run,
                 group.inEffect(), resources);

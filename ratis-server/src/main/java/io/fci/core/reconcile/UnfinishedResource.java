@@ -2,6 +2,7 @@ package io.fci.core.reconcile;
 
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
@@ -28,7 +29,7 @@ final class UnfinishedResource {
         boolean fits = switch (spec.kind()) {
             case ResourceKind.Program program -> program.outlivesProcesses();
             case ResourceKind.Address _,ResourceKind.Ipv6Tunnel _ -> true;
-            case ResourceKind.NetworkName _ -> false;
+            case ResourceKind.NetworkName _,Replicated _ -> false;
         };
         return new Memo(fits ? spec : new ResourceSpec(name, spec.dependsOn(), spec.policy(), ANY_PROGRAM), attempt,
                 false);

@@ -4,6 +4,7 @@ import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.PreferenceRanking;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Children;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
@@ -34,10 +35,14 @@ final class Assignment {
     /// Assigns a group that nobody owns any more to a node that is eligible. Every assignment has a new epoch, also on the
     /// same node; restart budgets start fresh.
     static void assign(Turn turn, Group group, NodeName node) {
-        assign(turn, group, fresh(turn, group), node);
+        if (group.spec().role().isPresent()) {
+            DeferredStarts.deferForOffers(turn, group, Optional.of(node));
+        } else {
+            assign(turn, group, fresh(turn, group), node);
+        }
     }
 
-    private static void assign(Turn turn, Group group, Group fresh, NodeName node) {
+    static void assign(Turn turn, Group group, Group fresh, NodeName node) {
         if (!(group.ownership() instanceof Unowned) || group.outsideServiceBlock().isPresent()) {
             throw new IllegalStateException("group " + group.name() + " is not free but " + group.ownership());
         }
@@ -50,7 +55,8 @@ final class Assignment {
         if (Feature.FAILBACK_LASTS.isIn(turn.state())) {
             next = next.withSettled(settled(turn, group, node));
         }
-        next = ProbeRules.assigned(turn, next, group.lastOwner().filter(last -> !last.equals(node)));
+        next = ProbeRules.assigned(turn, CopyRules.assigned(turn, next, node),
+                group.lastOwner().filter(last -> !last.equals(node)));
         Operations.to(turn, next, node);
         Operations.step(turn, next, Operation.Action.ASSIGN, "epoch " + epoch, Optional.of(node), 0, Optional.empty());
         if (GroupStates.of(next) == GroupState.OFFLINE) {
@@ -80,6 +86,11 @@ final class Assignment {
 
     /// Places a group that nobody owns and that is wanted online; if no node may run it, says so and waits.
     static void place(Turn turn, Group group, Optional<NodeName> choice) {
+        if (group.spec().everyNode()) {
+            // Its operation ends when its children have started.
+            turn.put(group.withOwnership(new Unowned(Optional.of(MessageCode.RUNS_ON_EVERY_NODE.of()))));
+            return;
+        }
         boolean mayStart = group.outsideServiceBlock().isEmpty();
         if (mayStart && DeferredStarts.defer(turn, group, choice)) {
             return;
@@ -104,7 +115,9 @@ final class Assignment {
         if (DeferredStarts.defer(turn, group, choice)) {
             return;
         }
-        if (choice.isPresent()) {
+        if (choice.isPresent() && CopyRules.needsOffers(turn.state(), group, choice.get())) {
+            DeferredStarts.deferForOffers(turn, group, choice);
+        } else if (choice.isPresent()) {
             var absent = Foreign.on(turn.state().nodes().get(choice.get()), group.spec());
             absent.addAll(group.kept());
             absent = Dependencies.of(group.spec().resources()).lostWith(absent);
@@ -130,8 +143,11 @@ final class Assignment {
         var blocked = fresh(turn, group).withOwnership(new Unowned(Optional.of(turn.stored(reason))));
         Operations.fail(turn, blocked, reason);
         turn.put(blocked);
-        turn.event(Severity.CRITICAL, EventCode.GROUP_BLOCKED, blocked, Optional.empty(),
-                MessageCode.GROUP_BLOCKED.of(group.name(), reason));
+        // A child always waits for its node, and other events say why that is away.
+        if (!group.name().isChild() || Children.isExpected(turn.state(), blocked)) {
+            turn.event(group.name().isChild() ? Severity.WARNING : Severity.CRITICAL, EventCode.GROUP_BLOCKED, blocked,
+                    Optional.empty(), MessageCode.GROUP_BLOCKED.of(group.name(), reason));
+        }
     }
 
     /// Where a start goes when nobody said: where it was last, else the best node.
@@ -143,11 +159,20 @@ final class Assignment {
         var offline = fresh(turn, group).withOwnership(new Unowned(Optional.empty()))
                 .withProbes(ProbeRules.whileOffline(turn, group));
         turn.put(offline);
+        if (ChildRules.anyRuns(turn.state(), group)) {
+            // The operation ends when they have stopped.
+            return;
+        }
         Operations.succeed(turn, offline);
         report(turn, EventCode.GROUP_OFFLINE, group, group.lastOwner(), MessageCode.GROUP_OFFLINE.of(group.name()));
     }
 
     static void delete(Turn turn, Group group) {
+        if (ChildRules.anyRuns(turn.state(), group)) {
+            ChildRules.deleteAfterChildren(turn, group);
+            return;
+        }
+        ChildRules.removeChildren(turn, group);
         if (group.deferredStart().isPresent()) {
             Operations.fail(turn, group, MessageCode.GROUP_DELETED.of(group.name()));
         }

@@ -1,6 +1,8 @@
 package io.fci.core.rules;
 
+import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding.Rule;
+import io.fci.core.placement.Offers;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
@@ -34,8 +36,46 @@ final class DeferredStarts {
         }
         if (waits) {
             begin(turn, group, new DeferredStart(turn.now(), choice));
+        } else if (choice.isEmpty() && !CopyEligibility.starting(turn.state(), group).isEmpty()
+                && StartOrder.firstNotOnline(turn.state(), group.spec()).isEmpty()) {
+            deferForOffers(turn, group, choice);
+            return true;
         }
         return waits;
+    }
+
+    /// @param target wins among the copies with the most data
+    static void deferForOffers(Turn turn, Group group, Optional<NodeName> target) {
+        if (!deferAfterRecovery(turn, group, target)) {
+            begin(turn, group, new DeferredStart(turn.now(), target, Awaits.OFFERS));
+        }
+    }
+
+    private static void resumeForOffers(Turn turn, Group group, DeferredStart start) {
+        var state = turn.state();
+        var winner = Offers.winner(state, group);
+        boolean late = turn.now() >= StartOrder.deadline(state, group).orElseThrow();
+        if (StartOrder.firstNotOnline(state, group.spec()).isPresent()) {
+            Assignment.place(turn, group, winner);
+        } else if (winner.isPresent() && (late || Offers.areComplete(state, group))) {
+            start.target().filter(target -> !winner.get().equals(target))
+                    .ifPresent(missed -> passOver(turn, group, missed, winner.get()));
+            Assignment.assign(turn, group, Assignment.fresh(turn, group), winner.get());
+        } else if (winner.isEmpty() && (late || CopyEligibility.starting(state, group).isEmpty())) {
+            Assignment.block(turn, group);
+        } else if (!waiting(turn, group, start).equals(group)) {
+            turn.put(waiting(turn, group, start));
+        }
+    }
+
+    /// Only an operator counts on the target.
+    private static void passOver(Turn turn, Group group, NodeName target, NodeName winner) {
+        if (Operations.running(turn, group).filter(each -> each.cause() == Operation.Cause.REQUESTED).isPresent()) {
+            var why = Verdicts.of(turn.state(), turn.state().nodes().get(target), group.name(), group.spec())
+                    .obstacle();
+            Operations.step(turn, group, Operation.Action.ASSIGN, target.value(), Optional.of(target), 0,
+                    Optional.of(MessageCode.NODE_IS.of(target, why.orElse(MessageCode.IS_BEHIND.of(winner)))));
+        }
     }
 
     /// @param target empty: the previous owner if it has joined by then, or else the best node
@@ -92,6 +132,10 @@ final class DeferredStarts {
         var start = group.deferredStart().orElseThrow();
         if (start.awaits() == Awaits.REQUIREMENTS) {
             resumeForRequirements(turn, group, start);
+            return;
+        }
+        if (start.awaits() == Awaits.OFFERS) {
+            resumeForOffers(turn, group, start);
             return;
         }
         boolean awaited = start.awaits() == Awaits.RECOVERY

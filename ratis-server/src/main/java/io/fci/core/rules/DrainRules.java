@@ -187,6 +187,7 @@ public final class DrainRules {
 
     private static void advance(Turn turn, Node node, Drain drain) {
         int moving = 0;
+        boolean waiting = false;
         var stays = new ArrayList<Message>();
         var moved = drain.moved();
         var groups = turn.state().groups().ownedBy(node.name()).iterator();
@@ -195,6 +196,8 @@ public final class DrainRules {
             var owned = group.owner().orElseThrow();
             if (owned.intent() instanceof Intent.Stop) {
                 moving++;
+            } else if (group.name().isChild()) {
+                waiting |= ChildDrain.advance(turn, group, drain.force(), stays::add);
             } else {
                 var target = target(turn, group, drain, node.name());
                 var lock = group.holds().locked().entrySet().stream().findFirst();
@@ -215,7 +218,7 @@ public final class DrainRules {
         var paused = node.pauseState().paused().orElseThrow().withDrain(drain.withMoved(moved));
         if (isEmpty(turn, node)) {
             end(turn, node, paused, Status.DONE, Optional.empty());
-        } else if (moving == 0) {
+        } else if (moving == 0 && !waiting) {
             end(turn, node, paused, Status.FAILED, Optional.of(failure(turn, stays)));
         } else if (moved.size() != drain.moved().size()) {
             turn.put(node.withPauseState(paused));

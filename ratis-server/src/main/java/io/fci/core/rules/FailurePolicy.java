@@ -21,6 +21,7 @@ import io.fci.core.state.Operation.Kind;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceState;
@@ -77,6 +78,12 @@ public final class FailurePolicy {
         IncidentRules.failed(turn, group);
         if (wasOnline) {
             IncidentRules.preferDependencyAsCause(turn, group, c, why);
+        }
+        if (group.spec().resource(c.resource()).orElseThrow().kind() instanceof Replicated) {
+            CopyRules.primaryFailed(turn, group.withResource(c.resource(),
+                    failedState(turn, resource, resource.attempt(), false, resource.restarts(), why)), c.resource(),
+                    why);
+            return;
         }
         var policy = policy(group, c);
         var restarts = within(resource.restarts(), turn.now(), policy.periodMillis());

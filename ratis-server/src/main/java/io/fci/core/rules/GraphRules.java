@@ -10,6 +10,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceKind.Address;
 import io.fci.core.state.ResourceKind.NetworkName;
@@ -124,7 +125,7 @@ final class GraphRules {
             boolean clientFacing = switch (resource.kind()) {
                 case Address a -> false;
                 case ResourceKind.Ipv6Tunnel t -> false;
-                case NetworkName n -> false;
+                case NetworkName _,Replicated _ -> false;
                 case ResourceKind.Program program -> program.serves();
             };
             if (clientFacing && !dependencies.providers(resource.name()).contains(name.name())) {

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// What operators ask of groups. Each rule either leaves the turn changed or throws [Refused].
 public final class GroupRules {
@@ -62,23 +63,28 @@ public final class GroupRules {
                     Integer.toString(State.MAX_GROUPS));
         }
         SpecRules.check(turn.state(), c.group(), c.spec());
-        var versions = new Group.Versions(1, turn.revision(), turn.revision(), turn.wall(), turn.wall(),
-                turn.principal());
-        var bare = new Group(new Group.Meta(c.group(), Long.toHexString(turn.revision()), versions, c.labels(),
-                Feature.CONTAINMENT.isIn(turn.state())),
-                new Group.Specified(c.spec(), c.desired(), Sorted.empty()), new Unowned(Optional.empty()),
-                Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE, RequirementState.NONE);
-        var group = Assignment.fresh(turn, bare);
+        var group = fresh(turn, c);
         turn.put(group);
         turn.event(Severity.INFO, EventCode.GROUP_CREATED, group, Optional.empty(),
                 turn.reworded(MessageCode.GROUP_CREATED, MessageCode.NEW_GROUP).of(c.group()));
         group = LackRules.foreseen(turn, group, c.lacks());
+        ChildRules.derive(turn, group);
         if (c.desired() == Desired.ONLINE) {
             requireSomethingToRun(c.group(), c.spec());
             var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
                     MessageCode.FIRST_START.of(c.group()), OptionalLong.empty());
             Assignment.place(turn, begun, Placement.best(turn.state(), c.group(), c.spec(), List.of()));
         }
+    }
+
+    static Group fresh(Turn turn, Command.CreateGroup c) {
+        var versions = new Group.Versions(1, turn.revision(), turn.revision(), turn.wall(), turn.wall(),
+                turn.principal());
+        return Assignment.fresh(turn, new Group(
+                new Group.Meta(c.group(), Long.toHexString(turn.revision()), versions, c.labels(),
+                        Feature.CONTAINMENT.isIn(turn.state())),
+                new Group.Specified(c.spec(), c.desired(), Sorted.empty()), new Unowned(Optional.empty()),
+                Sorted.empty(), Group.Administration.NONE, Group.History.NONE, ProbeState.NONE, RequirementState.NONE));
     }
 
     /// A group without resources is never online, whatever is wanted of it (WSFC computes the same).
@@ -102,6 +108,13 @@ public final class GroupRules {
             return;
         }
         ReservationRules.requireRoom(group, c.spec());
+        ChildCommands.checkUpdate(turn.state(), group, c);
+        redefine(turn, group, c);
+        ChildRules.updated(turn, turn.group(c.group()));
+    }
+
+    /// @param c whose specification is known to be valid
+    static void redefine(Turn turn, Group group, Command.UpdateGroup c) {
         var change = Redefinition.of(turn, group, c);
         if (change.effect().disrupts() && !c.allowDisruption()) {
             throw change.wouldDisrupt(group);
@@ -162,7 +175,7 @@ public final class GroupRules {
                         OptionalLong.of(turn.now()));
     }
 
-    private static Message changed(Group group) {
+    static Message changed(Group group) {
         return MessageCode.CONFIGURATION_CHANGED.of(group.name());
     }
 
@@ -170,6 +183,13 @@ public final class GroupRules {
         var group = find(turn, c.group(), c.generation());
         HoldRules.requireUnlocked(group);
         RequirementSpecRules.requireNoDependants(turn.state(), group.name());
+        if (!c.force() && group.owner().isEmpty()) {
+            ChildCommands.requireStopped(turn.state(), group, "take it offline first, or force the deletion");
+        }
+        remove(turn, group, c);
+    }
+
+    static void remove(Turn turn, Group group, Command.DeleteGroup c) {
         if (group.ownership() instanceof Unowned) {
             Assignment.delete(turn, group);
             return;
@@ -326,7 +346,10 @@ public final class GroupRules {
         c.node().ifPresent(node -> requireEligible(turn, group, node));
         requireNothingRunning(turn, group, c.preempt());
         var here = owner.or(group::lastOwner).stream().toList();
-        var target = c.node().or(() -> Placement.best(turn.state(), group.name(), group.spec(), here));
+        var target = c.node().or(() -> Placement.best(turn.state(), group.name(), group.spec(),
+                Stream.concat(here.stream(), CopyRules.withBacklog(turn.state(), group)).toList()))
+                .or(() -> Placement.best(turn.state(), group.name(), group.spec(), here));
+        target.ifPresent(node -> CopyRules.requireNoBacklog(turn.state(), group, node));
         if (target.isEmpty()) {
             throw Refused.because(NO_ELIGIBLE_NODE, MessageCode.REFUSE_NO_TARGET.of(c.group(),
                     Verdicts.obstacles(turn.state(), group.name(), group.spec(), here)), "group", c.group().value());

@@ -52,7 +52,10 @@ public final class QuotaRules {
             return Optional.empty();
         }
         var stored = state.group(name).map(group -> Footprint.of(group.spec(), group.labels())).orElse(Footprint.ZERO);
-        return refusal(state.groups().footprint(), Footprint.of(spec, labels).minus(stored), SHRINK);
+        var growth = Footprint.of(spec, labels).minus(stored);
+        long copies = 1 + (spec.hasChildren() ? state.nodes().keySet().stream().filter(spec::lists).count() : 0);
+        return refusal(state.groups().footprint(), new Footprint(growth.bytes() * copies, growth.values() * copies),
+                SHRINK);
     }
 
     /// Data from an earlier release may exceed the quota already, so only a measure that grows is checked.

@@ -66,9 +66,11 @@ public final class RecoveryRules {
                 .allMatch(member -> turn.state().nodes().get(member.name()).isEnrolled());
         turn.put(managed ? MembershipState.INITIAL.asChanged() : MembershipState.INITIAL);
         var hosts = before.nodes().values().stream().filter(node -> !node.witness()).map(Node::name).toList();
-        before.groups().values().forEach(group -> release(turn, group.lastOwner()
-                .filter(recovery.declaredOff()::contains).map(node -> OutsideServices.machineDown(group, node))
-                .orElse(group), hosts));
+        before.groups().values().stream().map(group -> CopyRules.recovered(turn, group))
+                .forEach(group -> release(turn, group.lastOwner()
+                        .filter(recovery.declaredOff()::contains).map(node -> OutsideServices.machineDown(group, node))
+                        .orElse(group), hosts));
+        ChildRules.recovered(turn, before);
         // Only now do the explanations see that no other group has an owner.
         WaitingGroups.place(turn);
         return turn.state().with(turn.events());
@@ -177,7 +179,7 @@ public final class RecoveryRules {
                     : waiting);
             turn.event(Severity.WARNING, EventCode.GROUP_WAITING, turn.group(group.name()), Optional.empty(),
                     MessageCode.WAITS_AFTER_RECOVERY.of(group.name(), MessageCode.ITEMS.join(hosts)));
-        } else if (next instanceof Next.Delete) {
+        } else if (next instanceof Next.Delete && !group.spec().hasChildren()) {
             Assignment.delete(turn, group);
         } else {
             turn.put(online

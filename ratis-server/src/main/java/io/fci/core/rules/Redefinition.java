@@ -11,6 +11,7 @@ import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
@@ -147,6 +148,8 @@ record Redefinition(UpdateEffect effect, boolean mayWait, SortedMap<ResourceName
                     && next.clients().equals(address.clients()) && next.routing().equals(address.routing());
             case ResourceKind.Ipv6Tunnel tunnel -> now.equals(tunnel);
             case ResourceKind.Program program -> now.equals(program);
+            // The copies take a change one after the other.
+            case Replicated _ -> now instanceof Replicated;
         };
     }
 

@@ -7,6 +7,7 @@ import static io.fci.core.command.Refusal.Reason.WOULD_LOSE_QUORUM;
 
 import io.fci.core.command.Command;
 import io.fci.core.explain.Waits;
+import io.fci.core.state.Children;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
@@ -44,6 +45,7 @@ public final class RemovalRules {
         }
         requireNotOnly(turn, node.name());
         requireOtherHost(turn.state(), node);
+        CopyRules.requireOtherCopies(turn.state(), node.name());
         // Last, so that the caller demotes a voter only for a removal that is otherwise acceptable.
         MembershipRules.requireNotCounted(turn.state(), node);
         if (node.fencing().job().isPresent()) {
@@ -54,6 +56,9 @@ public final class RemovalRules {
         }
         EnrolmentRules.revokeKey(turn, node);
         turn.put(turn.state().membership().withoutTokens(token -> token.node().equals(node.name())));
+        turn.state().groups().parents().flatMap(parent -> Children.on(turn.state(), parent, node.name()).stream())
+                .toList()
+                .forEach(child -> ChildRules.remove(turn, child));
         turn.remove(node.name());
         for (var group : turn.state().groups().values()) {
             var next = without(turn, group, node.name());
@@ -109,7 +114,8 @@ public final class RemovalRules {
     /// A list with nothing left in it would mean every node.
     private static void requireNotOnly(Turn turn, NodeName node) {
         var only = List.of(node);
-        var groups = turn.state().groups().values().stream().filter(g -> g.spec().possibleNodes().equals(only))
+        var groups = turn.state().groups().values().stream()
+                .filter(g -> !g.name().isChild() && g.spec().possibleNodes().equals(only))
                 .map(g -> "group '" + g.name() + "' may run on no other node");
         var devices = turn.state().nodes().values().stream().filter(other -> !other.name().equals(node))
                 .flatMap(other -> other.fencing().devices().stream().filter(d -> d.runOn().equals(only))

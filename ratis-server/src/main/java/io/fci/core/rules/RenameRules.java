@@ -38,6 +38,8 @@ public final class RenameRules {
             throw Refused.because(GROUP_ONLINE, MessageCode.REFUSE_RENAME_ONLINE.of(c.group(), "is starting"), "name",
                     c.group().value());
         }
+        ChildCommands.requireStopped(turn.state(), group, "take it offline first");
+        ChildRules.removeChildren(turn, group);
         turn.remove(c.group());
         var renamed = group.named(c.to(), group.versions().next(turn.revision(), turn.wall(), turn.principal()));
         turn.put(renamed);

@@ -88,15 +88,18 @@ public final class RequirementRules {
         while (turn.state().groups().withUnmetRequirements().findAny().isPresent()) {
             var affected = affected(seen, turn.state());
             seen = turn.state();
-            for (var group : affected) {
-                WaitingGroups.place(turn, group);
-                RequirementResults.ownerFailure(turn.state(), group).ifPresent(why -> leave(turn, group, why, command));
-            }
+            affected.forEach(group -> reconsider(turn, group, command));
             if (turn.state().groups().changedSince(seen.groups()).isEmpty()) {
                 return;
             }
             WaitingGroups.settle(turn);
         }
+    }
+
+    /// Starts the group if it waits, or moves it if its owner fails a requirement.
+    static void reconsider(Turn turn, Group group, Command command) {
+        WaitingGroups.place(turn, group);
+        RequirementResults.ownerFailure(turn.state(), group).ifPresent(why -> leave(turn, group, why, command));
     }
 
     /// Begins the moves that waited for a better node to prove stable.

@@ -38,6 +38,16 @@ final class RequirementSpecRules {
                 .forEach(name -> wrong.add(Refused.because(INVALID_FIELD,
                         "group '" + self + "' has two requirements named " + name + "; rename one", "field", FIELD)));
         cycle(state, self, spec).ifPresent(wrong::add);
+        for (var local : spec.localRequirements()) {
+            boolean standby = local.where() == GroupRequirement.Where.STANDBY;
+            state.group(local.group()).map(Group::spec)
+                    .filter(other -> standby ? other.role().isEmpty() : !other.everyNode())
+                    .ifPresent(_ -> wrong.add(Refused.because(INVALID_FIELD, "group '" + local.group() + (standby
+                            ? "' has no replicated data, so it has no standby"
+                            : "' cannot be required on the same node, because it does not run on every node; set anywhere,"
+                                    + " or put the resources into one group"),
+                            "field", FIELD)));
+        }
     }
 
     /// The stored groups form no cycle, so a new one passes through `self`.
@@ -68,7 +78,8 @@ final class RequirementSpecRules {
 
     /// Without the required group, its dependants could not fail over.
     static void requireNoDependants(State state, GroupName name) {
-        var dependants = state.groups().requiring(name).filter(group -> !RecoveryRules.isBeingDeleted(group))
+        var dependants = state.groups().requiring(name)
+                .filter(group -> !RecoveryRules.isBeingDeleted(group) && !group.name().isChild())
                 .limit(MAX_NAMES + 1).map(Group::name).toList();
         if (!dependants.isEmpty()) {
             throw Refused.because(WOULD_DISRUPT, "group '" + name + "' is required by " + names(dependants, ", ")
@@ -79,10 +90,12 @@ final class RequirementSpecRules {
 
     /// Dependants follow the new name. Other groups may have required that name already, which can close a cycle.
     static void renamed(Turn turn, GroupName from, Group renamed) {
-        var former = new GroupRequirement.OnlineGroup(from);
-        var present = new GroupRequirement.OnlineGroup(renamed.name());
+
         turn.state().groups().requiring(from).forEach(group -> {
-            var requires = group.spec().requires().stream().map(each -> each.equals(former) ? present : each)
+            var requires = group.spec().requires().stream()
+                    .map(each -> each instanceof GroupRequirement.OnlineGroup(var name, var where) && name.equals(from)
+                            ? new GroupRequirement.OnlineGroup(renamed.name(), where)
+                            : each)
                     .distinct().toList();
             turn.put(group.withSpec(group.spec().withRequires(requires), group.labels(),
                     group.versions().next(turn.revision(), turn.wall(), turn.principal())));

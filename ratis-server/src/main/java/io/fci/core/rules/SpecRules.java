@@ -66,6 +66,7 @@ public final class SpecRules {
         TunnelRules.capability(wrong, state, self, spec);
         RequirementSpecRules.check(wrong, state, self, spec);
         RoutingRules.check(wrong, state, self, spec);
+        ChildSpecRules.check(wrong, state, self, spec);
         return wrong;
     }
 
@@ -87,7 +88,7 @@ public final class SpecRules {
             }
         }
         for (var node : spec.preferredNodes()) {
-            if (!spec.mayRunOn(node)) {
+            if (!spec.lists(node)) {
                 wrong.add(invalid(
                         "group '" + self + "' prefers node '" + node + "', which is not among its possible nodes ("
                                 + Verdicts.join(spec.possibleNodes()) + "); add it there or leave it out here",

@@ -77,6 +77,9 @@ public final class TakeoverRules {
     private static void end(Turn turn, Group group, Owned owned, Loss loss) {
         boolean proved = group.takeover().accepts(loss.proof());
         switch (owned.intent()) {
+            // It cannot fail over, so there is no outage to follow. It starts again when its node is up.
+            case Intent.Run() when group.name().isChild() && !loss.isBack() ->
+                Assignment.block(turn, free(group, loss));
             case Intent.Run() when loss.common() -> afterCommonOutage(turn, group, loss);
             case Intent.Run() -> {
                 var begun = Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(),

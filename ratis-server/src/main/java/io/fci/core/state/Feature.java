@@ -135,7 +135,9 @@ public enum Feature {
     /// A node that returns on another machine gives no proof that its former machine has stopped.
     MACHINE_CHANGES(4),
     /// Five frequent events have new codes. The old ones keep their text, so mixed releases show one history.
-    REWORDED_EVENTS(4);
+    REWORDED_EVENTS(4),
+    /// A group may run on every node or have replicated data, and other groups may require its copy on their node.
+    COPIES(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -19,6 +19,8 @@ public record Footprint(long bytes, long values) {
     private static final Footprint RECORD = new Footprint(40, 2);
     /// Every result counts with the longest texts, so that a failure on all nodes does not grow the state beyond the quota.
     private static final Footprint RESULT = new Footprint(40 + 2 * RequirementResult.Failure.MAX_LENGTH, 6);
+    /// The reports of the copies, at their longest.
+    private static final Footprint COPIES = new Footprint(Replicated.MAX_COPIES * 1_024, Replicated.MAX_COPIES * 16);
     private static final int FRAMING_BYTES = 4;
     private static final int HEAP_BYTES_PER_VALUE = 64;
 
@@ -84,7 +86,7 @@ public record Footprint(long bytes, long values) {
 
     private static Footprint requirement(GroupRequirement requirement) {
         return RECORD.plus(switch (requirement) {
-            case GroupRequirement.OnlineGroup(var group) -> text(group.value());
+            case GroupRequirement.OnlineGroup(var group, _) -> text(group.value());
             case NodeRequirement check -> optional(check.name()).plus(switch (check.target()) {
                 case NodeRequirement.Endpoint endpoint -> check(endpoint.asCheck())
                         .plus(endpoint.way() instanceof HealthCheck.Grpc grpc ? optional(grpc.host()) : ZERO);
@@ -122,6 +124,7 @@ public record Footprint(long bytes, long values) {
             case ResourceKind.NetworkName name -> sum(name.names(), fqdn -> RECORD.plus(text(fqdn)));
             case ResourceKind.Process process -> process(process);
             case ResourceKind.SystemdUnit unit -> text(unit.unit());
+            case Replicated replicated -> COPIES.plus(process(replicated.engine().copy()));
             case OcfAgent ocf -> text(ocf.agent()).plus(entries(ocf.parameters())).plus(texts(ocf.environmentFiles()))
                     .plus(sum(ocf.deepMonitors(), _ -> RECORD));
             case FileSystem mount -> texts(List.of(mount.device(), mount.directory(), mount.format(), mount.options()));

@@ -14,9 +14,16 @@ import java.util.TreeSet;
 /// @param ownership who may run it
 public record Group(Meta meta, Specified specified, Ownership ownership,
         SortedMap<ResourceName, ResourceState> resources,
-        Administration administration, History history, ProbeState probes, RequirementState requirements) {
+        Administration administration, History history, ProbeState probes, RequirementState requirements,
+        Replication replication) {
     public Group {
         resources = Sorted.copyOf(resources);
+    }
+
+    /// Without replicated data.
+    public Group(Meta meta, Specified specified, Ownership ownership, SortedMap<ResourceName, ResourceState> resources,
+            Administration administration, History history, ProbeState probes, RequirementState requirements) {
+        this(meta, specified, ownership, resources, administration, history, probes, requirements, Replication.NONE);
     }
 
     /// What tells it from other groups, and from itself at other times.
@@ -248,7 +255,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     /// Ends a deferred start, and drops the [EpochState] unless the epoch or the wait for its owner continues.
     public Group withOwnership(Ownership next) {
         var group = new Group(meta, specified, next, resources, administration, history, probes,
-                requirements.withDeferred(Optional.empty()));
+                requirements.withDeferred(Optional.empty()), replication);
         boolean sameEpoch = next.owned().map(Ownership.Owned::epoch).equals(owner().map(Ownership.Owned::epoch))
                 && next.waiting().isPresent() == waiting().isPresent();
         return sameEpoch ? group : group.withEpochState(EpochState.NONE);
@@ -262,11 +269,16 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     public Group withProbes(ProbeState next) {
-        return new Group(meta, specified, ownership, resources, administration, history, next, requirements);
+        return new Group(meta, specified, ownership, resources, administration, history, next, requirements,
+                replication);
     }
 
     public Group withRequirements(RequirementState next) {
-        return new Group(meta, specified, ownership, resources, administration, history, probes, next);
+        return new Group(meta, specified, ownership, resources, administration, history, probes, next, replication);
+    }
+
+    public Group withReplication(Replication next) {
+        return new Group(meta, specified, ownership, resources, administration, history, probes, requirements, next);
     }
 
     public Group withDesired(Desired next) {
@@ -296,7 +308,7 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
             }
         }
         return new Group(meta, specified.withFormer(still), ownership, next, administration, history, probes,
-                requirements);
+                requirements, replication);
     }
 
     public Group withResource(ResourceName resource, ResourceState next) {
@@ -360,18 +372,20 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
     }
 
     private Group with(Meta next) {
-        return new Group(next, specified, ownership, resources, administration, history, probes, requirements);
+        return new Group(next, specified, ownership, resources, administration, history, probes, requirements,
+                replication);
     }
 
     private Group with(Specified next) {
-        return new Group(meta, next, ownership, resources, administration, history, probes, requirements);
+        return new Group(meta, next, ownership, resources, administration, history, probes, requirements, replication);
     }
 
     private Group with(Administration next) {
-        return new Group(meta, specified, ownership, resources, next, history, probes, requirements);
+        return new Group(meta, specified, ownership, resources, next, history, probes, requirements, replication);
     }
 
     private Group with(History next) {
-        return new Group(meta, specified, ownership, resources, administration, next, probes, requirements);
+        return new Group(meta, specified, ownership, resources, administration, next, probes, requirements,
+                replication);
     }
 }

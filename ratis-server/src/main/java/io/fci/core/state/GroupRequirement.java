@@ -7,11 +7,30 @@ public sealed interface GroupRequirement permits GroupRequirement.OnlineGroup, N
     /// Without arguments or secrets, because every viewer reads it: "tcp:8080".
     String description();
 
-    /// The group starts only while this other group is online, on any node.
-    record OnlineGroup(GroupName group) implements GroupRequirement {
+    /// What the owner must have of a required group. The names are stored.
+    enum Where {
+        ANYWHERE("group:"),
+        /// An online child of a group that runs on every node.
+        SAME_NODE("local:"),
+        /// An in-sync standby, or the primary if there is none.
+        STANDBY("standby:");
+
+        private final String prefix;
+
+        Where(String prefix) {
+            this.prefix = prefix;
+        }
+    }
+
+    /// The group starts only while this other group is online.
+    record OnlineGroup(GroupName group, Where where) implements GroupRequirement {
+        public OnlineGroup(GroupName group) {
+            this(group, Where.ANYWHERE);
+        }
+
         @Override
         public String description() {
-            return "group:" + group;
+            return where.prefix + group;
         }
     }
 }

@@ -16,11 +16,20 @@ import java.util.stream.Stream;
 ///        persons only
 /// @param takeover what has to be known of an owner that is out of reach before another node may run the group
 /// @param suspendLimitMillis overrides [ClusterSetting#SUSPEND_LIMIT]
+/// @param everyNode the group itself runs nowhere, and each possible node runs one of its [Children]
 public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
         List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
-        int priority, List<GroupRequirement> requires, OptionalLong suspendLimitMillis) {
+        int priority, List<GroupRequirement> requires, OptionalLong suspendLimitMillis, boolean everyNode) {
     public static final int DEFAULT_PRIORITY = 500;
     public static final int HIGHEST_PRIORITY = 1_000;
+
+    /// For one owner.
+    public GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
+            List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
+            int priority, List<GroupRequirement> requires, OptionalLong suspendLimitMillis) {
+        this(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart, priority,
+                requires, suspendLimitMillis, false);
+    }
 
     /// With the cluster's suspension limit.
     public GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
@@ -80,22 +89,53 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     public GroupSpec withResources(List<ResourceSpec> next) {
         return new GroupSpec(possibleNodes, preferredNodes, failover, next, description, takeover, failback, apart,
-                priority, requires, suspendLimitMillis);
+                priority, requires, suspendLimitMillis, everyNode);
     }
 
     public GroupSpec withNodes(List<NodeName> possible, List<NodeName> preferred) {
         return new GroupSpec(possible, preferred, failover, resources, description, takeover, failback, apart,
-                priority, requires, suspendLimitMillis);
+                priority, requires, suspendLimitMillis, everyNode);
     }
 
     public GroupSpec withRequires(List<GroupRequirement> next) {
         return new GroupSpec(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart,
-                priority, next, suspendLimitMillis);
+                priority, next, suspendLimitMillis, everyNode);
     }
 
     public GroupSpec withSuspendLimit(OptionalLong millis) {
         return new GroupSpec(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart,
-                priority, requires, millis);
+                priority, requires, millis, everyNode);
+    }
+
+    public GroupSpec withEveryNode(boolean next) {
+        return new GroupSpec(possibleNodes, preferredNodes, failover, resources, description, takeover, failback, apart,
+                priority, requires, suspendLimitMillis, next);
+    }
+
+    /// The resource that stands for the primary role of replicated data.
+    public Optional<ResourceSpec> role() {
+        for (var resource : resources) {
+            if (resource.kind() instanceof Replicated) {
+                return Optional.of(resource);
+            }
+        }
+        return Optional.empty();
+    }
+
+    public Optional<Replicated> replicated() {
+        return role().map(role -> (Replicated) role.kind());
+    }
+
+    public boolean hasChildren() {
+        return everyNode || role().isPresent();
+    }
+
+    /// The requirements for a copy of another group on the same node.
+    public List<GroupRequirement.OnlineGroup> localRequirements() {
+        return requires.isEmpty()
+                ? List.of()
+                : requires(GroupRequirement.OnlineGroup.class).stream()
+                        .filter(each -> each.where() != GroupRequirement.Where.ANYWHERE).toList();
     }
 
     public List<NodeRequirement> nodeRequirements() {
@@ -137,7 +177,7 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
             case ResourceKind.Address address -> Optional.of(address.ip());
             case ResourceKind.Ipv6Tunnel tunnel -> TunnelAddress.of(this, tunnel);
             case ResourceKind.NetworkName name -> Optional.empty();
-            case ResourceKind.Program program -> Optional.empty();
+            case ResourceKind.Program _,Replicated _ -> Optional.empty();
         };
     }
 
@@ -157,6 +197,9 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     public Optional<Feature> needs() {
+        if (hasChildren() || !localRequirements().isEmpty()) {
+            return Optional.of(Feature.COPIES);
+        }
         var ofChecks = resources.stream().flatMap(resource -> resource.checks().stream())
                 .filter(HealthCheck::hasGrpcHost).map(_ -> Feature.GRPC_CHECK_HOST);
         var ofRoutes = resources.stream().filter(resource -> resource.kind() instanceof ResourceKind.Address address
@@ -187,6 +230,11 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
     }
 
     public boolean mayRunOn(NodeName node) {
+        return !everyNode && lists(node);
+    }
+
+    /// Whether the node is possible for the group or for one of its children.
+    public boolean lists(NodeName node) {
         return possibleNodes.isEmpty() || possibleNodes.contains(node);
     }
 

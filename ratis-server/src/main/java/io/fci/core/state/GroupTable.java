@@ -27,6 +27,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM,
         /// By claim; the empty key lists every group that has one.
         RESERVATION,
+        /// The empty key lists the groups that have [Children]; a node's name, the children that it owns.
+        PARENT,
         /// One key; the longest limit comes first.
         SUSPEND_LIMIT
     }
@@ -127,6 +129,25 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
 
     public int countOwnedBy(NodeName node) {
         return ranks(By.OWNER, node.value()).size();
+    }
+
+    /// Without children, which cannot fail over.
+    public int countMovableOn(NodeName node) {
+        return countOwnedBy(node) - ranks(By.PARENT, node.value()).size();
+    }
+
+    /// The groups that have [Children].
+    public Stream<Group> parents() {
+        return find(By.PARENT, "");
+    }
+
+    public boolean anyParents() {
+        return !ranks(By.PARENT, "").isEmpty();
+    }
+
+    /// The groups that users have defined, by name.
+    public Stream<Group> withoutChildren() {
+        return values().stream().filter(group -> !group.name().isChild());
     }
 
     /// How many will be there when what is under way is over.
@@ -251,6 +272,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     private static List<Key> keys(Group group, boolean specified) {
         var keys = new ArrayList<Key>();
         group.owner().ifPresent(owner -> keys.add(new Key(By.OWNER, owner.node().value())));
+        group.owner().filter(_ -> group.name().isChild()).ifPresent(owner -> keys.add(new Key(By.PARENT, owner.node().value())));
         group.destination().ifPresent(node -> keys.add(new Key(By.DESTINATION, node.value())));
         group.waiting().ifPresent(
                 waiting -> waiting.nodes().forEach(node -> keys.add(new Key(By.LOST_OWNER, node.value()))));
@@ -268,6 +290,9 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
             }
         }
         if (specified) {
+            if (group.spec().hasChildren()) {
+                keys.add(new Key(By.PARENT, ""));
+            }
             group.spec().suspendLimitMillis().ifPresent(_ -> keys.add(new Key(By.SUSPEND_LIMIT, "")));
             group.spec().requiredGroups().forEach(name -> keys.add(new Key(By.REQUIRED_GROUP, name.value())));
             group.spec().apart().keys().forEach(key -> keys.add(new Key(By.APART, key)));

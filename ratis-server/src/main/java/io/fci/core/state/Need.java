@@ -110,7 +110,7 @@ new Need(Kind.IDLE_UNIT, service.unit()));
                     .concat(address.iface().filter(name -> !Networks.isNetwork(name)).stream(),
                             address.routing().routes().stream().flatMap(route -> route.iface().stream()))
                     .distinct().map(name -> new Need(Kind.INTERFACE, name)).toList();
-            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> List.of();
+            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _,Replicated _ -> List.of();
         };
     }
 

@@ -20,7 +20,7 @@ public enum ProbeMethod {
                 case FileSystem system -> system.needsFencing() ? MOUNT : NONE;
                 case ResourceKind.SystemdUnit _ -> UNIT;
                 case OcfAgent agent -> agent.safeWithoutFencing() ? NONE : OCF_MONITOR;
-                case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> NONE;
+                case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _,Replicated _ -> NONE;
             };
         };
     }

@@ -31,7 +31,9 @@ public record RequirementState(SortedMap<NodeName, SortedMap<Integer, Requiremen
         /// The next incarnation of the target, which owned the group until a common outage.
         OWNER,
         /// [SuspensionState#startsFrom].
-        RECOVERY
+        RECOVERY,
+        /// The positions of the copies of replicated data.
+        OFFERS
     }
 
     /// Includes the results of earlier incarnations.

@@ -66,7 +66,7 @@ public record SuspensionTerms(long limitMillis, boolean fenced, Optional<Obstacl
             case ResourceKind.Process process ->
                 Optional.of(Kind.ONE_SHOT_PROGRAM).filter(_ -> process.readiness() instanceof Readiness.Completed);
             case ResourceKind.SystemdUnit _,ResourceKind.Address _,ResourceKind.Ipv6Tunnel _ -> Optional.empty();
-            case ResourceKind.NetworkName _ -> Optional.empty();
+            case ResourceKind.NetworkName _,Replicated _ -> Optional.empty();
         };
         return kind.map(each -> new Obstacle(each, Optional.of(resource.name())));
     }

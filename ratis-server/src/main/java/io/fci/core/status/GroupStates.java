@@ -1,5 +1,6 @@
 package io.fci.core.status;
 
+import io.fci.core.state.Children;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The summary state of a group and of its resources: computed at each look, never stored, so it cannot disagree with what
 /// it summarises.
@@ -62,10 +64,24 @@ public final class GroupStates {
     /// The same, but where it is not known what the owner runs, nothing is online: it may not run it without speaking, and
     /// nobody else may run it yet.
     public static GroupState of(State state, Group group) {
+        if (group.spec().everyNode()) {
+            return ofChildren(state, group);
+        }
         var summary = of(group);
         boolean claimed = summary == GroupState.ONLINE || summary == GroupState.STARTING
                 || summary == GroupState.PARTIAL;
         return claimed && silence(state, group).isPresent() ? GroupState.BLOCKED : summary;
+    }
+
+    /// A service on every node is available as long as one node runs it.
+    private static GroupState ofChildren(State state, Group parent) {
+        var children = Children.of(state, parent);
+        if (parent.desired() == Group.Desired.OFFLINE) {
+            return children.stream().anyMatch(child -> child.owner().isPresent()) ? GroupState.STOPPING : GroupState.OFFLINE;
+        }
+        var states = children.stream().map(child -> shown(state, child)).toList();
+        return Stream.of(GroupState.ONLINE, GroupState.STARTING, GroupState.STOPPING, GroupState.FAILED)
+                .filter(states::contains).findFirst().orElse(GroupState.BLOCKED);
     }
 
     /// What users and clients see. The guard of an unattended owner keeps the group running, perhaps for hours, and

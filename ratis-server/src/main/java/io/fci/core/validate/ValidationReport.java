@@ -38,7 +38,7 @@ public final class ValidationReport {
         });
         results.addAll(SettingsChecks.judge(settings,
                 Math.max(reports.size(), (int) StateChecks.members(cluster.state()).count())));
-        for (var group : cluster.state().groups().values()) {
+        for (var group : cluster.state().groups().withoutChildren().filter(each -> !each.spec().everyNode()).toList()) {
             results.add(GroupChecks.fencingPolicy(cluster.state(), group, watchdogs));
             if (selected.contains(CheckId.STANDBY)) {
                 results.add(cluster.quorum()

@@ -41,6 +41,56 @@ public final class Wording {
             case REMARK_BY -> " (by {0})";
             case REMARK_AND_BY -> " ({0}, by {1})";
 
+            // Groups on every node, and replicated data
+            case RUNS_ON_EVERY_NODE -> "it runs on every node";
+            case NO_LOCAL_COPY -> "has no online copy of {0}";
+            case NO_LOCAL_STANDBY -> "has no in-sync standby of {0}";
+            case LOST_LOCAL_COPY -> "had no online copy of {0}";
+            case LOST_LOCAL_STANDBY -> "had no in-sync standby of {0}";
+            case COPY_TO_BE_UPDATED -> "{0} was about to be updated on {1}";
+            case COPY_FAILED_ON -> "its copy on {0} is not running: {1}";
+            case NO_NODE_FOR_COPY -> "no possible node is up and takes groups";
+            case COPY_NODE_DOWN -> "{0} was down";
+            case COPY_STOPPED -> "it was not running as a standby";
+            case COPY_DATA_REPLACED -> "its data was lost or had to be rebuilt";
+            case COPY_DRAINED -> "its node was drained";
+            case COPY_TOO_SLOW -> "it held up commits for {0}";
+            case COPY_ASYNCHRONOUS -> "replication is asynchronous";
+            case COPY_AFTER_RECOVERY -> "the cluster was recovered, and its record of the copies may be outdated";
+            case HAS_NO_COPY -> "has no copy of the data yet";
+            case HAS_KEPT_COPY -> "keeps its data from before the accepted loss";
+            case HAS_JOINING_COPY -> "has a copy that is still catching up";
+            case HAS_DROPPED_COPY -> "has a copy that may lack commits: it was dropped because {0}";
+            case HAS_LOST_COPY -> "no longer has the data that was in sync";
+            case HAS_STARTING_COPY -> "has a copy that is still starting{0}";
+            case HAS_FAILED_COPY -> "has a copy that is not running: {0}";
+            case NO_COMPLETE_COPY -> "no copy with every commit is available: {0}. {1}";
+            case AND_IN_SYNC -> "{0} is in sync, but {1}";
+            case NEEDS_COPY_OR_OVERRIDE -> "Bring back the copy on {0}, or give up later commits with 'fci"
+                    + " online {1} --node NODE --accept-data-loss'";
+            case NEEDS_OVERRIDE -> "Choose the newest copy with 'fci online {0} --node NODE --accept-data-loss'";
+            case ONE_OF -> "{*} or ";
+            case START_AWAITS_OFFERS -> "it waits for the positions of its copies";
+            case START_AWAITS_COPIES -> "it waits for a copy to start";
+            case IS_BEHIND -> "had less data than {0}";
+            case PRIMARY_FAILED -> "{0} stops on {1}, and the copy with the most data takes over: {2}";
+            case COPY_ADOPTED -> "{0} has adopted the data on {1} as its first copy";
+            case COPY_JOINING -> "commits of {0} now wait for the copy on {1}";
+            case COPY_IN_SYNC -> "the copy of {0} on {1} is in sync";
+            case COPY_DROPPED -> "the copy of {0} on {1} was dropped because {2}";
+            case COPY_PROMOTED -> "the copy of {0} on {1} is the primary of term {2}";
+            case COPY_REWINDING -> "the copy of {0} on {1} has changes that the primary lacks, and is rewound";
+            case COPY_CLONING -> "the copy of {0} on {1} is cloned from the primary";
+            case COPY_REBUILD_ORDERED -> "the copy of {0} on {1} is to be rebuilt";
+            case COPIES_UNCONFIRMED -> "the replication setting of {0} was changed on {1}; it is restored, and"
+                    + " all standbys must be confirmed again";
+            case TERM_SKIPPED -> "{0} went from term {1} to {2}; take a new base backup, because a restore from"
+                    + " an archive may stop at the gap";
+            case DATA_LOSS_ACCEPTED -> "{0} continues from the copy on {1}, which may lack commits; the other"
+                    + " copies are kept until they are rebuilt";
+            case COPY_NEEDED -> "the copy of {0} is needed: commits wait for {1} copies, and too few others are"
+                    + " running";
+
             // Settings, suspensions and the reasons of lost leases
             case SETTING_CHANGED -> "setting {0} changed from {1} ms to {2} ms";
             case LOSS_UNKNOWN -> "it gave no reason";

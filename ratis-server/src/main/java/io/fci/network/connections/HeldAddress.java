@@ -3,6 +3,7 @@ package io.fci.network.connections;
 import io.fci.core.state.Networks;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
@@ -42,7 +43,7 @@ record HeldAddress(InetAddress address, Optional<String> network, boolean resets
         return switch (kind) {
             case ResourceKind.Address address -> address.clients().resets();
             case ResourceKind.Ipv6Tunnel tunnel -> tunnel.resets();
-            case ResourceKind.NetworkName _,ResourceKind.Program _ -> false;
+            case ResourceKind.NetworkName _,Replicated _,ResourceKind.Program _ -> false;
         };
     }
 

@@ -11,6 +11,7 @@ import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeFinding.Kind;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.Readiness;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -167,7 +168,7 @@ final class ResourceProber {
                     round.group().probes().fingerprintsOf(resource.name()));
             case ResourceKind.SystemdUnit service -> unit(round, resource, service);
             case OcfAgent agent -> monitor(round, resource, agent);
-            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _ -> Optional.empty();
+            case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _,Replicated _ -> Optional.empty();
         };
     }
 

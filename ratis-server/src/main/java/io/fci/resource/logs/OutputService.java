@@ -1,5 +1,6 @@
 package io.fci.resource.logs;
 
+import io.fci.core.state.GroupName;
 import io.fci.core.state.Names;
 import io.fci.proto.journal.OutputGrpc;
 import io.fci.proto.journal.OutputProto;
@@ -27,7 +28,7 @@ public final class OutputService extends OutputGrpc.OutputImplBase {
             return;
         }
         // They become parts of a path.
-        if (request.getWantedCount() > Printed.MOST_WANTED || !Names.isLabel(request.getGroup())
+        if (request.getWantedCount() > Printed.MOST_WANTED || !GroupName.isValid(request.getGroup())
                 || !request.getWantedList().stream().allMatch(wanted -> Names.isLabel(wanted.getResource()))) {
             caller.onError(Status.INVALID_ARGUMENT.withDescription("output of " + request.getWantedCount()
                     + " resources of '" + Names.abbreviate(request.getGroup()) + "'").asRuntimeException());

@@ -54,6 +54,11 @@ public final class GuardProbes {
         return find(() -> new ProbeRequest.IdentifyProcess(GuardLink.wire(claim, resource, program)));
     }
 
+    /// Why nothing can run as the user; empty if it can.
+    public Optional<String> lackOfUser(String user) throws HandsRefused {
+        return link.lack("USER", user);
+    }
+
     public Optional<String> findUncontained(String group, String resource) throws HandsRefused {
         return find(() -> new ProbeRequest.FindUncontained(group, resource));
     }

@@ -9,6 +9,7 @@ import io.fci.api.call.Caller;
 import io.fci.api.service.OwnLease;
 import io.fci.api.validation.AddressProbe;
 import io.fci.api.validation.ClusterProbe;
+import io.fci.api.validation.CopyProbe;
 import io.fci.api.validation.FencingCheck;
 import io.fci.api.validation.LackProbe;
 import io.fci.config.KnownMembers;
@@ -179,7 +180,7 @@ class MemberNetworkTest {
         var journal = new FakeJournal(name);
         var duplicates = new DuplicateClaims(directory, leaseHolders::contains, () -> canTell, clock);
         var server = ApiServer.start(config, network, journal, AddressProbe.NONE, OwnLease.NONE, FencingCheck.NONE,
-                TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, ClusterProbe.NONE,
+                TestNode.OUTPUTS, TestNode.AGENTS, LackProbe.NONE, ClusterProbe.NONE, CopyProbe.NONE,
                 List.of(new MemberListService(directory, node -> Caller.current().isNode(node.value()),
                         duplicates)));
         opened.push(network);

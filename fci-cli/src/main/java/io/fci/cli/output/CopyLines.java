@@ -1,0 +1,63 @@
+package io.fci.cli.output;
+
+import io.fci.v1.CopyStatus;
+import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// The copies of a group that runs on every node or has replicated data.
+public final class CopyLines {
+    private static final long MEGABYTE = 1 << 20;
+
+    private CopyLines() {}
+
+    /// The owner, or the nodes on which a group without one is online.
+    public static String place(GroupStatus status) {
+        return status.getOwner().isEmpty()
+                ? status.getCopiesList().stream().filter(copy -> copy.getState() == CopyStatus.State.STATE_ONLINE)
+                        .map(copy -> ShortNames.of(copy.getNode())).collect(Collectors.joining(","))
+                : ShortNames.of(status.getOwner());
+    }
+
+    static List<String> of(Group group) {
+        var status = group.getStatus();
+        if (status.getCopiesCount() == 0) {
+            return List.of();
+        }
+        var table = new Table("  ", "COPIES", "ROLE", "STATE", "LAG", "DETAIL");
+        for (var copy : status.getCopiesList()) {
+            table.row(ShortNames.of(copy.getNode()), copy.getRoleValue() == 0 ? "" : word(copy.getRole()),
+                    word(copy.getState()), lag(copy),
+                    copy.getDetail().isEmpty() && copy.getInSync() && copy.getState() != CopyStatus.State.STATE_IN_SYNC
+                            ? "has every commit"
+                            : copy.getDetail());
+        }
+        var lines = new ArrayList<>(List.of(""));
+        if (!status.getCopySummary().isEmpty()) {
+            lines.addAll(LineWrap.after("  ", ShortNames.of(group.getName()) + ": " + status.getCopySummary(),
+                    TerminalWidth.columns()));
+        }
+        lines.addAll(table.lines());
+        return lines;
+    }
+
+    private static String word(Enum<?> value) {
+        return value.name().replaceFirst("^[A-Z]+_", "").replace('_', ' ').toLowerCase(Locale.ROOT);
+    }
+
+    private static String lag(CopyStatus copy) {
+        if (!copy.hasReplayLagBytes()) {
+            return "";
+        }
+        return copy.getFlushLagBytes() >= MEGABYTE
+                ? size(copy.getFlushLagBytes()) + " to receive"
+                : copy.getReplayLagBytes() == 0 ? "none" : size(copy.getReplayLagBytes()) + " to replay";
+    }
+
+    private static String size(long bytes) {
+        return bytes >= MEGABYTE ? bytes / MEGABYTE + " MB" : Math.ceilDiv(bytes, 1_024) + " kB";
+    }
+}

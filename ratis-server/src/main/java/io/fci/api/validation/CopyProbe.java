@@ -1,0 +1,33 @@
+package io.fci.api.validation;
+
+import io.fci.api.call.Statuses;
+import io.fci.core.replication.CopyLag;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.v1.ErrorReason;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/// Asks other nodes about the copies of replicated data. Both questions may block, for a bounded time.
+///
+/// @param lags of the standbys that are known to be connected
+public record CopyProbe(BiFunction<State, Group, Map<NodeName, CopyLag>> lags, Layouts layouts) {
+    public static final CopyProbe NONE = new CopyProbe((_, _) -> Map.of(), (_, _, _) -> List.of());
+    public static final String FIELD = "spec.resources";
+
+    public interface Layouts {
+        /// Why nodes cannot have the copies that the specification would give them.
+        List<String> objections(State state, GroupName name, GroupSpec spec);
+    }
+
+    public void requireLayouts(State state, GroupName name, GroupSpec spec) {
+        var objections = layouts.objections(state, name, spec);
+        if (!objections.isEmpty()) {
+            throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, String.join("; ", objections), "field", FIELD);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.fci.consensus.codec;
+
+import static io.fci.consensus.codec.SpecCodec.GROUP;
+import static io.fci.consensus.codec.SpecCodec.NODE;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.Copy;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Replication;
+import io.fci.proto.journal.CopiesProto;
+import io.fci.proto.journal.StateProto;
+import java.util.TreeMap;
+
+/// The copies of replicated data in the state, and the commands about them.
+final class ReplicationCodec {
+    private ReplicationCodec() {}
+
+    static StateProto.Replication encode(Replication replication) {
+        var term = replication.term();
+        var out = StateProto.Replication.newBuilder().setVersion(replication.version()).setTerm(term.number())
+                .setRun(term.run()).setSecret(replication.secret().value());
+        term.fork().map(ReplicationCodec::encode).ifPresent(out::setFork);
+        term.avoid().map(NodeName::value).ifPresent(out::setAvoid);
+        replication.copies().forEach((node, copy) -> {
+            var each = out.addCopiesBuilder().setNode(node.value()).setMembership(copy.membership().name())
+                    .setDataId(copy.dataId()).setReportedAt(copy.reportedAt());
+            copy.reason().ifPresent(why -> MessageCodec.encode(why, each::setReason, each::setCodedReason));
+            copy.discard().ifPresent(each::setDiscard);
+            copy.report().map(ReplicationCodec::encode).ifPresent(each::setReport);
+        });
+        return out.build();
+    }
+
+    static Replication decode(StateProto.Replication in, At at) {
+        at.known(in);
+        return new Replication(
+                at.map("copies", in.getCopiesList(), (copy, place) -> NODE.apply(copy.getNode(), place.in("node")),
+                        ReplicationCodec::decode),
+                at.natural("version", in.getVersion()),
+                new Replication.Term(at.natural("term", in.getTerm()), in.getRun(),
+                        at.optional("fork", in.hasFork(), in.getFork(), ReplicationCodec::decode),
+                        at.optional("avoid", in.hasAvoid(), in.getAvoid(), NODE)),
+                new Replication.Secret(in.getSecret()));
+    }
+
+    private static Copy decode(StateProto.Replication.Copy in, At at) {
+        at.known(in);
+        return new Copy(at.in("membership").made(() -> Copy.Membership.valueOf(in.getMembership())), in.getDataId(),
+                MessageCodec.decode(in.hasReason(), in.getReason(), in.hasCodedReason(), in.getCodedReason(),
+                        at.in("coded_reason")),
+                at.optional("discard", in.hasDiscard(), in.getDiscard(), At::text),
+                at.optional("report", in.hasReport(), in.getReport(), ReplicationCodec::decode),
+                at.natural("reported_at", in.getReportedAt()));
+    }
+
+    static CopiesProto.ChangeCopies encode(Command.OfCopies command) {
+        var out = CopiesProto.ChangeCopies.newBuilder().setGroup(command.group().value())
+                .setNode(command.node().value());
+        switch (command) {
+            case Command.ReportCopy c ->
+                out.getReportBuilder().setReport(encode(c.report())).setSecret(c.secret().value());
+            case Command.SetCopies c -> {
+                var set = out.getSetBuilder().setVersion(c.version()).setFork(encode(c.fork()))
+                        .setReconfirm(c.reconfirm());
+                c.members().forEach((node, id) -> set.addMembersBuilder().setKey(node.value()).setValue(id));
+            }
+            case Command.ConfirmCopy c -> out.setConfirm(c.version());
+            case Command.AcceptDataLoss c -> c.generation().ifPresent(out.getAcceptDataLossBuilder()::setGeneration);
+            case Command.RebuildCopy _ -> out.setRebuild(CopiesProto.ChangeCopies.Rebuild.getDefaultInstance());
+        }
+        return out.build();
+    }
+
+    static Command decode(CopiesProto.ChangeCopies in, At at) {
+        at.known(in);
+        var group = GROUP.apply(in.getGroup(), at.in("group"));
+        var node = NODE.apply(in.getNode(), at.in("node"));
+        return switch (in.getChangeCase()) {
+            case REPORT -> at.required("report", true, in.getReport(), (report, place) -> {
+                place.known(report);
+                return new Command.ReportCopy(group, node,
+                        place.required("report", report.hasReport(), report.getReport(),
+                                ReplicationCodec::decode),
+                        new Replication.Secret(report.getSecret()));
+            });
+            case SET -> at.required("set", true, in.getSet(), (set, place) -> {
+                place.known(set);
+                var members = new TreeMap<NodeName, String>();
+                SpecCodec.labels("members", set.getMembersList(), place)
+                        .forEach((name, id) -> members.put(NODE.apply(name, place.in("members")), id));
+                return new Command.SetCopies(group, node, place.natural("version", set.getVersion()),
+                        place.required("fork", set.hasFork(), set.getFork(), ReplicationCodec::decode), members,
+                        set.getReconfirm());
+            });
+            case CONFIRM -> new Command.ConfirmCopy(group, node, at.natural("confirm", in.getConfirm()));
+            case ACCEPT_DATA_LOSS -> at.required("accept_data_loss", true, in.getAcceptDataLoss(), (accept, place) -> {
+                place.known(accept);
+                return new Command.AcceptDataLoss(group, node,
+                        place.natural("generation", accept.hasGeneration(), accept.getGeneration()));
+            });
+            case REBUILD -> {
+                at.in("rebuild").known(in.getRebuild());
+                yield new Command.RebuildCopy(group, node);
+            }
+            case CHANGE_NOT_SET -> throw at.in("change").wrong("missing");
+        };
+    }
+
+    private static CopiesProto.CopyReport encode(CopyReport report) {
+        var details = report.details();
+        var out = CopiesProto.CopyReport.newBuilder().setEpoch(report.epoch()).setAttempt(report.attempt())
+                .setRun(report.run())
+                .setPhase(report.phase().name()).setDataId(report.dataId()).setPort(details.port())
+                .setBacklogBytes(details.backlogBytes()).setCommitsWait(details.commitsWait())
+                .setConfiguration(details.configuration()).setNote(details.note());
+        report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
+                .setHighestTerm(offer.highestTerm()));
+        return out.build();
+    }
+
+    private static CopyReport decode(CopiesProto.CopyReport in, At at) {
+        at.known(in);
+        return new CopyReport(at.natural("epoch", in.getEpoch()), at.natural("attempt", in.getAttempt()), in.getRun(),
+                at.in("phase").made(() -> CopyReport.Phase.valueOf(in.getPhase())), in.getDataId(),
+                at.optional("offer", in.hasOffer(), in.getOffer(), ReplicationCodec::decode),
+                new CopyReport.Details(at.natural("port", in.getPort()),
+                        at.natural("backlog_bytes", in.getBacklogBytes()),
+                        in.getCommitsWait(), in.getConfiguration(), in.getNote()));
+    }
+
+    private static CopyReport.Offer decode(CopiesProto.CopyReport.Offer in, At at) {
+        at.known(in);
+        return new CopyReport.Offer(
+                at.required("position", in.hasPosition(), in.getPosition(), ReplicationCodec::decode),
+                at.natural("highest_term", in.getHighestTerm()));
+    }
+
+    private static CopiesProto.CopyPosition encode(CopyPosition position) {
+        return CopiesProto.CopyPosition.newBuilder().setTerm(position.term()).setOffset(position.offset()).build();
+    }
+
+    private static CopyPosition decode(CopiesProto.CopyPosition in, At at) {
+        at.known(in);
+        return new CopyPosition(at.natural("term", in.getTerm()), at.natural("offset", in.getOffset()));
+    }
+}

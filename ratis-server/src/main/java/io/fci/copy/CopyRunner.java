@@ -1,0 +1,110 @@
+package io.fci.copy;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.ServerProcess;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Replication;
+import io.fci.time.Clock;
+import io.fci.time.SystemClock;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Repeats the steps of a driver, and tells the daemon what they observe.
+final class CopyRunner {
+    /// A longer step was probably a pause of the whole copy, which must not use up its timeouts.
+    private static final long MAX_TICK_MILLIS = 1_000;
+
+    private final Clock clock = new SystemClock();
+    private final Observation seen = new Observation();
+    private final Semaphore wakeUp = new Semaphore(0);
+    private final DaemonLink link;
+    private volatile boolean stopping;
+    private long now;
+    private long ticked = clock.monotonicNanos();
+
+    interface Factory {
+        CopyDriver create(Observation seen, Runnable wake) throws CopyFailure, IOException, InterruptedException;
+    }
+
+    CopyRunner(Path socket) {
+        link = new DaemonLink(socket, wakeUp::release);
+    }
+
+    /// From any thread.
+    void requestStop() {
+        stopping = true;
+        wakeUp.release();
+    }
+
+    /// @return the exit status
+    int run(Factory factory) throws InterruptedException {
+        link.send(seen.status());
+        link.start();
+        try {
+            var driver = factory.create(seen, wakeUp::release);
+            repeat(driver);
+            driver.stop();
+            return stopped("");
+        } catch (CopyFailure e) {
+            return stopped(e.getMessage());
+        } catch (IOException e) {
+            return stopped(describe(e));
+        }
+    }
+
+    /// The exceptions of files have only a path as their message.
+    static String describe(IOException e) {
+        return e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+
+    /// Nothing may be left of a copy that says that it has stopped.
+    private int stopped(String reason) throws InterruptedException {
+        for (var child : ProcessHandle.current().children().toList()) {
+            ServerProcess.kill(child);
+        }
+        seen.enter(CopyReport.Phase.STOPPED);
+        seen.trouble = "";
+        seen.note = reason;
+        if (!reason.isEmpty()) {
+            System.err.println(reason);
+        }
+        link.send(seen.status());
+        return reason.isEmpty() ? 0 : 1;
+    }
+
+    private void repeat(CopyDriver driver) throws InterruptedException, CopyFailure {
+        var sent = seen.status();
+        long sentAt = 0;
+        while (!stopping) {
+            long pause = step(driver);
+            var status = seen.status();
+            if (!status.equals(sent) || now - sentAt >= CopyDriver.IDLE_MILLIS / 2) {
+                link.send(status);
+                sent = status;
+                sentAt = now;
+            }
+            if (pause > 0 && wakeUp.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
+                wakeUp.drainPermits();
+            }
+        }
+    }
+
+    private long step(CopyDriver driver) throws InterruptedException, CopyFailure {
+        long elapsed = (clock.monotonicNanos() - ticked) / 1_000_000;
+        ticked += elapsed * 1_000_000;
+        now += Math.min(elapsed, MAX_TICK_MILLIS);
+        var goal = link.goal().filter(each -> !each.secret().equals(Replication.Secret.NONE));
+        seen.trouble = "";
+        try {
+            return goal.isPresent() ? driver.step(goal.get(), now) : CopyDriver.IDLE_MILLIS;
+        } catch (IOException e) {
+            seen.trouble = describe(e);
+            return CopyDriver.BUSY_MILLIS;
+        }
+    }
+}

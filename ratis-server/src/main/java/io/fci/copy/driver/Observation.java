@@ -1,0 +1,67 @@
+package io.fci.copy.driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.UUID;
+
+/// The parts of a [CopyStatus], as a driver updates them. Belongs to the driver's thread.
+public final class Observation {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    public String run = randomId();
+    public CopyReport.Phase phase = CopyReport.Phase.STARTING;
+    public String dataId = "";
+    public CopyPosition position = CopyPosition.UNKNOWN;
+    public Optional<CopyReport.Offer> offer = Optional.empty();
+    public String trouble = "";
+    public int port;
+    public long backlogBytes;
+    public boolean commitsWait;
+    public String configuration = "";
+    public String note = "";
+    public Optional<CopyStatus.Primary> primary = Optional.empty();
+
+    /// Begins with a letter, so that servers take it as a name.
+    public static String randomId() {
+        return "c" + HexFormat.of().toHexDigits(RANDOM.nextLong());
+    }
+
+    /// Identifies a group in the files of its copies. Names and revisions repeat in other clusters; its secret does not.
+    public static String ownerOf(CopyGoal goal) {
+        return UUID.nameUUIDFromBytes(goal.secret().value().getBytes(UTF_8)).toString();
+    }
+
+    /// Forgets what was true of the last phase.
+    public void enter(CopyReport.Phase next) {
+        phase = next;
+        offer = Optional.empty();
+        primary = Optional.empty();
+        backlogBytes = 0;
+        commitsWait = false;
+        note = "";
+    }
+
+    /// The goal's order to be the primary, if it is meant for this run and this data.
+    public Optional<CopyGoal.Lead> lead(CopyGoal goal) {
+        return goal.task() instanceof CopyGoal.Lead lead && lead.run().equals(run) && lead.dataId().equals(dataId)
+                && !dataId.isEmpty()
+                        ? Optional.of(lead)
+                        : Optional.empty();
+    }
+
+    public CopyStatus status() {
+        return new CopyStatus(run, phase, dataId, position, offer, shortened(trouble),
+                new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note)), primary);
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), 2 * CopyReport.MAX_TEXT)).replaceAll("\\s+", " ");
+    }
+}

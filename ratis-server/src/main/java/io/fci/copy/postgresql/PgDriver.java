@@ -1,0 +1,177 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.DurableFile;
+import io.fci.copy.driver.Observation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyReport;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
+/// Runs one copy of a PostgreSQL database through its stages, and holds what they share.
+public final class PgDriver implements CopyDriver {
+    final PgLayout layout;
+    final String node;
+    final Observation seen;
+    final Runnable wake;
+    final PgTimelines timelines;
+    private PgStage stage = this::open;
+    private Optional<PgData> data = Optional.empty();
+    private Optional<PgRole> role = Optional.empty();
+    private Optional<PgServer> server = Optional.empty();
+    private Optional<PgHealth> health = Optional.empty();
+
+    /// @param wake causes the next step at once
+    public PgDriver(PgLayout layout, String node, Observation seen, Runnable wake)
+            throws CopyFailure, IOException, InterruptedException {
+        this.layout = layout;
+        this.node = node;
+        this.seen = seen;
+        this.wake = wake;
+        this.timelines = new PgTimelines(layout.wal());
+        PgChecks.beforeStart(layout);
+    }
+
+    @Override
+    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        try {
+            if (health.isPresent()) {
+                server().process.requireAlive();
+                data().requirePresent();
+                server().config.setPeers(goal.peers());
+            }
+            long pause = stage.step(goal, now);
+            if (health.isPresent()) {
+                health.get().describe(seen);
+            }
+            return pause;
+        } catch (IOException e) {
+            if (server.isPresent()) {
+                server().closeSession();
+            }
+            throw new IOException("PostgreSQL: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
+        }
+    }
+
+    /// @return the pause before the new stage's first step
+    long enter(PgStage next) throws InterruptedException {
+        stage.leave();
+        stage = next;
+        return 0;
+    }
+
+    PgData data() {
+        return data.orElseThrow();
+    }
+
+    PgRole role() {
+        return role.orElseThrow();
+    }
+
+    PgServer server() {
+        return server.orElseThrow();
+    }
+
+    PgHealth health() {
+        return health.orElseThrow();
+    }
+
+    PgPrimaryAccess access(CopyGoal.Follow primary) {
+        return new PgPrimaryAccess(layout, primary, node);
+    }
+
+    /// The stage of a copy without a server: it starts one if it has data, and otherwise waits for a primary to clone.
+    long open(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        if (data.isEmpty()) {
+            prepare(goal);
+        }
+        if (goal.adopt() && data().id().isEmpty()) {
+            PgChecks.beforeAdoption(layout);
+            data().identify(Observation.randomId());
+        }
+        seen.dataId = data().id().orElse("");
+        if (goal.task() instanceof CopyGoal.Follow primary
+                && (seen.dataId.isEmpty() || seen.dataId.equals(goal.discard()))) {
+            return enter(new PgRebuild(this, primary, false));
+        }
+        seen.enter(seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STARTING);
+        if (seen.dataId.isEmpty()) {
+            return IDLE_MILLIS;
+        }
+        start(goal, PgConfig.Managed.SEALED);
+        return enter(new PgStartup(this));
+    }
+
+    private void prepare(CopyGoal goal) throws CopyFailure {
+        try {
+            Files.createDirectories(layout.home());
+            Files.setPosixFilePermissions(layout.home(), PosixFilePermissions.fromString("rwx------"));
+            DurableFile.sync(layout.home().getParent());
+            var file = PgPrimaryAccess.passwordFile(layout);
+            Files.writeString(file, "*:*:*:" + PgPrimaryAccess.ROLE + ":" + goal.secret().value() + "\n");
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        } catch (IOException e) {
+            throw new CopyFailure("cannot write to " + layout.home() + ": " + e);
+        }
+        role = Optional.of(new PgRole(goal.secret()));
+        data = Optional.of(new PgData(layout, Observation.ownerOf(goal) + " " + node));
+    }
+
+    void start(CopyGoal goal, PgConfig.Managed managed) throws InterruptedException, CopyFailure {
+        try {
+            server = Optional.of(new PgServer(layout, goal, managed, wake));
+        } catch (IOException e) {
+            throw new CopyFailure(
+                    "PostgreSQL cannot be started: " + (e instanceof FileSystemException ? e : e.getMessage()));
+        }
+        seen.port = server().port;
+    }
+
+    /// The server accepts connections, and has to keep doing so.
+    void beginChecks() {
+        if (health.isEmpty()) {
+            health = Optional.of(new PgHealth(layout, server(), role()));
+        }
+    }
+
+    /// Shuts the server down, and kills it after the time limit. The next stage has a new run.
+    long shutDown(long limitMillis, long now, PgStage next) throws IOException, InterruptedException {
+        endChecks();
+        seen.offer = Optional.empty();
+        seen.primary = Optional.empty();
+        var stopping = server();
+        enter((_, later) -> {
+            if (stopping.process.isAlive() && later - now < limitMillis) {
+                return BUSY_MILLIS;
+            }
+            stopping.kill();
+            server = Optional.empty();
+            seen.run = Observation.randomId();
+            seen.enter(CopyReport.Phase.STARTING);
+            return enter(next);
+        });
+        stopping.shutDown();
+        return 0;
+    }
+
+    private void endChecks() throws InterruptedException {
+        if (health.isPresent()) {
+            health.get().cancel();
+            health = Optional.empty();
+        }
+    }
+
+    @Override
+    public void stop() throws IOException, InterruptedException {
+        stage.leave();
+        endChecks();
+        if (server.isPresent()) {
+            server().shutDown();
+            server().process.awaitExit();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.ToolRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Where a copy's files and programs are.
+///
+/// @param walLimitBytes 0: a fifth of the volume
+public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
+    static final Duration TOOL_TIMEOUT = Duration.ofSeconds(30);
+
+    public static PgLayout of(List<String> arguments) {
+        return new PgLayout(Path.of(arguments.get(0)), Path.of(arguments.get(1)), Path.of(arguments.get(2)),
+                Long.parseLong(arguments.get(3)));
+    }
+
+    /// FCI's own files. They are outside the data directory, which a clone or a rewind replaces.
+    Path home() {
+        return data.resolveSibling(data.getFileName() + ".fci");
+    }
+
+    Path wal() {
+        return data.resolve("pg_wal");
+    }
+
+    List<String> command(String program, List<String> arguments) {
+        return Stream.concat(Stream.of(bin.resolve(program).toString()), arguments.stream()).toList();
+    }
+
+    String run(Duration timeout, String program, String... arguments) throws IOException, InterruptedException {
+        return ToolRun.of(command(program, List.of(arguments)), Map.of("LC_ALL", "C"), timeout).require();
+    }
+
+    /// The value that the user's files give a setting.
+    String setting(String name) throws IOException, InterruptedException {
+        return run(TOOL_TIMEOUT, "postgres", "-C", name, "-D",
+                (Files.isDirectory(data) ? data : config.getParent()).toString(),
+                "--config-file=" + config);
+    }
+
+    /// The major version of the programs.
+    int version() throws IOException, InterruptedException {
+        var printed = run(TOOL_TIMEOUT, "postgres", "--version");
+        var number = Pattern.compile("[0-9]{1,3}").matcher(printed);
+        if (!number.find()) {
+            throw new IOException("postgres --version printed '" + printed + "'");
+        }
+        return Integer.parseInt(number.group());
+    }
+
+    /// The fields of the control file, by the labels of `pg_controldata`.
+    Map<String, String> control() throws IOException, InterruptedException {
+        var fields = new HashMap<String, String>();
+        run(TOOL_TIMEOUT, "pg_controldata", data.toString()).lines().map(line -> line.split(": *", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> fields.put(parts[0], parts[1].strip()));
+        return fields;
+    }
+
+    long walLimitMegabytes() throws IOException {
+        return (walLimitBytes > 0 ? walLimitBytes : Files.getFileStore(data).getTotalSpace() / 5) >> 20;
+    }
+
+    long freeBytes() throws IOException {
+        return Files.getFileStore(data.getParent()).getUsableSpace();
+    }
+}

@@ -1,0 +1,114 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.Job;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyPosition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The primary of one epoch.
+final class PgPrimary implements PgStage {
+    static final String COMMITS_WAIT = "exists (select from pg_stat_get_activity(null) where wait_event = 'SyncRep')";
+    /// For work that is cancelled when it is no longer needed.
+    static final Duration UNBOUNDED = Duration.ofDays(3_650);
+    /// Every acknowledged commit is on the standbys, so a kill loses none.
+    private static final long SHUTDOWN_MILLIS = 5_000;
+    /// The next primary is being promoted meanwhile, and may need this copy soon after.
+    private static final long RESTART_DELAY_MILLIS = 500;
+    private static final long CHANGING_MILLIS = 1_000;
+    private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS + ", pg_current_wal_flush_lsn() - '0/0', "
+            + COMMITS_WAIT
+            + "; select application_name, flush_lsn - '0/0', coalesce(replay_lsn - '0/0', 0) from pg_stat_replication"
+            + " where usename = '" + PgPrimaryAccess.ROLE
+            + "' and state in ('catchup', 'streaming') and flush_lsn is not null";
+
+    private final PgDriver driver;
+    private final long epoch;
+    private final CopyPosition fork;
+    private final PgWaitSet set;
+    private Optional<Job<Boolean>> checkpoint = Optional.empty();
+    private long changedAt;
+
+    PgPrimary(PgDriver driver, long epoch, CopyPosition fork) {
+        this.driver = driver;
+        this.epoch = epoch;
+        this.fork = fork;
+        this.set = new PgWaitSet(driver);
+        driver.beginChecks();
+    }
+
+    /// PostgreSQL becomes a standby only by a restart.
+    static long demote(PgDriver driver, long now) throws IOException, InterruptedException {
+        var since = new AtomicLong(-1);
+        return driver.shutDown(SHUTDOWN_MILLIS, now, (goal, later) -> {
+            since.compareAndSet(-1, later);
+            return goal.task() instanceof CopyGoal.Follow || later - since.get() >= RESTART_DELAY_MILLIS
+                    ? driver.enter(driver::open)
+                    : CopyDriver.BUSY_MILLIS;
+        });
+    }
+
+    @Override
+    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        var lead = driver.seen.lead(goal).filter(each -> each.epoch() == epoch);
+        if (lead.isEmpty()) {
+            return demote(driver, now);
+        }
+        driver.health().lead(lead.get());
+        if (driver.seen.primary.isEmpty()) {
+            // The other copies follow once the log has the fork, so that comes before the set.
+            publish(lead.get(), new TreeMap<>());
+            return 0;
+        }
+        long before = set.version();
+        boolean inForce = set.apply(lead.get().set(), now);
+        changedAt = set.version() != before ? now : changedAt;
+        observe(lead.get(), now);
+        if (now - changedAt >= CHANGING_MILLIS) {
+            return inForce ? CopyDriver.IDLE_MILLIS : CopyDriver.BUSY_MILLIS;
+        }
+        return inForce ? CopyDriver.BUSY_MILLIS : CopyDriver.URGENT_MILLIS;
+    }
+
+    private void observe(CopyGoal.Lead lead, long now) throws IOException, InterruptedException {
+        var rows = driver.server().session().query(STATUS);
+        set.verify(rows.getFirst(), now);
+        var followers = new TreeMap<String, CopyStatus.Follower>();
+        rows.stream().skip(1).forEach(row -> followers.put(row.getFirst(),
+                new CopyStatus.Follower(Long.parseLong(row.get(1)), Long.parseLong(row.get(2)))));
+        driver.seen.position = new CopyPosition(lead.term(), Long.parseLong(rows.getFirst().get(3)));
+        driver.seen.commitsWait = rows.getFirst().get(4).equals("t");
+        driver.seen.note = "";
+        publish(lead, followers);
+    }
+
+    private void publish(CopyGoal.Lead lead, SortedMap<String, CopyStatus.Follower> followers) {
+        if (lead.leaving() && checkpoint.isEmpty()) {
+            // The shutdown then has little to write.
+            var server = driver.server();
+            checkpoint = Optional.of(new Job<>(() -> {
+                try (var session = server.connect(UNBOUNDED)) {
+                    return session.query("checkpoint").isEmpty();
+                }
+            }, driver.wake));
+        }
+        driver.seen.primary = Optional
+                .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
+                        checkpoint.filter(Job::isDone).isPresent(), followers));
+    }
+
+    @Override
+    public void leave() throws InterruptedException {
+        set.cancel();
+        if (checkpoint.isPresent()) {
+            checkpoint.get().cancel();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.fci.copy.postgresql;
+
+import io.fci.core.replication.CopyGoal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/// How a copy reaches the primary that it follows. The password is in a file, never in a command or a setting.
+record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
+    static final String ROLE = "fci_replication";
+    static final String SLOT_PREFIX = "fci_";
+    private static final int MAX_NODE_CHARACTERS = 30;
+    /// TCP backs off for seconds after a short partition. A new connection is faster, and frees the slot.
+    private static final String STREAMING = " keepalives_idle=1 keepalives_interval=1 tcp_user_timeout=1500"
+            + " options='-c tcp_keepalives_idle=1 -c tcp_keepalives_interval=1 -c tcp_user_timeout=1500'";
+    private static final String TOOLS = " dbname=postgres keepalives_idle=5 keepalives_interval=2 keepalives_count=10"
+            + " options='-c statement_timeout=0 -c search_path=pg_catalog -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2'";
+
+    /// A slot exists only on the primary of its epoch, so a copy cannot attach to any other server.
+    static String slot(long epoch, String node) {
+        var name = node.length() <= MAX_NODE_CHARACTERS
+                ? node
+                : node.substring(0, MAX_NODE_CHARACTERS) + Integer.toHexString(node.hashCode());
+        return SLOT_PREFIX + epoch + "_" + name.replace('-', '_');
+    }
+
+    static Path passwordFile(PgLayout layout) {
+        return layout.home().resolve("pgpass");
+    }
+
+    String slot() {
+        return slot(primary.epoch(), node);
+    }
+
+    String forStreaming(String dataId) {
+        return common() + STREAMING + " application_name=" + dataId;
+    }
+
+    String forTools() {
+        return common() + TOOLS + " application_name=fci";
+    }
+
+    private String common() {
+        return "host=" + primary.host().replace("[", "").replace("]", "") + " port=" + primary.port() + " user=" + ROLE
+                + " passfile='" + passwordFile(layout) + "' gssencmode=disable connect_timeout=5";
+    }
+
+    /// Fails unless the server is still the primary of the epoch.
+    ///
+    /// @param column an expression
+    String ask(String column, Duration timeout) throws IOException, InterruptedException {
+        var answer = run("select 'primary ' || (" + column + ") from pg_replication_slots where slot_name = '" + slot()
+                + "' and not pg_is_in_recovery()", timeout);
+        if (!answer.startsWith("primary")) {
+            throw new IOException("the server on " + primary.host() + " is not the primary of this epoch");
+        }
+        return answer.substring("primary".length()).strip();
+    }
+
+    String run(String sql, Duration timeout) throws IOException, InterruptedException {
+        return layout.run(timeout, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--quiet",
+                "--dbname", forTools(), "--command", sql);
+    }
+}

@@ -1,0 +1,74 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import java.io.IOException;
+
+/// Turns a standby into the primary of a term. No commit returns yet, because the server still waits for nobody.
+final class PgPromotion implements PgStage {
+    private static final long URGENT_FOR_MILLIS = 1_000;
+
+    private final PgDriver driver;
+    private final CopyGoal.Lead lead;
+    private final boolean connectable;
+    private long requestedAt = -1;
+    private boolean slotsExist;
+
+    /// @param connectable whether the standby accepts connections
+    PgPromotion(PgDriver driver, CopyGoal.Lead lead, boolean connectable) {
+        this.driver = driver;
+        this.lead = lead;
+        this.connectable = connectable;
+        driver.seen.enter(CopyReport.Phase.PRIMARY);
+    }
+
+    @Override
+    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        var server = driver.server();
+        server.process.requireAlive();
+        if (driver.seen.lead(goal).filter(each -> each.epoch() == lead.epoch()).isEmpty()) {
+            return PgPrimary.demote(driver, now);
+        }
+        if (requestedAt < 0) {
+            request(now);
+            requestedAt = now;
+        }
+        var session = server.session();
+        if (!slotsExist) {
+            PgSlots.create(session, lead);
+            slotsExist = true;
+        }
+        var row = session.row("select pg_is_in_recovery(), pg_last_wal_replay_lsn() - '0/0'");
+        driver.seen.position = new CopyPosition(lead.term(), Long.parseLong(row.getLast()));
+        if (row.getFirst().equals("t")) {
+            return now - requestedAt < URGENT_FOR_MILLIS ? CopyDriver.URGENT_MILLIS : CopyDriver.BUSY_MILLIS;
+        }
+        var fork = driver.timelines.fork(lead.term());
+        if (fork.isEmpty() || Long.parseLong(
+                session.row("select pg_walfile_name(pg_current_wal_lsn())").getFirst().substring(0, 8),
+                16) != lead.term()) {
+            throw new CopyFailure("PostgreSQL did not take the timeline " + lead.term());
+        }
+        server.markAsStandby();
+        driver.role().ensure(session);
+        return driver.enter(new PgPrimary(driver, lead.epoch(), fork.get()));
+    }
+
+    private void request(long now) throws IOException, InterruptedException {
+        var server = driver.server();
+        driver.timelines.skipTo(lead.term());
+        if (!connectable) {
+            driver.layout.run(PgLayout.TOOL_TIMEOUT, "pg_ctl", "promote", "--no-wait", "-D",
+                    driver.layout.data().toString());
+            return;
+        }
+        if (!server.config.managed().equals(PgConfig.Managed.SEALED)) {
+            server.configure(PgConfig.Managed.SEALED, now);
+        }
+        server.endClientSessions();
+        server.session().query("select pg_promote(false) where pg_is_in_recovery()");
+    }
+}

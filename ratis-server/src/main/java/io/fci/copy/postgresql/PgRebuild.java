@@ -1,0 +1,167 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.Job;
+import io.fci.copy.driver.Observation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyReport;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Rewinds or clones a copy from one primary. Nothing is touched until that primary has answered, and the copy gets its
+/// new ID only when it has reached the primary's timeline. A rewind that fails in any way is followed by a clone.
+final class PgRebuild implements PgStage {
+    private static final long SHUTDOWN_MILLIS = 60_000;
+    private static final long MIN_RETRY_MILLIS = 1_000;
+    private static final long MAX_RETRY_MILLIS = 60_000;
+    private static final long STALL_MILLIS = 30_000;
+
+    private final PgDriver driver;
+    private final CopyGoal.Follow primary;
+    private final PgPrimaryAccess access;
+    private volatile boolean rewinds;
+    /// Whether the last attempt got past its checks.
+    private volatile boolean began;
+    private Optional<Job<Boolean>> job = Optional.empty();
+    private long retryAt;
+    private long retryMillis = MIN_RETRY_MILLIS;
+    private String problem = "";
+
+    PgRebuild(PgDriver driver, CopyGoal.Follow primary, boolean rewinds) {
+        this.driver = driver;
+        this.primary = primary;
+        this.access = driver.access(primary);
+        this.rewinds = rewinds;
+    }
+
+    /// A rewind needs a server that was shut down in order.
+    static long afterShutdown(PgDriver driver, CopyGoal.Follow primary, long now)
+            throws IOException, InterruptedException {
+        driver.seen.enter(CopyReport.Phase.STARTING);
+        return driver.shutDown(SHUTDOWN_MILLIS, now, new PgRebuild(driver, primary, true));
+    }
+
+    @Override
+    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        if (!goal.task().equals(primary)) {
+            return driver.enter(driver::open);
+        }
+        if (job.isEmpty() && now >= retryAt) {
+            began = false;
+            job = Optional.of(new Job<>(this::rebuild, driver.wake));
+        }
+        driver.seen.enter(rewinds ? CopyReport.Phase.REWINDING : CopyReport.Phase.CLONING);
+        driver.seen.dataId = driver.data().id().orElse("");
+        driver.seen.note = began && job.isPresent() ? "" : problem;
+        var done = job.filter(Job::isDone);
+        if (done.isEmpty()) {
+            return CopyDriver.IDLE_MILLIS;
+        }
+        job = Optional.empty();
+        try {
+            done.get().result();
+        } catch (IOException e) {
+            failed(e.getMessage(), now);
+            return 0;
+        }
+        var id = Observation.randomId();
+        driver.start(goal, new PgConfig.Managed(PgConfig.NOBODY, access.forStreaming(id), access.slot()));
+        return driver.enter(new FirstStart(id));
+    }
+
+    private void failed(String why, long now) {
+        System.err.println("fci-copy: " + why);
+        problem = why;
+        retryAt = rewinds && began ? now : now + retryMillis;
+        retryMillis = Math.min(began ? MAX_RETRY_MILLIS : 4 * MIN_RETRY_MILLIS, 2 * retryMillis);
+        rewinds &= !began;
+    }
+
+    private boolean rebuild() throws IOException, InterruptedException {
+        var facts = access.ask("current_setting('server_version_num')::int / 10000 || ' '"
+                + " || (select count(*) from pg_tablespace where oid >= 16384) || ' '"
+                + (rewinds ? " || 0" : " || (select sum(pg_database_size(oid)) from pg_database)"), PgPrimary.UNBOUNDED)
+                .split(" ", -1);
+        var layout = driver.layout;
+        if (Integer.parseInt(facts[0]) != layout.version()) {
+            throw new IOException("the primary runs PostgreSQL " + facts[0] + ", and " + layout.bin() + " has version "
+                    + layout.version());
+        }
+        if (PgData.runningServer(layout.data()).isPresent()) {
+            throw new IOException("PostgreSQL is running in " + layout.data() + " outside FCI; stop it");
+        }
+        if (rewinds) {
+            rewind(layout);
+        } else {
+            clone(layout, !facts[1].equals("0"), Long.parseLong(facts[2]));
+        }
+        return true;
+    }
+
+    private void rewind(PgLayout layout) throws IOException, InterruptedException {
+        // pg_rewind takes the primary's timeline from its last checkpoint.
+        access.run("checkpoint", PgPrimary.UNBOUNDED);
+        driver.data().beginRebuild();
+        began = true;
+        layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--no-ensure-shutdown", "--target-pgdata",
+                layout.data().toString(), "--source-server", access.forTools());
+    }
+
+    private void clone(PgLayout layout, boolean tablespaces, long bytes) throws IOException, InterruptedException {
+        if (tablespaces) {
+            throw new IOException("the primary has tablespaces, which FCI cannot clone");
+        }
+        long free = layout.freeBytes() + (driver.data().mayErase() ? PgData.size(layout.data()) : 0);
+        if (free < bytes) {
+            throw new IOException("a clone needs " + (bytes >> 20) + " MB, and " + layout.data().getParent() + " has "
+                    + (free >> 20) + " MB free");
+        }
+        began = true;
+        driver.data().clear();
+        layout.run(PgPrimary.UNBOUNDED, "pg_basebackup", "--pgdata", layout.data().toString(), "--dbname",
+                access.forTools(), "--slot", access.slot(),
+                "--wal-method=stream", "--checkpoint=fast", "--no-manifest", "--no-password");
+    }
+
+    @Override
+    public void leave() throws InterruptedException {
+        if (job.isPresent()) {
+            job.get().cancel();
+        }
+    }
+
+    /// A rewound copy accepts no connection until it has streamed, so it starts with its upstream.
+    private final class FirstStart implements PgStage {
+        private final String id;
+        private final PgProgress progress = new PgProgress();
+
+        FirstStart(String id) {
+            this.id = id;
+        }
+
+        @Override
+        public long step(CopyGoal goal, long now) throws IOException, InterruptedException {
+            var server = driver.server();
+            if (!goal.task().equals(primary)) {
+                return driver.shutDown(0, now, driver::open);
+            }
+            if (!server.process.isAlive() || progress.stalledMillis(server, now) >= STALL_MILLIS) {
+                failed("the rebuilt copy " + (server.process.isAlive() ? "makes no progress" : "does not start")
+                        + "; see its log", now);
+                return driver.shutDown(0, now, PgRebuild.this);
+            }
+            try {
+                if (server.identify().term() != primary.term()) {
+                    return progress.pause(now);
+                }
+            } catch (IOException e) {
+                // It accepts no connection until it is consistent.
+                return progress.pause(now);
+            }
+            driver.data().identify(id);
+            driver.seen.dataId = id;
+            return driver.enter(new PgStandby(driver, Optional.of(primary)));
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.DurableFile;
+import io.fci.copy.driver.ServerProcess;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One run of the server. It always begins as a standby that cannot commit, whatever the copy was before.
+final class PgServer {
+    static final String USER = System.getProperty("user.name");
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
+    static final String MANAGED_COLUMNS = "current_setting('" + String.join("'), current_setting('", PgConfig.MANAGED)
+            + "')";
+    private static final long RELOAD_MILLIS = 200;
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+
+    final PgConfig config;
+    final ServerProcess process;
+    final int port;
+    private final PgLayout layout;
+    private @Nullable PgSession control;
+    private long configuredAt;
+    private boolean overridden;
+
+    PgServer(PgLayout layout, CopyGoal goal, PgConfig.Managed managed, Runnable wake)
+            throws IOException, InterruptedException, CopyFailure {
+        this.layout = layout;
+        this.config = new PgConfig(layout);
+        this.port = Integer.parseInt(layout.setting("port"));
+        config.removeOverrides();
+        config.setPeers(goal.peers());
+        config.writeRules();
+        config.write(managed);
+        prepareFiles();
+        process = new ServerProcess("PostgreSQL", layout.command("postgres", config.arguments()), wake);
+    }
+
+    private void prepareFiles() throws IOException, CopyFailure {
+        var data = layout.data();
+        if (PgData.runningServer(data).isPresent()) {
+            throw new CopyFailure("PostgreSQL is running in " + data + " outside FCI; stop it");
+        }
+        Files.deleteIfExists(data.resolve("postmaster.pid"));
+        Files.deleteIfExists(layout.home().resolve(".s.PGSQL." + port + ".lock"));
+        Files.deleteIfExists(data.resolve("promote"));
+        markAsStandby();
+        new PgTimelines(layout.wal()).prepareStart();
+        for (var slot : PgData.list(data.resolve("pg_replslot"))) {
+            if (slot.getFileName().toString().startsWith(PgPrimaryAccess.SLOT_PREFIX)) {
+                // The server removes a directory of that name itself, if this is interrupted.
+                PgData.deleteTree(Files.move(slot, slot.resolveSibling(slot.getFileName() + ".tmp")));
+            }
+        }
+    }
+
+    /// Only a start reads the file. It also keeps a server that somebody starts by hand from taking writes.
+    void markAsStandby() throws IOException {
+        Files.write(layout.data().resolve("standby.signal"), new byte[0]);
+    }
+
+    /// Thread-safe.
+    PgSession connect(Duration timeout) throws IOException, InterruptedException {
+        try {
+            return connect(false, timeout);
+        } catch (PgSession.Rejected e) {
+            if (!e.code.equals(PgSession.TOO_MANY_CONNECTIONS)) {
+                throw e;
+            }
+            return connect(true, timeout);
+        }
+    }
+
+    /// See [PgSession#PgSession].
+    PgSession connect(boolean sender, Duration timeout) throws IOException, InterruptedException {
+        try {
+            return new PgSession(layout.home().resolve(".s.PGSQL." + port), USER, sender, timeout);
+        } catch (PgSession.Rejected e) {
+            if (e.isAuthentication()) {
+                config.forcePeerRule();
+                reloadRules();
+            }
+            throw e;
+        }
+    }
+
+    /// Thread-safe.
+    void reloadRules() throws IOException, InterruptedException {
+        if (config.writeRules()) {
+            signal("HUP");
+        }
+    }
+
+    /// The session of the driver's thread. It stays open, so that it needs no free connection when it matters.
+    PgSession session() throws IOException, InterruptedException {
+        if (control == null) {
+            control = connect(TIMEOUT);
+        }
+        return control;
+    }
+
+    void closeSession() throws IOException {
+        var last = control;
+        control = null;
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    void configure(PgConfig.Managed managed, long now) throws IOException, InterruptedException {
+        config.write(managed);
+        configuredAt = now;
+        session().query("select pg_reload_conf()");
+    }
+
+    /// Whether the values are FCI's. If they have not become that in time, it removes the cause.
+    ///
+    /// @param row begins with [#MANAGED_COLUMNS]
+    boolean isConfigured(List<String> row, long now) throws IOException, InterruptedException {
+        if (row.subList(0, PgConfig.MANAGED.size()).equals(config.managed().values())) {
+            return true;
+        }
+        if (now - configuredAt >= RELOAD_MILLIS) {
+            repair(now);
+        }
+        return false;
+    }
+
+    private void repair(long now) throws IOException, InterruptedException {
+        var session = session();
+        overridden |= config.removeOverrides();
+        if (!config.isFrozen() && !session
+                .query("select from pg_file_settings where error is not null and not applied limit 1").isEmpty()) {
+            config.freeze(Optional.of(
+                    session.query("select name, setting from pg_settings where source = 'configuration file'").stream()
+                            .map(row -> row.getFirst() + " = " + PgConfig.quoted(row.getLast()))
+                            .collect(Collectors.joining("\n"))));
+        }
+        configure(config.managed(), now);
+    }
+
+    /// Whether `ALTER SYSTEM` has ever overridden a managed setting of this run.
+    boolean wasOverridden() {
+        return overridden;
+    }
+
+    /// A query can hold up the replay for as long as `max_standby_streaming_delay`.
+    void endClientSessions() throws IOException, InterruptedException {
+        session().query("select pg_terminate_backend(pid) from pg_stat_get_activity(null)"
+                + " where backend_type = 'client backend' and application_name <> 'fci'");
+    }
+
+    /// The timeline that it replays, and the end of the WAL that it has there.
+    CopyPosition identify() throws IOException, InterruptedException {
+        try (var sender = connect(true, TIMEOUT)) {
+            var row = sender.row("IDENTIFY_SYSTEM");
+            return new CopyPosition(Long.parseLong(row.get(1)), PgTimelines.offset(row.get(2)));
+        }
+    }
+
+    /// The WAL file that it replays, for a server that accepts no connection; empty before the replay has begun.
+    String replayedFile() {
+        return process.handle().children().flatMap(child -> {
+            try {
+                return SEGMENT.matcher(DurableFile.read(Path.of("/proc/" + child.pid() + "/cmdline"))).results()
+                        .map(MatchResult::group);
+            } catch (IOException e) {
+                // It has exited.
+                return Stream.empty();
+            }
+        }).max(String::compareTo).orElse("");
+    }
+
+    /// Thread-safe.
+    void signal(String name) throws IOException, InterruptedException {
+        if (process.isAlive()) {
+            layout.run(PgLayout.TOOL_TIMEOUT, "pg_ctl", "kill", name, Long.toString(process.handle().pid()));
+        }
+    }
+
+    /// Begins a fast shutdown.
+    void shutDown() throws IOException, InterruptedException {
+        signal("INT");
+        closeSession();
+    }
+
+    void kill() throws IOException, InterruptedException {
+        ServerProcess.kill(process.handle());
+        closeSession();
+    }
+}

@@ -1,0 +1,131 @@
+package io.fci.copy.postgresql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fci.copy.driver.LocalConnection;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A connection over the Unix socket, with the simple query protocol and without passwords. That is all that the driver
+/// needs. The JDBC driver has no Unix sockets without a native library, and would have to be loaded during a failover.
+final class PgSession implements AutoCloseable {
+    static final String TOO_MANY_CONNECTIONS = "53300";
+    private static final int PROTOCOL = 3 << 16;
+    /// They override whatever the user has set for the role or the database.
+    private static final String OPTIONS = "-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0"
+            + " -c idle_session_timeout=0 -c default_transaction_read_only=off -c client_min_messages=warning"
+            + " -c default_transaction_isolation=read\\ committed -c synchronous_commit=local -c jit=off"
+            + " -c standard_conforming_strings=on -c log_statement=none -c log_min_duration_statement=-1";
+
+    private final LocalConnection connection;
+    private boolean warned;
+
+    /// An error that the server has sent.
+    static final class Rejected extends IOException {
+        private static final long serialVersionUID = 1L;
+        final String code;
+
+        Rejected(String code, String message) {
+            super(message);
+            this.code = code;
+        }
+
+        boolean isAuthentication() {
+            return code.startsWith("28");
+        }
+    }
+
+    /// @param sender as a WAL sender, which runs SQL too, and does not count towards `max_connections`
+    PgSession(Path socket, String user, boolean sender, Duration timeout) throws IOException {
+        connection = new LocalConnection(socket, timeout);
+        var parameters = ("user\0" + user + "\0database\0postgres\0application_name\0fci\0options\0" + OPTIONS + "\0"
+                + (sender ? "replication\0database\0" : "") + "\0").getBytes(UTF_8);
+        try {
+            connection.write(ByteBuffer.allocate(8 + parameters.length).putInt(8 + parameters.length).putInt(PROTOCOL)
+                    .put(parameters).array());
+            results();
+        } catch (IOException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /// The rows of all statements. A null is an empty text.
+    List<List<String>> query(String sql) throws IOException {
+        send('Q', (sql + "\0").getBytes(UTF_8));
+        return results();
+    }
+
+    List<String> row(String sql) throws IOException {
+        return query(sql).getLast();
+    }
+
+    /// Whether the server has sent a warning, as it does when it stops waiting for its standbys.
+    boolean wasWarned() {
+        return warned;
+    }
+
+    private void send(char type, byte[] body) throws IOException {
+        connection
+                .write(ByteBuffer.allocate(5 + body.length).put((byte) type).putInt(4 + body.length).put(body).array());
+    }
+
+    private List<List<String>> results() throws IOException {
+        var rows = new ArrayList<List<String>>();
+        while (true) {
+            var head = ByteBuffer.wrap(connection.read(5));
+            var body = ByteBuffer.wrap(connection.read(head.getInt(1) - 4));
+            switch (head.get(0)) {
+                case 'Z' -> {
+                    return rows;
+                }
+                case 'D' -> rows.add(columns(body));
+                case 'E' -> throw error(body);
+                case 'N' -> warned |= error(body).code.startsWith("01");
+                case 'R' -> {
+                    if (body.getInt() != 0) {
+                        throw new Rejected("28000", "the server asks for a password");
+                    }
+                }
+                default -> {
+                    // Descriptions, tags and parameters are of no use here.
+                }
+            }
+        }
+    }
+
+    private static List<String> columns(ByteBuffer body) {
+        var columns = new ArrayList<String>();
+        for (int left = body.getShort(); left > 0; left--) {
+            var value = new byte[Math.max(0, body.getInt())];
+            body.get(value);
+            columns.add(new String(value, UTF_8));
+        }
+        return columns;
+    }
+
+    private static Rejected error(ByteBuffer body) {
+        var code = "";
+        var message = "";
+        for (var field : new String(body.array(), UTF_8).split("\0", -1)) {
+            code = field.startsWith("C") ? field.substring(1) : code;
+            message = field.startsWith("M") ? field.substring(1) : message;
+        }
+        return new Rejected(code, message);
+    }
+
+    /// A session is closed after any error, because its next reply would be that of the failed query.
+    @Override
+    public void close() throws IOException {
+        try (connection) {
+            send('X', new byte[0]);
+        } catch (IOException e) {
+            // The server has closed it first.
+            connection.close();
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.fci.copy.postgresql;
+
+import io.fci.core.replication.CopyGoal;
+import java.io.IOException;
+import java.util.stream.Collectors;
+
+/// The primary's replication slots: one for each other copy, which keeps its WAL up to the limit.
+final class PgSlots {
+    private PgSlots() {}
+
+    static void create(PgSession session, CopyGoal.Lead lead) throws IOException {
+        session.query("select pg_create_physical_replication_slot(name, true) from unnest(" + names(lead)
+                + ") name where name not in (select slot_name from pg_get_replication_slots())");
+    }
+
+    /// Replaces the slots that have exceeded the limit, and drops those of removed copies.
+    static void maintain(PgSession session, CopyGoal.Lead lead) throws IOException {
+        session.query(
+                "select pg_drop_replication_slot(slot_name) from pg_replication_slots where starts_with(slot_name, '"
+                        + PgPrimaryAccess.SLOT_PREFIX
+                        + "') and not active and (wal_status = 'lost' or slot_name <> all (" + names(lead) + "))");
+        create(session, lead);
+    }
+
+    private static String names(CopyGoal.Lead lead) {
+        return lead.standbys().stream().map(node -> PgPrimaryAccess.slot(lead.epoch(), node))
+                .collect(Collectors.joining(",", "'{", "}'::name[]"));
+    }
+}

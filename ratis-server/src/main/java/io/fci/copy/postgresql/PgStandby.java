@@ -1,0 +1,226 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.Job;
+import io.fci.copy.driver.Observation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// A standby: sealed, or following a primary. It connects only to a primary whose history contains its own, because it
+/// would otherwise acknowledge positions that it has reached on another timeline.
+final class PgStandby implements PgStage {
+    private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS
+            + ", coalesce(pg_last_wal_replay_lsn() - '0/0', 0),"
+            + " coalesce(pg_last_wal_receive_lsn() - '0/0', 0), (select max(pid) from pg_stat_get_activity(null) where backend_type = 'walreceiver'),"
+            + " " + PgStartup.REPLAY_IS_IDLE + ", pg_get_wal_replay_pause_state() = 'paused', pg_is_in_recovery()";
+    /// After this a query is taken to hold up the replay.
+    private static final long BLOCKED_MILLIS = 200;
+    private static final long DIAGNOSIS_MILLIS = 2_000;
+    private static final long RESTART_MILLIS = 60_000;
+
+    private final PgDriver driver;
+    private final Observation seen;
+    private Optional<CopyGoal.Follow> upstream;
+    private Optional<Question> question = Optional.empty();
+    private Row row = new Row(0, 0, "", false, false);
+    private Optional<Row> identified = Optional.empty();
+    private long replayedAt;
+    private long streamedAt;
+    private long receiverSince;
+    private long askedAt = Long.MIN_VALUE / 2;
+    private String problem = "";
+
+    /// @param receiver the process ID of the WAL receiver; may be empty
+    private record Row(long replayed, long received, String receiver, boolean idle, boolean paused) {
+        long end() {
+            return Math.max(replayed, received);
+        }
+    }
+
+    private record Question(CopyGoal.Follow primary, Job<String> answer) {}
+
+    /// @param upstream that it is configured to follow already
+    PgStandby(PgDriver driver, Optional<CopyGoal.Follow> upstream) {
+        this.driver = driver;
+        this.seen = driver.seen;
+        this.upstream = upstream;
+        driver.beginChecks();
+    }
+
+    @Override
+    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        if (seen.run.equals(goal.retiredRun())) {
+            seen.run = Observation.randomId();
+        }
+        var lead = seen.lead(goal);
+        if (lead.isPresent()) {
+            return driver.enter(new PgPromotion(driver, lead.get(), true));
+        }
+        var wanted = goal.task() instanceof CopyGoal.Follow primary
+                ? Optional.of(primary)
+                : Optional.<CopyGoal.Follow>empty();
+        if (wanted.isPresent() && seen.dataId.equals(goal.discard())) {
+            return driver.shutDown(0, now, driver::open);
+        }
+        if (upstream.isPresent() && !upstream.equals(wanted)) {
+            upstream = Optional.empty();
+            problem = "";
+            replayedAt = now;
+            driver.server().configure(PgConfig.Managed.SEALED, now);
+        }
+        boolean configured = observe(now);
+        if (row.paused() && now - askedAt >= DIAGNOSIS_MILLIS) {
+            askedAt = now;
+            if (driver.server().config.needsRestart()) {
+                return driver.shutDown(RESTART_MILLIS, now, driver::open);
+            }
+        }
+        return upstream.isPresent() ? follow(upstream.get(), now) : seal(configured, wanted, now);
+    }
+
+    private boolean observe(long now) throws IOException, InterruptedException, CopyFailure {
+        var columns = driver.server().session().row(STATUS);
+        if (columns.get(8).equals("f")) {
+            throw new CopyFailure("somebody has promoted this standby outside FCI");
+        }
+        var next = new Row(Long.parseLong(columns.get(3)), Long.parseLong(columns.get(4)), columns.get(5),
+                columns.get(6).equals("t"), columns.get(7).equals("t"));
+        replayedAt = next.replayed() != row.replayed() ? now : replayedAt;
+        receiverSince = next.receiver().isEmpty() || !next.receiver().equals(row.receiver()) ? now : receiverSince;
+        streamedAt = next.received() != row.received() ? now : streamedAt;
+        row = next;
+        seen.enter(CopyReport.Phase.STANDBY);
+        seen.position = new CopyPosition(seen.position.term(), row.end());
+        seen.backlogBytes = row.end() - row.replayed();
+        seen.note = row.paused() ? "its replay is paused" : problem;
+        return driver.server().isConfigured(columns, now);
+    }
+
+    /// Commits may be waiting for this copy, which changes its upstream only between two records.
+    private void unblockReplay(long now) throws IOException, InterruptedException {
+        if (!row.idle() && row.received() > row.replayed() && now - replayedAt >= BLOCKED_MILLIS) {
+            replayedAt = now;
+            driver.server().endClientSessions();
+        }
+    }
+
+    private long seal(boolean configured, Optional<CopyGoal.Follow> wanted, long now)
+            throws IOException, InterruptedException, CopyFailure {
+        unblockReplay(now);
+        if (!configured || !row.receiver().isEmpty()) {
+            return now - replayedAt < DIAGNOSIS_MILLIS && !row.paused()
+                    ? CopyDriver.URGENT_MILLIS
+                    : CopyDriver.IDLE_MILLIS;
+        }
+        // The timeline changes only with the replay, which matters once that is over.
+        if (identified
+                .filter(last -> last.received() == row.received() && (last.replayed() == row.replayed() || !row.idle()))
+                .isEmpty()) {
+            seen.position = new CopyPosition(driver.server().identify().term(), row.end());
+            identified = Optional.of(row);
+        }
+        long newest = Math.max(driver.timelines.newest(), seen.position.term());
+        // It may have received WAL of a timeline that its replay has not reached.
+        long term = row.idle() || row.received() <= row.replayed() ? seen.position.term() : newest;
+        seen.offer = Optional.of(new CopyReport.Offer(new CopyPosition(term, row.end()), newest));
+        return wanted.isPresent() ? compare(wanted.get(), newest, now) : CopyDriver.IDLE_MILLIS;
+    }
+
+    /// Follows the primary, or rewinds if this copy has WAL beyond the primary's history.
+    private long compare(CopyGoal.Follow primary, long newest, long now)
+            throws IOException, InterruptedException, CopyFailure {
+        long timeline = seen.position.term();
+        boolean parent = newest == timeline && timeline == primary.fork().term();
+        if (newest == primary.term() && timeline == newest || parent && row.end() <= primary.fork().offset()) {
+            return connect(primary, now);
+        }
+        // What it has received beyond its last whole record does not count.
+        if (!row.idle()) {
+            return row.paused() ? CopyDriver.IDLE_MILLIS : CopyDriver.URGENT_MILLIS;
+        }
+        var history = parent
+                ? Optional.of(List.of(primary.fork()))
+                : ask(primary,
+                        "encode(pg_read_binary_file('pg_wal/" + PgTimelines.fileName(primary.term()) + "'), 'escape')",
+                        now).map(PgTimelines::ancestors);
+        if (history.isEmpty()) {
+            return CopyDriver.BUSY_MILLIS;
+        }
+        boolean contained = history.get().stream()
+                .anyMatch(end -> end.term() == timeline && row.replayed() <= end.offset())
+                && (newest == primary.term() || history.get().stream().anyMatch(end -> end.term() == newest));
+        return contained ? connect(primary, now) : PgRebuild.afterShutdown(driver, primary, now);
+    }
+
+    private long connect(CopyGoal.Follow primary, long now) throws IOException, InterruptedException {
+        leave();
+        var access = driver.access(primary);
+        upstream = Optional.of(primary);
+        identified = Optional.empty();
+        seen.offer = Optional.empty();
+        streamedAt = now;
+        problem = "";
+        driver.server()
+                .configure(new PgConfig.Managed(PgConfig.NOBODY, access.forStreaming(seen.dataId), access.slot()), now);
+        return CopyDriver.BUSY_MILLIS;
+    }
+
+    private long follow(CopyGoal.Follow primary, long now) throws IOException, InterruptedException, CopyFailure {
+        if (row.receiver().isEmpty()) {
+            unblockReplay(now);
+        }
+        if (now - receiverSince >= DIAGNOSIS_MILLIS || now - Math.max(streamedAt, replayedAt) < DIAGNOSIS_MILLIS) {
+            leave();
+            problem = "";
+            return CopyDriver.IDLE_MILLIS;
+        }
+        var answer = ask(primary,
+                "exists (select from pg_ls_dir('pg_wal', false, false) name where name ~ '^[0-9A-F]{24}$'"
+                        + " and substr(name, 9) <= substr(pg_walfile_name('0/1'::pg_lsn + " + row.end()
+                        + "), 9))::text",
+                now);
+        if (answer.equals(Optional.of("false"))) {
+            System.err.println("fci-copy: the primary no longer has the WAL that this copy needs");
+            return driver.shutDown(0, now, new PgRebuild(driver, primary, false));
+        }
+        answer.ifPresent(_ -> problem = "it reaches the primary but does not stream from it; see its log");
+        return CopyDriver.IDLE_MILLIS;
+    }
+
+    /// Empty until the primary has answered.
+    private Optional<String> ask(CopyGoal.Follow primary, String column, long now)
+            throws InterruptedException, CopyFailure {
+        if (question.filter(each -> !each.primary().equals(primary)).isPresent()) {
+            leave();
+        }
+        if (question.isEmpty() && now - askedAt >= DIAGNOSIS_MILLIS) {
+            askedAt = now;
+            question = Optional.of(new Question(primary,
+                    new Job<>(() -> driver.access(primary).ask(column, PgLayout.TOOL_TIMEOUT), driver.wake)));
+        }
+        var done = question.map(Question::answer).filter(Job::isDone);
+        if (done.isEmpty()) {
+            return Optional.empty();
+        }
+        question = Optional.empty();
+        try {
+            return Optional.of(done.get().result());
+        } catch (IOException e) {
+            problem = "it cannot reach the primary: " + e.getMessage();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void leave() throws InterruptedException {
+        if (question.isPresent()) {
+            question.get().answer().cancel();
+            question = Optional.empty();
+        }
+    }
+}

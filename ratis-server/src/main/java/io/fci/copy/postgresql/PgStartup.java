@@ -1,0 +1,71 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.Observation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import java.io.IOException;
+import java.util.Optional;
+
+/// A server that replays the WAL that it has. Its position means nothing until that is done.
+///
+/// A server may reach the end without ever accepting a connection, for example if its last snapshot had too many
+/// subtransactions. It can still be promoted or rewound, which is all that it takes to get the group running.
+final class PgStartup implements PgStage {
+    static final String REPLAY_IS_IDLE = "exists (select from pg_stat_get_activity(null) where backend_type = 'startup'"
+            + " and wait_event = 'RecoveryRetrieveRetryInterval')";
+    private static final long STALL_MILLIS = 10_000;
+
+    private final PgDriver driver;
+    private final PgProgress progress = new PgProgress();
+
+    PgStartup(PgDriver driver) {
+        this.driver = driver;
+    }
+
+    @Override
+    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        var server = driver.server();
+        server.process.requireAlive();
+        if (goal.task() instanceof CopyGoal.Follow && driver.seen.dataId.equals(goal.discard())) {
+            return driver.shutDown(0, now, driver::open);
+        }
+        try {
+            var row = server.session().row("select " + REPLAY_IS_IDLE + ", pg_get_wal_replay_pause_state() = 'paused'");
+            if (row.contains("t")) {
+                return driver.enter(new PgStandby(driver, Optional.empty()));
+            }
+            driver.seen.enter(CopyReport.Phase.STARTING);
+            return CopyDriver.BUSY_MILLIS;
+        } catch (IOException e) {
+            server.closeSession();
+            if (e instanceof PgSession.Rejected rejected && !rejected.code.startsWith("57")
+                    && !rejected.isAuthentication()) {
+                throw e;
+            }
+            return progress.stalledMillis(server, now) >= STALL_MILLIS
+                    ? withoutConnection(goal, now)
+                    : progress.pause(now);
+        }
+    }
+
+    private long withoutConnection(CopyGoal goal, long now) throws IOException, InterruptedException {
+        var seen = driver.seen;
+        if (seen.run.equals(goal.retiredRun())) {
+            seen.run = Observation.randomId();
+        }
+        if (goal.task() instanceof CopyGoal.Follow primary) {
+            return PgRebuild.afterShutdown(driver, primary, now);
+        }
+        var lead = seen.lead(goal);
+        if (lead.isPresent()) {
+            return driver.enter(new PgPromotion(driver, lead.get(), false));
+        }
+        seen.enter(CopyReport.Phase.STANDBY);
+        seen.offer = Optional.of(new CopyReport.Offer(CopyPosition.UNKNOWN, driver.timelines.newest()));
+        seen.note = "it has replayed its WAL, but accepts no connection";
+        return CopyDriver.IDLE_MILLIS;
+    }
+}

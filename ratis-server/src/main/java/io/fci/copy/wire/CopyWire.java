@@ -1,0 +1,151 @@
+package io.fci.copy.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Replication;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Encodes goals, statuses and layouts as lines.
+public final class CopyWire {
+    public static final String SOCKET_VARIABLE = "FCI_COPY_SOCKET";
+    private static final int MAX_LINE_BYTES = 64 << 10;
+
+    private CopyWire() {}
+
+    /// Reads lines from a blocking channel.
+    public static final class Lines {
+        private final SocketChannel channel;
+        private final ByteBuffer buffer = ByteBuffer.allocate(MAX_LINE_BYTES);
+
+        public Lines(SocketChannel channel) {
+            this.channel = channel;
+        }
+
+        public String next() throws IOException {
+            for (int at = 0;; at++) {
+                if (at == buffer.position() && channel.read(buffer) <= 0) {
+                    throw new EOFException(buffer.hasRemaining() ? "the connection was closed" : "a line is too long");
+                }
+                if (buffer.get(at) == '\n') {
+                    var line = new String(buffer.array(), 0, at, UTF_8);
+                    buffer.flip().position(at + 1).compact();
+                    return line;
+                }
+            }
+        }
+    }
+
+    public static void send(SocketChannel channel, String line) throws IOException {
+        channel.write(ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
+    }
+
+    private static <T> T decode(String line, Function<WireFields, T> reader) throws IOException {
+        try {
+            return reader.apply(WireFields.parse(line));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IOException("a message has an invalid field", e);
+        }
+    }
+
+    public static String encode(CopyGoal goal) {
+        var out = new WireFields().put("secret", goal.secret().value()).putAll("peer", goal.peers())
+                .put("adopt", goal.adopt())
+                .put("retired", goal.retiredRun()).put("discard", goal.discard());
+        return (switch (goal.task()) {
+            case CopyGoal.Seal() -> out.put("task", "seal");
+            case CopyGoal.Follow task -> out.put("task", "follow").put("host", task.host()).put("port", task.port())
+                    .put("epoch", task.epoch()).put("term", task.term()).putPosition("fork", task.fork());
+            case CopyGoal.Lead task -> out.put("task", "lead").put("run", task.run()).put("id", task.dataId())
+                    .put("epoch", task.epoch()).put("term", task.term()).putAll("standby", task.standbys())
+                    .put("version", task.set().version()).putAll("member", task.set().dataIds())
+                    .put("in_sync", task.set().anyInSync()).put("asynchronous", task.set().asynchronous())
+                    .put("leaving", task.leaving());
+        }).toString();
+    }
+
+    public static CopyGoal goal(String line) throws IOException {
+        return decode(line, in -> new CopyGoal(task(in), new Replication.Secret(in.text("secret")), in.all("peer"),
+                in.flag("adopt"), in.text("retired"), in.text("discard")));
+    }
+
+    private static CopyGoal.Task task(WireFields in) {
+        return switch (in.text("task")) {
+            case "follow" -> new CopyGoal.Follow(in.text("host"), (int) in.number("port"), in.number("epoch"),
+                    in.number("term"), in.position("fork"));
+            case "lead" -> new CopyGoal.Lead(in.text("run"), in.text("id"), in.number("epoch"), in.number("term"),
+                    in.all("standby"),
+                    new CopyGoal.WaitSet(in.number("version"), in.all("member"), in.flag("in_sync"),
+                            in.flag("asynchronous")),
+                    in.flag("leaving"));
+            default -> new CopyGoal.Seal();
+        };
+    }
+
+    public static String encode(CopyStatus status) {
+        var details = status.details();
+        var out = new WireFields().put("run", status.run()).put("phase", status.phase().name())
+                .put("id", status.dataId())
+                .putPosition("position", status.position()).put("trouble", status.trouble()).put("port", details.port())
+                .put("backlog", details.backlogBytes()).put("waiting", details.commitsWait())
+                .put("configuration", details.configuration()).put("note", details.note());
+        status.offer()
+                .ifPresent(offer -> out.putPosition("offer", offer.position()).put("highest", offer.highestTerm()));
+        status.primary().ifPresent(primary -> {
+            out.put("epoch", primary.epoch()).putPosition("fork", primary.fork()).put("version", primary.version())
+                    .put("acknowledged", primary.acknowledged()).put("tampered", primary.tampered())
+                    .put("prepared", primary.prepared());
+            primary.followers().forEach((id, follower) -> out.put("follower", id).put("flushed", follower.flushed())
+                    .put("applied", follower.applied()));
+        });
+        return out.toString();
+    }
+
+    public static CopyStatus status(String line) throws IOException {
+        return decode(line,
+                in -> new CopyStatus(in.text("run"), CopyReport.Phase.valueOf(in.text("phase")), in.text("id"),
+                        in.position("position"),
+                        in.has("offer")
+                                ? Optional.of(new CopyReport.Offer(in.position("offer"), in.number("highest")))
+                                : Optional.empty(),
+                        in.text("trouble"),
+                        new CopyReport.Details((int) in.number("port"), in.number("backlog"), in.flag("waiting"),
+                                in.text("configuration"), in.text("note")),
+                        in.has("epoch") ? Optional.of(primary(in)) : Optional.empty()));
+    }
+
+    private static CopyStatus.Primary primary(WireFields in) {
+        var followers = new TreeMap<String, CopyStatus.Follower>();
+        for (int i = 0; i < in.all("follower").size(); i++) {
+            followers.put(in.all("follower").get(i), new CopyStatus.Follower(Long.parseLong(in.all("flushed").get(i)),
+                    Long.parseLong(in.all("applied").get(i))));
+        }
+        return new CopyStatus.Primary(in.number("epoch"), in.position("fork"), in.number("version"),
+                in.flag("acknowledged"),
+                in.flag("tampered"), in.flag("prepared"), followers);
+    }
+
+    public static String encode(LayoutFacts facts) {
+        var out = new WireFields().put("data", facts.dataBytes()).put("free", facts.freeBytes());
+        facts.settings().forEach((name, value) -> out.put("setting", name).put("value", value));
+        return out.toString();
+    }
+
+    public static LayoutFacts layout(String line) throws IOException {
+        return decode(line, in -> {
+            var settings = new TreeMap<String, String>();
+            for (int i = 0; i < in.all("setting").size(); i++) {
+                settings.put(in.all("setting").get(i), in.all("value").get(i));
+            }
+            return new LayoutFacts(settings, in.number("data"), in.number("free"));
+        });
+    }
+}

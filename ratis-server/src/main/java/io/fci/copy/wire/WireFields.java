@@ -1,0 +1,76 @@
+package io.fci.copy.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fci.core.state.CopyPosition;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/// One line of `key=value` words, with URL-encoded values. A key may repeat.
+final class WireFields {
+    private final Map<String, List<String>> values = new LinkedHashMap<>();
+
+    static WireFields parse(String line) throws IOException {
+        var fields = new WireFields();
+        try {
+            for (var word : line.split(" ", -1)) {
+                int at = word.indexOf('=');
+                fields.put(word.substring(0, at), URLDecoder.decode(word.substring(at + 1), UTF_8));
+            }
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IOException("a message is malformed", e);
+        }
+        return fields;
+    }
+
+    WireFields put(String key, Object value) {
+        values.computeIfAbsent(key, _ -> new ArrayList<>()).add(value.toString());
+        return this;
+    }
+
+    WireFields putAll(String key, List<String> list) {
+        list.forEach(value -> put(key, value));
+        return this;
+    }
+
+    WireFields putPosition(String key, CopyPosition position) {
+        return put(key + "_term", position.term()).put(key, position.offset());
+    }
+
+    boolean has(String key) {
+        return values.containsKey(key);
+    }
+
+    List<String> all(String key) {
+        return values.getOrDefault(key, List.of());
+    }
+
+    String text(String key) {
+        return has(key) ? all(key).getFirst() : "";
+    }
+
+    long number(String key) {
+        return Long.parseLong(text(key));
+    }
+
+    boolean flag(String key) {
+        return Boolean.parseBoolean(text(key));
+    }
+
+    CopyPosition position(String key) {
+        return new CopyPosition(number(key + "_term"), number(key));
+    }
+
+    @Override
+    public String toString() {
+        var line = new StringJoiner(" ");
+        values.forEach((key, list) -> list.forEach(value -> line.add(key + "=" + URLEncoder.encode(value, UTF_8))));
+        return line.toString();
+    }
+}

@@ -1,0 +1,53 @@
+package io.fci.core.explain;
+
+import io.fci.core.replication.SetChoice;
+import io.fci.core.state.Group;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Says in a sentence how safe a group's data is, or where a group on every node runs.
+public final class CopySummary {
+    private CopySummary() {}
+
+    /// Empty for a group without children, and for replicated data without a primary.
+    public static Optional<String> of(State state, Group group) {
+        if (group.spec().everyNode()) {
+            var copies = CopyView.of(state, group);
+            return Optional.of("it is online on " + copies.stream().filter(CopyView::isComplete).count() + " of "
+                    + copies.size() + " nodes");
+        }
+        if (group.spec().role().isEmpty() || group.owner().isEmpty()) {
+            return Optional.empty();
+        }
+        if (CopyStates.policy(group).asynchronous()) {
+            return Optional.of("replication is asynchronous, so a failover may lose commits");
+        }
+        int copies = group.replication().inSync().size();
+        return waitingCommits(state, group)
+                .or(() -> Optional.of("every commit is on " + (copies == 1 ? "1 copy" : copies + " copies")));
+    }
+
+    /// Why no commit returns; empty if they do.
+    public static Optional<String> waitingCommits(State state, Group group) {
+        if (group.spec().role().isEmpty() || group.owner().isEmpty() || !group.replication().isPromoted()) {
+            return Optional.empty();
+        }
+        var owner = group.owner().orElseThrow().node();
+        if (!SetChoice.needsAbsentMember(state, group)
+                && CopyStates.report(state, group, owner).filter(report -> report.details().commitsWait()).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("commits wait, because they need " + CopyStates.minCopies(state, group) + " copies: "
+                + CopyView.of(state, group).stream().filter(copy -> !copy.node().equals(owner))
+                        .map(copy -> copy.isComplete() ? copy.node() + " does not acknowledge them" : copy.sentence())
+                        .collect(Collectors.joining("; ")));
+    }
+
+    /// The copies that are not as they should be.
+    public static List<String> incomplete(State state, Group group) {
+        return CopyView.of(state, group).stream().filter(copy -> !copy.isComplete()).map(CopyView::sentence).toList();
+    }
+}

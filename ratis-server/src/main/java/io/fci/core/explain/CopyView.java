@@ -1,0 +1,121 @@
+package io.fci.core.explain;
+
+import io.fci.core.placement.Rollout;
+import io.fci.core.state.Children;
+import io.fci.core.state.Copy;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.Overlooked;
+import io.fci.core.wording.Wording;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One node's copy of a group, as every interface shows it.
+///
+/// @param inSync the log knows that it has every acknowledged commit, whether or not it runs
+/// @param detail may be empty
+public record CopyView(NodeName node, Role role, Condition condition, boolean inSync, String detail) {
+    /// The names are part of the API.
+    public enum Role {
+        /// Of a group that runs on every node.
+        NONE, PRIMARY, STANDBY
+    }
+
+    /// The names are part of the API.
+    public enum Condition {
+        ONLINE, IN_SYNC, JOINING, CATCHING_UP, STARTING, REWINDING, CLONING, EMPTY, KEPT, STOPPING, STOPPED, FAILED, NODE_DOWN
+    }
+
+    public static List<CopyView> of(State state, Group group) {
+        return Children.of(state, group).stream().map(child -> of(state, group, child)).toList();
+    }
+
+    /// Whether it is as good as it gets.
+    public boolean isComplete() {
+        return condition == Condition.ONLINE || condition == Condition.IN_SYNC;
+    }
+
+    private static CopyView of(State state, Group group, Group child) {
+        var node = Children.nodeOf(child);
+        var copy = group.replication().copy(node);
+        var report = CopyStates.report(state, group, node);
+        boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
+        var condition = ofProcess(state, child);
+        if (condition == Condition.ONLINE && group.spec().role().isPresent()) {
+            condition = report.map(each -> ofData(group, copy, each)).orElse(Condition.STARTING);
+        }
+        var details = Stream.of(
+                CopyStates.failure(child).filter(_ -> Children.isExpected(state, child)).map(Wording::of),
+                child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream()).findFirst(),
+                report.map(each -> each.details().note()),
+                copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because " + Wording.of(why)),
+                Optional.of("replace it with 'fci rebuild " + group.name() + " " + node + "'").filter(_ -> copy.isKept()),
+                Optional.of("its configuration files differ from the primary's").filter(_ -> differs(state, group, report)),
+                Optional.of("runs the previous definition").filter(_ -> Rollout.isOutdated(group, child)));
+        return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
+                copy.isInSync() && !CopyStates.policy(group).asynchronous(),
+                details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
+    }
+
+    private static Condition ofProcess(State state, Group child) {
+        if (!state.nodes().get(Children.nodeOf(child)).isUp()) {
+            return Condition.NODE_DOWN;
+        }
+        if (child.resources().keySet().stream().anyMatch(name -> Overlooked.of(state, child, name).isPresent())) {
+            return Condition.STOPPED;
+        }
+        return switch (GroupStates.shown(state, child)) {
+            case ONLINE, PARTIAL -> Condition.ONLINE;
+            case STARTING -> Condition.STARTING;
+            case STOPPING -> Condition.STOPPING;
+            case OFFLINE -> Condition.STOPPED;
+            case FAILED, BLOCKED, RECOVERING -> Children.isExpected(state, child) ? Condition.FAILED : Condition.STOPPED;
+        };
+    }
+
+    private static Condition ofData(Group group, Copy copy, CopyReport report) {
+        return switch (report.phase()) {
+            case EMPTY -> copy.isKept() ? Condition.KEPT : Condition.EMPTY;
+            case STARTING -> Condition.STARTING;
+            case REWINDING -> Condition.REWINDING;
+            case CLONING -> Condition.CLONING;
+            case STOPPED -> Condition.STOPPED;
+            case STANDBY, PRIMARY -> {
+                if (copy.isKept()) {
+                    yield Condition.KEPT;
+                }
+                if (CopyStates.policy(group).asynchronous()) {
+                    yield report.details().note().isEmpty() ? Condition.ONLINE : Condition.CATCHING_UP;
+                }
+                yield !copy.dataId().equals(report.dataId())
+                        ? Condition.CATCHING_UP
+                        : copy.isInSync() ? Condition.IN_SYNC : Condition.JOINING;
+            }
+        };
+    }
+
+    private static boolean differs(State state, Group group, Optional<CopyReport> report) {
+        return Stream.of(report, group.owner().flatMap(owner -> CopyStates.report(state, group, owner.node())))
+                .flatMap(Optional::stream).map(each -> each.details().configuration()).filter(digest -> !digest.isEmpty())
+                .distinct().count() > 1;
+    }
+
+    /// "n1 is rewinding (dropped because n1 was down)".
+    public String sentence() {
+        var words = switch (condition) {
+            case NODE_DOWN -> "is down";
+            case FAILED -> "has failed";
+            case EMPTY -> "has no data";
+            default -> "is " + condition.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        };
+        return node + " " + words + (detail.isEmpty() ? "" : " (" + detail + ")");
+    }
+}

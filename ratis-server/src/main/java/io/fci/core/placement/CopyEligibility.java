@@ -1,0 +1,98 @@
+package io.fci.core.placement;
+
+import io.fci.core.placement.Finding.Rule;
+import io.fci.core.state.Children;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.List;
+import java.util.Optional;
+
+/// Which copies of replicated data may become the primary: only those that are known to have every acknowledged commit.
+public final class CopyEligibility {
+    private CopyEligibility() {}
+
+    static Optional<Finding> finding(State state, Group group, Node node) {
+        var missing = missingData(state, group, node.name());
+        if (missing.isPresent()) {
+            return missing.map(words -> new Finding(Rule.NO_COMPLETE_COPY, words, ""));
+        }
+        var child = Children.on(state, group, node.name()).orElseThrow();
+        boolean owns = group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
+        if (!Children.isExpected(state, child) || child.desired() == Group.Desired.OFFLINE
+                || CopyStates.isIn(state, group, node.name(), CopyReport.Phase.STANDBY)
+                || (owns && CopyStates.isIn(state, group, node.name(), CopyReport.Phase.PRIMARY))) {
+            return Optional.empty();
+        }
+        var failure = CopyStates.failure(child);
+        return Optional.of(failure.isPresent() && GroupStates.of(child) != GroupState.STARTING
+                ? new Finding(Rule.NO_COMPLETE_COPY, MessageCode.HAS_FAILED_COPY.of(failure.get()), "")
+                : new Finding(Rule.COPY_STARTING, MessageCode.HAS_STARTING_COPY
+                        .of(failure.map(why -> MessageCode.REMARK.of(why)).orElse(Message.none())), ""));
+    }
+
+    private static Optional<Message> missingData(State state, Group group, NodeName node) {
+        var replication = group.replication();
+        var copy = replication.copy(node);
+        var report = CopyStates.report(state, group, node);
+        if (Children.on(state, group, node).isEmpty()) {
+            return Optional.of(MessageCode.HAS_NO_COPY.of());
+        }
+        if (!replication.isAdopted()) {
+            return Optional.of(MessageCode.HAS_NO_COPY.of())
+                    .filter(_ -> !CopyStates.policy(group).dataFrom().equals(node));
+        }
+        if (CopyStates.policy(group).asynchronous() && !copy.isKept()) {
+            return report.filter(each -> each.dataId().isEmpty() && each.phase() != CopyReport.Phase.STARTING)
+                    .map(_ -> MessageCode.HAS_NO_COPY.of());
+        }
+        return switch (copy.membership()) {
+            case KEPT -> Optional.of(MessageCode.HAS_KEPT_COPY.of());
+            case JOINING -> Optional.of(MessageCode.HAS_JOINING_COPY.of());
+            case NONE -> Optional.of(copy.reason().map(why -> MessageCode.HAS_DROPPED_COPY.of(why))
+                    .orElse(MessageCode.HAS_NO_COPY.of()));
+            case IN_SYNC -> report.filter(each -> !each.dataId().equals(copy.dataId())
+                    && !(each.dataId().isEmpty() && each.phase() == CopyReport.Phase.STARTING))
+                    .map(_ -> MessageCode.HAS_LOST_COPY.of());
+        };
+    }
+
+    /// The nodes that can be promoted as soon as their copy has started.
+    public static List<NodeName> starting(State state, Group group) {
+        return group.spec().role().isEmpty()
+                ? List.of()
+                : Verdicts.of(state, group.name(), group.spec()).stream()
+                        .filter(verdict -> !verdict.eligible() && verdict.isEligibleExcept(Rule.COPY_STARTING))
+                        .map(Verdict::node).toList();
+    }
+
+    /// Whether a copy with every commit is running or starting, whatever else keeps the group from its node.
+    public static boolean anyComplete(State state, Group group) {
+        return state.nodes().values().stream().anyMatch(node -> node.isUp() && finding(state, group, node)
+                .filter(finding -> finding.rule() == Rule.NO_COMPLETE_COPY).isEmpty());
+    }
+
+    /// Says which node the group needs; empty if something other than the data keeps it from starting.
+    static Optional<Message> noCompleteCopy(State state, Group group) {
+        if (!group.replication().isAdopted() || anyComplete(state, group)) {
+            return Optional.empty();
+        }
+        var needed = group.replication().inSync().stream().filter(node -> missingData(state, group, node).isEmpty())
+                .toList();
+        var clauses = Verdicts.of(state, group.name(), group.spec()).stream()
+                .filter(verdict -> Children.on(state, group, verdict.node()).isPresent())
+                .map(verdict -> (needed.contains(verdict.node()) ? MessageCode.AND_IN_SYNC : MessageCode.NODE_IS)
+                        .of(verdict.node(), verdict.obstacle().orElse(MessageCode.IS_ELIGIBLE.of())))
+                .toList();
+        return Optional.of(MessageCode.NO_COMPLETE_COPY.of(MessageCode.CLAUSES.join(clauses), needed.isEmpty()
+                ? MessageCode.NEEDS_OVERRIDE.of(group.name())
+                : MessageCode.NEEDS_COPY_OR_OVERRIDE.of(MessageCode.ONE_OF.join(needed), group.name())));
+    }
+}

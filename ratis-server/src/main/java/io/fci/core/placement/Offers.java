@@ -1,0 +1,75 @@
+package io.fci.core.placement;
+
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Group;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Chooses the next primary among the eligible copies. Any of them is safe. The one with the most data is preferred,
+/// because a standby that is ahead of the primary has to be rewound.
+public final class Offers {
+    private static final long OFFER_WAIT_MILLIS = 2_000;
+    /// A former primary that still runs answers stale reads, so it gets the time that a demotion may take.
+    private static final long DEMOTION_WAIT_MILLIS = 10_000;
+    /// After this the group is reported as blocked. It still starts when a copy is ready.
+    private static final long START_WAIT_MILLIS = 60_000;
+
+    private Offers() {}
+
+    /// In the order of placement.
+    ///
+    /// @param group as it is stored
+    public static List<NodeName> candidates(State state, Group group) {
+        return Placement.next(state, group).stream()
+                .filter(node -> CopyStates.isIn(state, group, node, CopyReport.Phase.STANDBY)).toList();
+    }
+
+    public static Optional<NodeName> winner(State state, Group group) {
+        Comparator<NodeName> order = Comparator
+                .comparing(node -> group.replication().term().avoid().equals(Optional.of(node)));
+        return candidates(state, group).stream().min(order.thenComparing(
+                node -> offer(state, group, node).map(CopyReport.Offer::position).orElse(CopyPosition.UNKNOWN),
+                Comparator.reverseOrder()));
+    }
+
+    private static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {
+        return CopyStates.report(state, group, node).flatMap(CopyReport::offer);
+    }
+
+    /// Whether waiting longer would not change the choice.
+    public static boolean areComplete(State state, Group group) {
+        var candidates = candidates(state, group);
+        if (candidates.isEmpty() || hasPrimary(state, group)
+                || candidates.stream().anyMatch(node -> offer(state, group, node).isEmpty())) {
+            return false;
+        }
+        if (CopyStates.policy(group).asynchronous()) {
+            // The positions are all that limits the loss.
+            return CopyEligibility.starting(state, group).isEmpty();
+        }
+        var inSync = group.replication().inSync();
+        return inSync.stream().filter(node -> offer(state, group, node).isPresent()).count() >= Math.min(inSync.size(),
+                CopyStates.minCopies(state, group));
+    }
+
+    private static boolean hasPrimary(State state, Group group) {
+        return state.nodes().values().stream()
+                .anyMatch(
+                        node -> node.reports() && CopyStates.isIn(state, group, node.name(), CopyReport.Phase.PRIMARY));
+    }
+
+    /// @param since cluster time at which the wait began
+    static long deadline(State state, Group group, long since) {
+        var first = candidates(state, group).stream().mapToLong(node -> group.replication().copy(node).reportedAt())
+                .min();
+        return first.isEmpty()
+                ? since + START_WAIT_MILLIS
+                : Math.max(since, first.getAsLong())
+                        + (hasPrimary(state, group) ? DEMOTION_WAIT_MILLIS : OFFER_WAIT_MILLIS);
+    }
+}

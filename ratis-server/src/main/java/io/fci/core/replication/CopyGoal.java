@@ -1,0 +1,48 @@
+package io.fci.core.replication;
+
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.Replication;
+import java.util.List;
+
+/// What a copy has to be. It follows from the log alone, so a new daemon gives the same orders as the last one.
+///
+/// @param peers the addresses of the nodes that have a copy
+/// @param adopt a copy without a data ID takes the data that it finds
+/// @param retiredRun a run of the server that must never be the primary again; may be empty
+/// @param discard a data ID whose data an operator has given up; may be empty
+public record CopyGoal(Task task, Replication.Secret secret, List<String> peers, boolean adopt, String retiredRun,
+        String discard) {
+    public CopyGoal {
+        peers = List.copyOf(peers);
+    }
+
+    public sealed interface Task {}
+
+    /// Be a standby without an upstream.
+    public record Seal() implements Task {}
+
+    /// Be a standby of this primary, after a rewind or a clone if need be.
+    ///
+    /// @param fork where the primary's term begins
+    public record Follow(String host, int port, long epoch, long term, CopyPosition fork) implements Task {}
+
+    /// Be the primary, if the run and the data ID are still those that the log chose.
+    ///
+    /// @param standbys the other nodes that have a copy
+    /// @param leaving a demotion is coming, so do now what makes it quick
+    public record Lead(String run, String dataId, long epoch, long term, List<String> standbys, WaitSet set,
+            boolean leaving) implements Task {
+        public Lead {
+            standbys = List.copyOf(standbys);
+        }
+    }
+
+    /// The copies for which commits wait.
+    ///
+    /// @param anyInSync the log trusts one of them to have every commit
+    public record WaitSet(long version, List<String> dataIds, boolean anyInSync, boolean asynchronous) {
+        public WaitSet {
+            dataIds = List.copyOf(dataIds);
+        }
+    }
+}

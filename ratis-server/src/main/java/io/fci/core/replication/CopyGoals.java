@@ -1,0 +1,58 @@
+package io.fci.core.replication;
+
+import io.fci.core.state.Children;
+import io.fci.core.state.Group;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import java.util.List;
+import java.util.Optional;
+
+/// Derives the goal of a node's copy from the state.
+public final class CopyGoals {
+    private CopyGoals() {}
+
+    /// How far the node's monitor has got with the primary role of the present epoch.
+    public enum RoleStep {
+        NOT_STARTED, STARTED, LEAVING, STOPPED
+    }
+
+    public static CopyGoal of(State state, Group group, NodeName self, RoleStep step) {
+        var replication = group.replication();
+        boolean owns = group.owner().filter(owner -> owner.node().equals(self)).isPresent() && step != RoleStep.STOPPED;
+        var nodes = Children.of(state, group).stream().map(Children::nodeOf).toList();
+        var peers = nodes.stream().flatMap(node -> state.nodes().get(node).allAddresses().stream())
+                .map(addresses -> Node.Addresses.host(addresses.raft())).distinct().toList();
+        var task = owns && step != RoleStep.NOT_STARTED
+                ? lead(group, self, nodes, step == RoleStep.LEAVING)
+                : follow(state, group, self).orElse(new CopyGoal.Seal());
+        return new CopyGoal(task, replication.secret(), peers,
+                !replication.isAdopted() && CopyStates.policy(group).dataFrom().equals(self),
+                owns ? "" : replication.term().run(), replication.copy(self).discard().orElse(""));
+    }
+
+    private static CopyGoal.Task lead(Group group, NodeName self, List<NodeName> nodes, boolean leaving) {
+        var replication = group.replication();
+        var others = Sorted.without(replication.members(), self);
+        return new CopyGoal.Lead(replication.term().run(), replication.copy(self).dataId(),
+                group.owner().orElseThrow().epoch(),
+                replication.term().number(),
+                nodes.stream().filter(node -> !node.equals(self)).map(NodeName::value).toList(),
+                new CopyGoal.WaitSet(replication.version(), List.copyOf(others.values()),
+                        replication.inSync().size() > 1,
+                        CopyStates.policy(group).asynchronous()),
+                leaving);
+    }
+
+    /// Only a primary that has been promoted is followed, and only that of the newest epoch.
+    private static Optional<CopyGoal.Task> follow(State state, Group group, NodeName self) {
+        var replication = group.replication();
+        return group.owner().filter(owner -> !owner.node().equals(self) && !replication.copy(self).isKept())
+                .flatMap(owner -> replication.term().fork().map(fork -> new CopyGoal.Follow(
+                        Node.Addresses.host(state.nodes().get(owner.node()).addresses().raft()),
+                        replication.copy(owner.node()).report().map(report -> report.details().port()).orElse(0),
+                        owner.epoch(), replication.term().number(), fork)));
+    }
+}

@@ -1,0 +1,33 @@
+package io.fci.core.replication;
+
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Sorted;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// What a copy says about itself, several times a second.
+///
+/// @param position of a standby, what it has received; of a primary, what it has flushed. A primary reads it after the
+///        set of [Primary#version] is in force
+/// @param offer present while it is a standby without an upstream
+/// @param trouble why the server does not work; empty if it does
+/// @param details with the exact backlog
+/// @param primary present once the promotion is complete
+public record CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,
+        Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary) {
+    /// @param version of the set for which commits wait
+    /// @param acknowledged a commit of its own has returned
+    /// @param tampered somebody changed the set in the server, so commits may have skipped its members
+    /// @param prepared it is ready for its demotion
+    /// @param followers by data ID
+    public record Primary(long epoch, CopyPosition fork, long version, boolean acknowledged, boolean tampered,
+            boolean prepared, SortedMap<String, Follower> followers) {
+        public Primary {
+            followers = Sorted.copyOf(followers);
+        }
+    }
+
+    /// The offsets that a connected standby has flushed and applied.
+    public record Follower(long flushed, long applied) {}
+}

@@ -1,0 +1,172 @@
+package io.fci.core.replication;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.Children;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyReport.Phase;
+import io.fci.core.state.Group;
+import io.fci.core.state.Names;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.Replication;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import io.fci.core.status.Times;
+import java.util.Optional;
+
+/// Follows one process of a copy: what the log is told about it, which changes of the set it proposes as the primary, and
+/// when it has failed. Times are as in [SetPlanner].
+public final class CopySupervisor {
+    public static final long FAILURE_MILLIS = 10_000;
+    /// A note may change with every attempt, and each report is written to the disks of all nodes.
+    private static final long NOTE_INTERVAL_MILLIS = 5_000;
+
+    private final NodeName self;
+    private Optional<CopyStatus> status = Optional.empty();
+    private SetPlanner planner = new SetPlanner();
+    private long plannedEpoch;
+    private long heardAt;
+    private long healthyAt;
+    private long progressAt;
+    private long notedAt;
+
+    public CopySupervisor(NodeName self, long now) {
+        this.self = self;
+        this.heardAt = now;
+        this.healthyAt = now;
+        this.progressAt = now;
+        this.notedAt = now - NOTE_INTERVAL_MILLIS;
+    }
+
+    public Optional<CopyStatus> status() {
+        return status;
+    }
+
+    public void observe(Group group, CopyStatus next, long now) {
+        if (!isPromoting(next)
+                || status.filter(last -> isPromoting(last) && last.position().equals(next.position())).isEmpty()) {
+            progressAt = now;
+        }
+        status = Optional.of(next);
+        heardAt = now;
+        if (next.trouble().isEmpty()) {
+            healthyAt = now;
+        }
+        long epoch = ownEpoch(group).orElse(0L);
+        if (epoch != plannedEpoch) {
+            plannedEpoch = epoch;
+            planner = new SetPlanner();
+        }
+        if (epoch != 0) {
+            planner.observe(group, next, now);
+        }
+    }
+
+    private static boolean isPromoting(CopyStatus status) {
+        return status.phase() == Phase.PRIMARY && status.primary().isEmpty();
+    }
+
+    /// The node has been suspended.
+    public void paused() {
+        planner.paused();
+    }
+
+    private Optional<Long> ownEpoch(Group group) {
+        return group.owner().filter(owner -> owner.node().equals(self)).map(Ownership.Owned::epoch);
+    }
+
+    public Optional<Command.OfCopies> changeOfSet(State state, Group group, long now) {
+        return ownEpoch(group).filter(epoch -> epoch == plannedEpoch).flatMap(_ -> planner.next(state, group, now));
+    }
+
+    /// Empty if the log is up to date.
+    ///
+    /// @param secret for a group that has none yet
+    public Optional<Command.OfCopies> report(State state, Group group, Replication.Secret secret, long now) {
+        var child = Children.on(state, group, self)
+                .filter(each -> each.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run)
+                        .isPresent());
+        var resource = child.map(each -> each.resources().get(each.resources().firstKey()))
+                .filter(each -> !each.rests());
+        if (status.isEmpty() || resource.isEmpty()) {
+            return Optional.empty();
+        }
+        var known = CopyStates.report(state, group, self);
+        var next = report(group, child.get().owner().orElseThrow().epoch(), resource.get().attempt(), known, now);
+        return known.equals(Optional.of(next))
+                ? Optional.empty()
+                : Optional.of(new Command.ReportCopy(group.name(), self, next,
+                        group.replication().secret().equals(Replication.Secret.NONE)
+                                ? secret
+                                : Replication.Secret.NONE));
+    }
+
+    /// The caller has proposed a report.
+    public void reported(long now) {
+        notedAt = now;
+    }
+
+    private CopyReport report(Group group, long epoch, int attempt, Optional<CopyReport> known, long now) {
+        var current = status.orElseThrow();
+        var details = current.details();
+        var settled = known.filter(last -> last.phase() == current.phase() && now - notedAt < NOTE_INTERVAL_MILLIS)
+                .map(CopyReport::details);
+        long backlog = details.backlogBytes() <= CopyReport.MAX_BACKLOG_BYTES
+                ? 0
+                : settled.map(CopyReport.Details::backlogBytes).filter(bytes -> bytes > 0)
+                        .orElse(details.backlogBytes() >> 20 << 20);
+        var note = current.trouble().isEmpty() ? details.note() : current.trouble();
+        var shown = note.length() > CopyReport.MAX_TEXT ? Names.beginning(note, CopyReport.MAX_TEXT) : note;
+        return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(), current.offer(),
+                new CopyReport.Details(details.port(), backlog,
+                        planner.stalledMillis() >= CopyStates.policy(group).standbyTimeoutMillis(),
+                        details.configuration(),
+                        settled.map(CopyReport.Details::note).orElse(shown)));
+    }
+
+    /// Why the copy's processes have to be killed; empty if they work.
+    public Optional<String> hang(Group group, long now) {
+        if (now - heardAt >= FAILURE_MILLIS) {
+            return Optional.of("the copy has not responded for " + Times.period(FAILURE_MILLIS));
+        }
+        if (heardAt - healthyAt >= FAILURE_MILLIS) {
+            return Optional.of(status.orElseThrow().trouble() + ", for " + Times.period(FAILURE_MILLIS));
+        }
+        long timeout = group.spec().role().orElseThrow().policy().startTimeoutMillis();
+        return Optional.of("its promotion has made no progress for " + Times.period(timeout))
+                .filter(_ -> heardAt - progressAt >= timeout);
+    }
+
+    /// Whether the owner's role is online: until its own commit has returned, clients could see what the next failover loses.
+    public boolean isServing(Group group) {
+        return group.replication().isPromoted() && status.flatMap(CopyStatus::primary)
+                .filter(primary -> primary.acknowledged() && ownEpoch(group).equals(Optional.of(primary.epoch())))
+                .isPresent();
+    }
+
+    /// Whether the run that the log chose for the present term can never be the primary again.
+    public boolean isDemoted(Group group) {
+        return status
+                .filter(each -> !each.run().equals(group.replication().term().run()) || each.phase() == Phase.STOPPED)
+                .isPresent();
+    }
+
+    /// Why the owner's role has failed; empty if it has not.
+    public Optional<String> roleFailure(State state, Group group) {
+        if (isDemoted(group)) {
+            var note = status.orElseThrow().details().note();
+            return Optional
+                    .of(status.get().phase() == Phase.STOPPED && !note.isEmpty() ? note : "its server has restarted");
+        }
+        // Another primary helps only if the other copies could commit without this one.
+        var others = Children.of(state, group).stream().map(Children::nodeOf)
+                .filter(node -> !node.equals(self) && CopyStates.isIn(state, group, node, Phase.STANDBY)).toList();
+        return Optional
+                .of("its commits have waited for " + Times.period(FAILURE_MILLIS)
+                        + ", although its standbys are running")
+                .filter(_ -> planner.stalledMillis() >= Math.max(FAILURE_MILLIS,
+                        2 * CopyStates.policy(group).standbyTimeoutMillis())
+                        && others.size() >= CopyStates.minCopies(state, group)
+                        && others.stream().anyMatch(node -> CopyStates.isCurrentStandby(state, group, node)));
+    }
+}

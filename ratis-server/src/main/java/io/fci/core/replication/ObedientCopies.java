@@ -1,0 +1,62 @@
+package io.fci.core.replication;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.Children;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyReport.Phase;
+import io.fci.core.state.Group;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Replication;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.Optional;
+
+/// The reports of copies that do at once what they are told, for what-if questions. They are taken to be equally far ahead.
+public final class ObedientCopies {
+    private ObedientCopies() {}
+
+    /// Empty once the group has settled.
+    public static Optional<Command> next(State state, Group group) {
+        if (group.spec().role().isEmpty()) {
+            return Optional.empty();
+        }
+        return Children.of(state, group).stream().flatMap(child -> report(state, group, child).stream()).findFirst()
+                .or(() -> group.owner().flatMap(owner -> changeOfSet(state, group, owner.node())));
+    }
+
+    private static Optional<Command> report(State state, Group group, Group child) {
+        if (GroupStates.of(child) != GroupState.ONLINE) {
+            return Optional.empty();
+        }
+        var node = Children.nodeOf(child);
+        var last = group.replication().copy(node).report();
+        var dataId = last.map(CopyReport::dataId).orElse("");
+        boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
+        var phase = owns
+                ? Phase.PRIMARY
+                : dataId.isEmpty() ? last.map(CopyReport::phase).orElse(Phase.EMPTY) : Phase.STANDBY;
+        var offer = Optional.of(new CopyReport.Offer(CopyPosition.UNKNOWN, 0)).filter(_ -> group.owner().isEmpty());
+        var next = new CopyReport(child.owner().orElseThrow().epoch(),
+                child.resources().get(child.resources().firstKey()).attempt(),
+                "simulated", phase, dataId, offer, CopyReport.Details.NONE);
+        return last.equals(Optional.of(next))
+                ? Optional.empty()
+                : Optional.of(new Command.ReportCopy(group.name(), node, next, Replication.Secret.NONE));
+    }
+
+    private static Optional<Command> changeOfSet(State state, Group group, NodeName owner) {
+        var replication = group.replication();
+        var members = SetChoice.of(state, group, _ -> false, _ -> true);
+        if (!replication.isPromoted() || !members.equals(replication.members())) {
+            return Optional.of(new Command.SetCopies(group.name(), owner, replication.version(), CopyPosition.UNKNOWN,
+                    members, false));
+        }
+        return members.keySet().stream()
+                .filter(node -> !replication.copy(node).isInSync() && CopyStates.absence(state, group, node).isEmpty())
+                .findFirst()
+                .map(node -> new Command.ConfirmCopy(group.name(), node, replication.version()));
+    }
+}

@@ -1,0 +1,93 @@
+package io.fci.core.rules;
+
+import static io.fci.core.command.Refusal.Reason.GROUP_ONLINE;
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
+
+import io.fci.core.command.Command;
+import io.fci.core.placement.Rollout;
+import io.fci.core.state.Children;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.State;
+import java.util.List;
+
+/// What operators may ask of children and of their parents.
+public final class ChildCommands {
+    private ChildCommands() {}
+
+    /// A child follows its parent, and a parent on every node has no owner to act on.
+    public static void check(State state, Command command) {
+        switch (command) {
+            case Command.CreateGroup c -> requireUserName(c.group());
+            case Command.RenameGroup c -> List.of(c.group(), c.to()).forEach(ChildCommands::requireUserName);
+            case Command.UpdateGroup c -> requireUserName(c.group());
+            case Command.DeleteGroup c -> requireUserName(c.group());
+            case Command.TakeOffline c -> requireUserName(c.group());
+            case Command.LockResource c -> requireUserName(c.group());
+            case Command.MoveGroup c -> requireOneOwner(state, c.group());
+            case Command.BringOnline c when c.node().isPresent() -> requireOneOwner(state, c.group());
+            case Command.BringOnline c -> requireUserName(c.group());
+            case Command.ActOnResource c -> state.group(c.group()).ifPresent(group -> checkAction(state, group, c));
+            default -> {
+            }
+        }
+    }
+
+    private static void requireUserName(GroupName name) {
+        if (name.isChild()) {
+            throw Refused.because(INVALID_FIELD, "'" + name + "' names the copy of group '" + name.root()
+                    + "' on one node, which follows that group; change the group, or drain the node", "field", "name");
+        }
+    }
+
+    private static void requireOneOwner(State state, GroupName name) {
+        requireUserName(name);
+        if (state.group(name).filter(group -> group.spec().everyNode()).isPresent()) {
+            throw Refused.because(INVALID_FIELD,
+                    "group '" + name + "' runs on every node; drain a node to stop it there", "field", "node");
+        }
+    }
+
+    private static void checkAction(State state, Group group, Command.ActOnResource c) {
+        boolean restart = c.act() == Command.ActOnResource.Act.RESTART || c.act() == Command.ActOnResource.Act.FAIL;
+        if (group.name().isChild() && restart) {
+            HoldRules.requireUnlocked(state.group(group.name().root()).orElseThrow());
+            return;
+        }
+        requireUserName(group.name());
+        boolean role = group.spec().role().filter(each -> each.name().equals(c.resource())).isPresent();
+        if (group.spec().everyNode() || (role && c.act() != Command.ActOnResource.Act.FAIL)) {
+            throw Refused.because(INVALID_FIELD, "resource '" + c.resource() + "' of group '" + c.group()
+                    + "' has a copy on each node; restart one as " + c.group() + "@NODE/" + c.resource()
+                    + ", or take the whole group offline or online", "field", "name");
+        }
+    }
+
+    static void checkUpdate(State state, Group group, Command.UpdateGroup c) {
+        boolean restarts = Children.of(state, group).stream().anyMatch(child -> child.owner().isPresent()
+                && Children.restarts(Rollout.wanted(group, child), Children.spec(c.spec(), Children.nodeOf(child))));
+        if (restarts && !c.allowDisruption()) {
+            throw Refused.because(WOULD_DISRUPT, "the change would restart the copies of group '" + c.group()
+                    + "', one after the other; allow disruption or take it offline first");
+        }
+    }
+
+    static void requireStopped(State state, Group parent, String remedy) {
+        if (ChildRules.anyRuns(state, parent)) {
+            throw Refused.because(GROUP_ONLINE, "copies of group '" + parent.name() + "' are running; " + remedy,
+                    "name",
+                    parent.name().value());
+        }
+    }
+
+    /// Clears the children too, and so resumes an update that a failure has halted.
+    public static void clear(Turn turn, Command.ClearFailures c) {
+        FailurePolicy.clear(turn, c);
+        for (var child : Children.of(turn.state(), turn.group(c.group()))) {
+            if (c.resource().map(child.resources()::containsKey).orElse(true)) {
+                FailurePolicy.clear(turn, new Command.ClearFailures(child.name(), c.resource(), c.why()));
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.fci.core.rules;
+
+import io.fci.core.placement.LocalRequirements;
+import io.fci.core.state.Children;
+import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
+import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Stops a child on a node that is being drained: after the groups that need it there, and after commits have stopped
+/// waiting for it.
+final class ChildDrain {
+    private ChildDrain() {}
+
+    /// @param stays receives the reason if the child cannot stop
+    /// @return whether the child is stopping, or will be without an operator
+    static boolean advance(Turn turn, Group child, boolean force, Consumer<Message> stays) {
+        var state = turn.state();
+        var node = Children.nodeOf(child);
+        var parent = turn.group(child.name().root());
+        if (!LocalRequirements.dependants(state, child).isEmpty()) {
+            // The drain reports those groups.
+            return false;
+        }
+        if (!force && parent.owner().isPresent() && parent.replication().copy(node).isMember()) {
+            int needed = CopyStates.minCopies(state, parent);
+            long others = Children.of(state, parent).stream().filter(other -> mayBeInSync(state, parent, other))
+                    .count();
+            if (others < needed) {
+                stays.accept(MessageCode.COPY_NEEDED.of(parent.name(), needed));
+            }
+            return others >= needed;
+        }
+        turn.put(GroupRules.redirect(child, new Ownership.Next.Assign(Optional.empty(), Optional.empty())));
+        turn.event(Event.Severity.INFO, EventCode.GROUP_STOPPING, child, Optional.of(node),
+                MessageCode.GROUP_LEAVING.of(child.name(), node, MessageCode.AND_WAITS.of(),
+                        MessageCode.COPY_DRAINED.of()),
+                "epoch", Long.toString(child.owner().orElseThrow().epoch()));
+        return true;
+    }
+
+    private static boolean mayBeInSync(State state, Group parent, Group child) {
+        var node = Children.nodeOf(child);
+        return child.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run).isPresent()
+                && GroupStates.of(child) != GroupState.FAILED && !CopyStates.isDraining(state, node)
+                && !parent.replication().copy(node).isKept();
+    }
+}

@@ -1,0 +1,85 @@
+package io.fci.core.rules;
+
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
+import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
+
+import io.fci.core.command.Command;
+import io.fci.core.placement.CopyEligibility;
+import io.fci.core.placement.Finding;
+import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Children;
+import io.fci.core.state.Copy;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
+import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.status.CopyStates;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/// The two ways in which an operator gives up replicated data.
+final class CopyOverrides {
+    private CopyOverrides() {}
+
+    /// No other copy is touched afterwards, because any of them may have commits that the chosen one lacks.
+    static void acceptDataLoss(Turn turn, Group group, NodeName node) {
+        HoldRules.requireUnlocked(group);
+        var state = turn.state();
+        if (group.owner().filter(owner -> owner.node().equals(node)).isPresent()) {
+            return;
+        }
+        if (!(group.ownership() instanceof Ownership.Unowned) || group.desired() == Group.Desired.OFFLINE
+                || !group.replication().isAdopted() || CopyEligibility.anyComplete(state, group)) {
+            throw Refused.because(OPERATION_IN_PROGRESS,
+                    "group '" + group.name() + "' is not waiting for a complete copy,"
+                            + " so no data needs to be given up; see 'fci explain " + group.name() + "'",
+                    "group", group.name().value());
+        }
+        var report = CopyStates.report(state, group, node).filter(each -> each.phase() == CopyReport.Phase.STANDBY
+                && !each.dataId().isEmpty() && Verdicts.of(state, state.nodes().get(node), group.name(), group.spec())
+                        .isEligibleExcept(Finding.Rule.NO_COMPLETE_COPY))
+                .orElseThrow(() -> Refused.because(NODE_NOT_ELIGIBLE,
+                        "node '" + node + "' has no running copy of group '"
+                                + group.name() + "' that it could promote; see 'fci status " + group.name() + "'",
+                        "node", node.value()));
+        var next = group.replication().withVersion(turn.revision());
+        for (var other : Stream
+                .concat(Children.of(state, group).stream().map(Children::nodeOf), next.members().keySet().stream())
+                .toList()) {
+            next = next.with(other, next.copy(other).as(Copy.Membership.KEPT, "").withDiscard(Optional.empty()));
+        }
+        var begun = Operations.begin(turn,
+                group.withReplication(next.with(node, next.copy(node).as(Copy.Membership.IN_SYNC, report.dataId()))),
+                Operation.Kind.ONLINE, Operation.Cause.REQUESTED, MessageCode.BROUGHT_ONLINE.of(group.name()),
+                OptionalLong.empty());
+        turn.put(begun);
+        CopyRules.event(turn, Event.Severity.CRITICAL, EventCode.DATA_LOSS_ACCEPTED, begun, node,
+                MessageCode.DATA_LOSS_ACCEPTED);
+        Assignment.placeOnRequest(turn, begun, Optional.of(node));
+    }
+
+    static void rebuild(Turn turn, Group group, NodeName node) {
+        HoldRules.requireUnlocked(group);
+        if (!group.replication().isPromoted() || group.owner().filter(owner -> !owner.node().equals(node)).isEmpty()) {
+            throw Refused.because(NODE_NOT_ELIGIBLE,
+                    "a copy of group '" + group.name() + "' is rebuilt from the primary,"
+                            + " which must be running on another node than " + node,
+                    "node", node.value());
+        }
+        var copy = group.replication().copy(node);
+        var dataId = copy.report().map(CopyReport::dataId).filter(id -> !id.isEmpty());
+        var next = (copy.isKept() ? copy.as(Copy.Membership.NONE, "") : copy).withDiscard(dataId);
+        if (!next.equals(copy)) {
+            turn.put(group.withReplication(group.replication().with(node, next)));
+            CopyRules.event(turn, Event.Severity.WARNING, EventCode.COPY_REBUILDING, group, node,
+                    MessageCode.COPY_REBUILD_ORDERED);
+            // A copy whose server cannot start is the usual reason for this request.
+            FailurePolicy.clear(turn, new Command.ClearFailures(group.name().on(node), Optional.empty()));
+        }
+    }
+}

@@ -1,0 +1,286 @@
+package io.fci.core.rules;
+
+import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
+import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
+import static io.fci.core.command.Refusal.Reason.STALE;
+import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
+
+import io.fci.core.command.Command;
+import io.fci.core.state.Children;
+import io.fci.core.state.Copy;
+import io.fci.core.state.Copy.Membership;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyReport.Phase;
+import io.fci.core.state.Event.Severity;
+import io.fci.core.state.EventCode;
+import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.Replication;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
+import io.fci.core.status.Times;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/// The in-sync set of replicated data. Every commit waits for all its members, so each confirmed member has every
+/// acknowledged commit. Only an owner that has promoted its copy changes the set: if the log dropped lost nodes itself,
+/// a power cut would shrink the set to the node that it noticed last.
+public final class CopyRules {
+    private CopyRules() {}
+
+    public static void apply(Turn turn, Command.OfCopies command) {
+        var group = GroupRules.find(turn, command.group(),
+                command instanceof Command.AcceptDataLoss c ? c.generation() : OptionalLong.empty());
+        if (group.spec().role().isEmpty() || Children.on(turn.state(), group, command.node()).isEmpty()) {
+            throw Refused.because(INVALID_FIELD, "group '" + group.name() + "' has no replicated data on node '"
+                    + command.node() + "'", "field", "node");
+        }
+        switch (command) {
+            case Command.ReportCopy c -> report(turn, group, c);
+            case Command.SetCopies c -> set(turn, group, c);
+            case Command.ConfirmCopy c -> confirm(turn, group, c);
+            case Command.AcceptDataLoss c -> CopyOverrides.acceptDataLoss(turn, group, c.node());
+            case Command.RebuildCopy c -> CopyOverrides.rebuild(turn, group, c.node());
+        }
+    }
+
+    private static void report(Turn turn, Group group, Command.ReportCopy c) {
+        var report = c.report();
+        var before = group.replication().copy(c.node());
+        var next = group.replication().with(c.node(), before.withReport(report, turn.now()));
+        if (CopyStates.report(turn.state(), group.withReplication(next), c.node()).isEmpty()) {
+            throw Refused.because(STALE, "the copy of " + c.group() + " on " + c.node() + " has stopped or restarted");
+        }
+        if (Stream
+                .of(report.run(), report.dataId(), report.details().note(), report.details().configuration(),
+                        c.secret().value())
+                .anyMatch(text -> text.length() > CopyReport.MAX_TEXT)) {
+            throw Refused.because(INVALID_FIELD, "the report of a copy has a text that is too long");
+        }
+        if (next.secret().equals(Replication.Secret.NONE)) {
+            next = next.withSecret(c.secret());
+        }
+        if (before.report().equals(Optional.of(report)) && next.secret().equals(group.replication().secret())) {
+            return;
+        }
+        if (!next.isAdopted() && c.node().equals(CopyStates.policy(group).dataFrom()) && report.phase() == Phase.STANDBY
+                && !report.dataId().isEmpty()) {
+            next = next.with(c.node(), next.copy(c.node()).as(Membership.IN_SYNC, report.dataId()))
+                    .withVersion(turn.revision());
+            event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_ADOPTED);
+        }
+        turn.put(group.withReplication(next));
+        if ((report.phase() == Phase.REWINDING || report.phase() == Phase.CLONING)
+                && before.report().filter(last -> last.phase() == report.phase()).isEmpty()) {
+            event(turn, Severity.INFO, EventCode.COPY_REBUILDING, group, c.node(),
+                    report.phase() == Phase.CLONING ? MessageCode.COPY_CLONING : MessageCode.COPY_REWINDING);
+        }
+    }
+
+    /// Each assignment changes the version, so this also refuses a former owner.
+    private static void requireVersion(Group group, long version) {
+        if (group.owner().isEmpty() || group.replication().version() != version) {
+            throw Refused.because(STALE, "the copies or the owner of group " + group.name() + " have changed");
+        }
+    }
+
+    private static void set(Turn turn, Group group, Command.SetCopies c) {
+        requireVersion(group, c.version());
+        requireValid(turn.state(), group, c);
+        var before = group.replication();
+        var next = before.withVersion(turn.revision());
+        if (!before.isPromoted()) {
+            next = promoted(turn, group, next, c);
+        }
+        for (var node : before.members().keySet()) {
+            if (!before.copy(node).dataId().equals(c.members().get(node))) {
+                var why = dropReason(turn.state(), group, node);
+                next = next.with(node, before.copy(node).dropped(why));
+                event(turn, why.is(MessageCode.COPY_TOO_SLOW) ? Severity.WARNING : Severity.INFO,
+                        EventCode.COPY_DROPPED,
+                        group, node, MessageCode.COPY_DROPPED, why);
+            }
+        }
+        for (var node : c.members().keySet()) {
+            boolean joins = !next.copy(node).isMember();
+            if (joins || (c.reconfirm() && !node.equals(c.node()))) {
+                next = next.with(node, next.copy(node).as(Membership.JOINING, c.members().get(node)));
+            }
+            if (joins) {
+                event(turn, Severity.INFO, EventCode.COPY_JOINING, group, node, MessageCode.COPY_JOINING);
+            }
+        }
+        if (c.reconfirm()) {
+            event(turn, Severity.WARNING, EventCode.COPIES_UNCONFIRMED, group, c.node(),
+                    MessageCode.COPIES_UNCONFIRMED);
+        }
+        turn.put(group.withReplication(next));
+    }
+
+    private static void requireValid(State state, Group group, Command.SetCopies c) {
+        var before = group.replication();
+        boolean valid = group.owner().orElseThrow().node().equals(c.node())
+                && before.copy(c.node()).dataId().equals(c.members().get(c.node()))
+                && c.members().size() >= Math.min(before.members().size(), CopyStates.minCopies(state, group))
+                && c.members().entrySet().stream().allMatch(member -> !member.getValue().isEmpty()
+                        && (member.getValue().equals(before.members().get(member.getKey()))
+                                || mayJoin(state, group, member.getKey(), member.getValue())));
+        if (!valid) {
+            throw Refused.because(STALE, "that set of copies is not valid for group " + group.name());
+        }
+    }
+
+    private static boolean mayJoin(State state, Group group, NodeName node, String dataId) {
+        return !group.replication().copy(node).isKept()
+                && CopyStates.report(state, group, node).filter(report -> report.dataId().equals(dataId)).isPresent();
+    }
+
+    private static Replication promoted(Turn turn, Group group, Replication replication, Command.SetCopies c) {
+        var term = replication.term();
+        Operations.step(turn, group, Operation.Action.START, "term " + term.number(), Optional.of(c.node()),
+                Math.max(0, turn.now() - group.resource(group.spec().role().orElseThrow().name()).since()),
+                Optional.empty());
+        event(turn, Severity.INFO, EventCode.COPY_PROMOTED, group, c.node(), MessageCode.COPY_PROMOTED, term.number());
+        if (c.fork().term() > 0 && c.fork().term() + 1 < term.number() && !CopyStates.policy(group).asynchronous()) {
+            turn.event(Severity.WARNING, EventCode.TERM_SKIPPED, group, Optional.of(c.node()),
+                    MessageCode.TERM_SKIPPED.of(group.name(), c.fork().term(), term.number()));
+        }
+        return replication
+                .withTerm(new Replication.Term(term.number(), term.run(), Optional.of(c.fork()), Optional.empty()));
+    }
+
+    private static Message dropReason(State state, Group group, NodeName node) {
+        var policy = CopyStates.policy(group);
+        if (policy.asynchronous()) {
+            return MessageCode.COPY_ASYNCHRONOUS.of();
+        }
+        return CopyStates.isDraining(state, node)
+                ? MessageCode.COPY_DRAINED.of()
+                : CopyStates.absence(state, group, node)
+                        .orElse(MessageCode.COPY_TOO_SLOW.of(Times.period(policy.standbyTimeoutMillis())));
+    }
+
+    private static void confirm(Turn turn, Group group, Command.ConfirmCopy c) {
+        requireVersion(group, c.version());
+        var copy = group.replication().copy(c.node());
+        if (copy.membership() == Membership.JOINING) {
+            turn.put(group
+                    .withReplication(group.replication().with(c.node(), copy.as(Membership.IN_SYNC, copy.dataId()))));
+            event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_IN_SYNC);
+        }
+    }
+
+    /// @param more the arguments of the message that follow the group and the node
+    static void event(Turn turn, Severity severity, EventCode code, Group group, NodeName node, MessageCode message,
+            Object... more) {
+        turn.event(severity, code, "groups/" + group.name(), Optional.of(node),
+                message.of(Stream.concat(Stream.of(group.name(), node), Stream.of(more)).toArray()),
+                Operations.running(turn, group).isPresent() ? group.operation() : OptionalLong.empty());
+    }
+
+    /// A primary that has shut down in order has left all its standbys at the same position.
+    static boolean needsOffers(State state, Group released, NodeName target) {
+        return released.spec().role().filter(role -> !released.resource(role.name()).vacated()
+                || CopyStates.policy(released).asynchronous() || released.lastOwner().equals(Optional.of(target))
+                || !CopyStates.isIn(state, released, target, Phase.STANDBY)).isPresent();
+    }
+
+    /// Begins the term of a new owner.
+    static Group assigned(Turn turn, Group group, NodeName node) {
+        if (group.spec().role().isEmpty()) {
+            return group;
+        }
+        var report = CopyStates.report(turn.state(), group, node).orElseThrow();
+        var next = group.replication();
+        long highest = next.copies().values().stream()
+                .flatMap(copy -> copy.report().flatMap(CopyReport::offer).stream())
+                .mapToLong(offer -> Math.max(offer.highestTerm(), offer.position().term()))
+                .reduce(next.term().number(), Math::max);
+        if (CopyStates.policy(group).asynchronous()) {
+            for (var member : next.members().keySet()) {
+                next = next.with(member, next.copy(member).dropped(MessageCode.COPY_ASYNCHRONOUS.of()));
+            }
+        }
+        return group.withReplication(
+                next.with(node, next.copy(node).as(Membership.IN_SYNC, report.dataId()).withDiscard(Optional.empty()))
+                        .withVersion(turn.revision())
+                        .withTerm(new Replication.Term(highest + 1, report.run(), Optional.empty(), Optional.empty())));
+    }
+
+    /// A demoted or restarted primary needs a new epoch, even on the same node. This takes nothing from the failover
+    /// budget: the restart delays of the copies already slow a crash loop down.
+    static void primaryFailed(Turn turn, Group group, ResourceName role, Message why) {
+        var owner = group.owner().orElseThrow();
+        var term = group.replication().term();
+        var avoid = Optional.of(owner.node()).filter(node -> group.replication().copy(node).report()
+                .filter(report -> report.details().commitsWait()).isPresent());
+        var next = Operations.begin(turn, group.withReplication(group.replication()
+                .withTerm(new Replication.Term(term.number(), term.run(), term.fork(), avoid))),
+                Operation.Kind.FAILOVER,
+                Operation.Cause.RESOURCE_FAILED, MessageCode.FAILED_ON.of(role, owner.node(), why),
+                OptionalLong.of(turn.now()));
+        turn.put(GroupRules.redirect(next, new Ownership.Next.Assign(Optional.empty(), Optional.of(owner.node()))));
+        turn.event(Severity.ERROR, EventCode.GROUP_FAILING_OVER, next, Optional.of(owner.node()),
+                MessageCode.PRIMARY_FAILED.of(group.name(), owner.node(), why), "epoch", Long.toString(owner.epoch()));
+    }
+
+    static Stream<NodeName> withBacklog(State state, Group group) {
+        return group.replication().copies().keySet().stream().filter(node -> backlog(state, group, node) > 0);
+    }
+
+    private static long backlog(State state, Group group, NodeName node) {
+        return CopyStates.report(state, group, node).map(report -> report.details().backlogBytes()).orElse(0L);
+    }
+
+    static void requireNoBacklog(State state, Group group, NodeName target) {
+        long bytes = backlog(state, group, target);
+        if (bytes > 0 && group.owner().isPresent()) {
+            throw Refused.because(NODE_NOT_ELIGIBLE, "the copy of group '" + group.name() + "' on " + target + " has "
+                    + (bytes >> 20) + " MB to replay, and clients would wait for that; move it when that is below "
+                    + (CopyReport.MAX_BACKLOG_BYTES >> 20) + " MB", "node", target.value());
+        }
+    }
+
+    static void requireOtherCopies(State state, NodeName removed) {
+        state.groups().parents()
+                .filter(group -> group.spec().role().isPresent() && !CopyStates.policy(group).asynchronous()
+                        && group.replication().inSync().stream()
+                                .filter(node -> Children.on(state, group, node).isPresent()).toList()
+                                .equals(List.of(removed)))
+                .findFirst().ifPresent(group -> {
+                    throw Refused.because(WOULD_DISRUPT,
+                            "node '" + removed + "' has the last in-sync copy of group '" + group.name()
+                                    + "'; bring it back, or start that group elsewhere with --accept-data-loss",
+                            "node", removed.value());
+                });
+    }
+
+    /// A member stays until the owner drops it, so that the set does not shrink below its minimum.
+    static void forgetRemoved(Turn turn, Group group) {
+        var next = group.replication();
+        for (var node : next.copies().keySet()) {
+            if (Children.on(turn.state(), group, node).isEmpty() && !next.copy(node).isMember()) {
+                next = next.with(node, Copy.NONE);
+            }
+        }
+        if (!next.equals(group.replication())) {
+            turn.put(group.withReplication(next));
+        }
+    }
+
+    /// The lost history may have dropped any member, and may have adopted the data.
+    static Group recovered(Turn turn, Group group) {
+        var next = group.replication();
+        for (var node : next.members().keySet()) {
+            next = next.with(node, next.copy(node).dropped(MessageCode.COPY_AFTER_RECOVERY.of()));
+        }
+        return group.spec().role().isPresent() ? group.withReplication(next.withVersion(turn.revision())) : group;
+    }
+}

@@ -1,0 +1,53 @@
+package io.fci.core.state;
+
+import java.util.Optional;
+
+/// What the log knows of one node's copy of replicated data.
+///
+/// @param dataId of a member of the set
+/// @param reason why it is not a member any more
+/// @param discard the data ID that an operator has ordered to be replaced
+/// @param reportedAt cluster time
+public record Copy(Membership membership, String dataId, Optional<Message> reason, Optional<String> discard,
+        Optional<CopyReport> report, long reportedAt) {
+    public static final Copy NONE = new Copy(Membership.NONE, "", Optional.empty(), Optional.empty(), Optional.empty(), 0);
+
+    /// The names are stored.
+    public enum Membership {
+        NONE,
+        /// Commits wait for it, but it may lack earlier ones.
+        JOINING,
+        /// It has every acknowledged commit.
+        IN_SYNC,
+        /// It may have commits that an override gave up, so only an operator may change it.
+        KEPT
+    }
+
+    public boolean isMember() {
+        return membership == Membership.JOINING || isInSync();
+    }
+
+    public boolean isInSync() {
+        return membership == Membership.IN_SYNC;
+    }
+
+    public boolean isKept() {
+        return membership == Membership.KEPT;
+    }
+
+    public Copy as(Membership next, String id) {
+        return new Copy(next, id, Optional.empty(), discard, report, reportedAt);
+    }
+
+    public Copy dropped(Message why) {
+        return new Copy(Membership.NONE, "", Optional.of(why), discard, report, reportedAt);
+    }
+
+    public Copy withDiscard(Optional<String> id) {
+        return new Copy(membership, dataId, reason, id, report, reportedAt);
+    }
+
+    public Copy withReport(CopyReport next, long now) {
+        return new Copy(membership, dataId, reason, discard.filter(next.dataId()::equals), Optional.of(next), now);
+    }
+}

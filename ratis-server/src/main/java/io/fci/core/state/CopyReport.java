@@ -1,0 +1,33 @@
+package io.fci.core.state;
+
+import java.util.Optional;
+
+/// What a copy last reported. Its lag changes all the time, so the log does not have it.
+///
+/// @param epoch with `attempt`, the start of the child that it is about
+/// @param run changes whenever the server restarts or is demoted
+/// @param dataId empty without usable data
+/// @param offer present while the copy is a standby without an upstream
+public record CopyReport(long epoch, int attempt, String run, Phase phase, String dataId, Optional<Offer> offer,
+        Details details) {
+    public static final int MAX_TEXT = 300;
+    /// A promotion replays the backlog first, while clients wait.
+    public static final long MAX_BACKLOG_BYTES = 256L << 20;
+
+    /// The names are stored.
+    public enum Phase {
+        EMPTY, STARTING, STANDBY, REWINDING, CLONING, PRIMARY, STOPPED
+    }
+
+    /// @param highestTerm that the copy has heard of; after a recovery it may exceed the term in the log
+    public record Offer(CopyPosition position, long highestTerm) {}
+
+    /// @param port where other copies reach it; 0 if its driver knows that itself
+    /// @param backlogBytes received but not applied, if that exceeds [#MAX_BACKLOG_BYTES]; else 0
+    /// @param commitsWait a primary's commits have waited for longer than the standby timeout
+    /// @param configuration a digest of the user's configuration files; may be empty
+    /// @param note for operators
+    public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note) {
+        public static final Details NONE = new Details(0, 0, false, "", "");
+    }
+}

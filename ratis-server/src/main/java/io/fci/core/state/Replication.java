@@ -1,0 +1,80 @@
+package io.fci.core.state;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The copies of a group with a [Replicated] resource, and the set of those for which every commit waits.
+///
+/// @param version the revision of the last change of the set or the owner; 0 until the data has been adopted
+/// @param secret with which the copies authenticate to each other; no API shows it
+public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret) {
+    public static final Replication NONE = new Replication(Sorted.empty(), 0,
+            new Term(0, "", Optional.empty(), Optional.empty()), Secret.NONE);
+
+    public Replication {
+        copies = Sorted.copyOf(copies);
+    }
+
+    /// The period of the latest primary.
+    ///
+    /// @param run the only run of the owner's server that may be promoted in this term
+    /// @param fork where the term begins; empty until the owner has promoted its copy
+    /// @param avoid an owner whose commits were stuck, and that is therefore the last choice for the next term
+    public record Term(long number, String run, Optional<CopyPosition> fork, Optional<NodeName> avoid) {}
+
+    /// Keeps the value out of logs.
+    public record Secret(String value) {
+        public static final Secret NONE = new Secret("");
+
+        @Override
+        public String toString() {
+            return "(secret)";
+        }
+    }
+
+    public boolean isAdopted() {
+        return version > 0;
+    }
+
+    public boolean isPromoted() {
+        return term.fork().isPresent();
+    }
+
+    public Copy copy(NodeName node) {
+        return copies.getOrDefault(node, Copy.NONE);
+    }
+
+    /// The data ID of each member, joining or in sync.
+    public SortedMap<NodeName, String> members() {
+        var members = new TreeMap<NodeName, String>();
+        copies.forEach((node, copy) -> {
+            if (copy.isMember()) {
+                members.put(node, copy.dataId());
+            }
+        });
+        return members;
+    }
+
+    public List<NodeName> inSync() {
+        return copies.keySet().stream().filter(node -> copy(node).isInSync()).toList();
+    }
+
+    public Replication with(NodeName node, Copy copy) {
+        return new Replication(copy.equals(Copy.NONE) ? Sorted.without(copies, node) : Sorted.with(copies, node, copy),
+                version, term, secret);
+    }
+
+    public Replication withVersion(long revision) {
+        return new Replication(copies, revision, term, secret);
+    }
+
+    public Replication withTerm(Term next) {
+        return new Replication(copies, version, next, secret);
+    }
+
+    public Replication withSecret(Secret next) {
+        return new Replication(copies, version, term, next);
+    }
+}

@@ -1,0 +1,83 @@
+package io.fci.core.status;
+
+import io.fci.core.state.Children;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Group;
+import io.fci.core.state.Message;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership;
+import io.fci.core.state.Replicated;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
+import java.util.Optional;
+
+/// What follows from the state about the copies of a group with replicated data.
+public final class CopyStates {
+    private CopyStates() {}
+
+    public static Replicated.Policy policy(Group group) {
+        return group.spec().replicated().orElseThrow().policy();
+    }
+
+    /// The size below which the set may not shrink.
+    public static int minCopies(State state, Group group) {
+        var policy = policy(group);
+        return policy.asynchronous()
+                ? 1
+                : policy.minCopies().orElse(Children.wantedNodes(state, group).size() < 3 ? 1 : 2);
+    }
+
+    /// Empty unless the copy runs, and the report is about its present start.
+    public static Optional<CopyReport> report(State state, Group group, NodeName node) {
+        return Children.on(state, group, node)
+                .flatMap(child -> group.replication().copy(node).report()
+                        .filter(report -> child.owner()
+                                .filter(owner -> owner.epoch() == report.epoch()
+                                        && owner.intent() instanceof Ownership.Intent.Run)
+                                .isPresent()
+                                && child.resources().values().stream()
+                                        .allMatch(each -> each.attempt() == report.attempt() && !each.rests())));
+    }
+
+    public static boolean isIn(State state, Group group, NodeName node, CopyReport.Phase phase) {
+        return report(state, group, node).filter(report -> report.phase() == phase).isPresent();
+    }
+
+    /// Whether it is a running standby that has every commit, or any running standby under asynchronous replication.
+    public static boolean isCurrentStandby(State state, Group group, NodeName node) {
+        var copy = group.replication().copy(node);
+        return group.owner().filter(owner -> owner.node().equals(node)).isEmpty() && report(state, group, node)
+                .filter(report -> report.phase() == CopyReport.Phase.STANDBY && (policy(group).asynchronous()
+                        ? !copy.isKept()
+                        : copy.isInSync() && copy.dataId().equals(report.dataId())))
+                .isPresent();
+    }
+
+    /// Why a member of the set cannot acknowledge commits, as a clause; empty if it should be able to.
+    public static Optional<Message> absence(State state, Group group, NodeName node) {
+        if (state.node(node).filter(Node::isUp).isEmpty()) {
+            return Optional.of(MessageCode.COPY_NODE_DOWN.of(node));
+        }
+        var report = report(state, group, node).filter(each -> each.phase() != CopyReport.Phase.STOPPED);
+        if (report.isPresent() && !report.get().dataId().equals(group.replication().copy(node).dataId())) {
+            return Optional.of(MessageCode.COPY_DATA_REPLACED.of());
+        }
+        return isIn(state, group, node, CopyReport.Phase.STANDBY)
+                ? Optional.empty()
+                : Optional.of(MessageCode.COPY_STOPPED.of());
+    }
+
+    public static boolean isDraining(State state, NodeName node) {
+        return state.node(node).flatMap(each -> each.pauseState().draining()).isPresent();
+    }
+
+    /// The failure of a child that is not running.
+    public static Optional<Message> failure(Group child) {
+        return child.ownership() instanceof Ownership.Unowned(var reason)
+                ? reason.filter(_ -> child.deferredStart().isEmpty())
+                : child.resources().values().stream().filter(each -> each.phase() != ResourceState.Phase.ONLINE)
+                        .flatMap(each -> each.failure().stream()).findFirst();
+    }
+}

@@ -1,0 +1,124 @@
+package io.fci.node.copy;
+
+import io.fci.core.Cluster;
+import io.fci.core.replication.CopyLag;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Replicated;
+import io.fci.core.state.State;
+import io.fci.proto.journal.CopiesProto.InspectLayoutReply;
+import io.fci.proto.journal.CopiesProto.InspectLayoutRequest;
+import io.fci.proto.journal.CopiesProto.ReadLagRequest;
+import io.fci.proto.journal.NodeCopiesGrpc;
+import io.fci.transport.PeerChannels;
+import io.fci.transport.PeerDialer;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks other nodes about their copies. A node that does not answer in time is left out: its copy repeats the checks of
+/// the layout before it touches anything. Thread-safe.
+public final class CopySurvey implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CopySurvey.class);
+    private static final long LAG_TIMEOUT_MILLIS = 300;
+    private static final long LAYOUT_TIMEOUT_MILLIS = 5_000;
+
+    private final String clusterId;
+    private final PeerChannels channels;
+
+    public CopySurvey(String clusterId, PeerDialer dialer) {
+        this.clusterId = clusterId;
+        this.channels = new PeerChannels(dialer);
+    }
+
+    public Map<NodeName, CopyLag> lags(State state, Group group) {
+        var lags = new TreeMap<NodeName, CopyLag>();
+        group.owner().filter(_ -> group.replication().isPromoted()).flatMap(owner -> state.node(owner.node()))
+                .flatMap(node -> ask(node, LAG_TIMEOUT_MILLIS, stub -> stub.readLag(ReadLagRequest.newBuilder()
+                        .setClusterId(clusterId).setGroup(group.name().value()).build())))
+                .ifPresent(reply -> reply.getLagsList().forEach(lag -> lags.put(new NodeName(lag.getNode()),
+                        new CopyLag(lag.getFlushBytes(), lag.getReplayBytes()))));
+        return lags;
+    }
+
+    /// Looks only at the nodes whose copy would be new or different.
+    public List<String> objections(State state, GroupName name, GroupSpec spec) {
+        var engine = spec.replicated().map(Replicated::engine).filter(Replicated.Postgresql.class::isInstance);
+        if (engine.isEmpty() || !Feature.COPIES.isIn(state) || !Cluster.objections(state, name, spec).isEmpty()) {
+            return List.of();
+        }
+        var copy = engine.get().copy();
+        var stored = state.group(name);
+        var source = Optional.of(spec.replicated().orElseThrow().policy().dataFrom())
+                .filter(_ -> stored.filter(group -> group.replication().isAdopted()).isEmpty());
+        var asked = new TreeMap<NodeName, CompletableFuture<Optional<InspectLayoutReply>>>();
+        for (var node : state.nodes().values()) {
+            if (node.isUp() && node.mayHost(spec) && stored.filter(group -> group.spec().lists(node.name())
+                    && group.spec().replicated().map(Replicated::engine).equals(engine)).isEmpty()) {
+                var request = InspectLayoutRequest.newBuilder().setClusterId(clusterId).setGroup(name.value())
+                        .addAllArguments(copy.command().subList(1, copy.command().size()))
+                        .setUser(copy.user().orElseThrow())
+                        .setSource(source.equals(Optional.of(node.name()))).build();
+                asked.put(node.name(), CompletableFuture.supplyAsync(
+                        () -> ask(node, LAYOUT_TIMEOUT_MILLIS, stub -> stub.inspectLayout(request)),
+                        Thread::startVirtualThread));
+            }
+        }
+        var replies = new TreeMap<NodeName, InspectLayoutReply>();
+        asked.forEach((node, reply) -> reply.join().ifPresent(each -> replies.put(node, each)));
+        return objections(replies, source.filter(replies::containsKey));
+    }
+
+    private static List<String> objections(Map<NodeName, InspectLayoutReply> replies, Optional<NodeName> source) {
+        var objections = new ArrayList<String>();
+        replies.forEach((node, reply) -> {
+            if (!reply.getProblem().isEmpty()) {
+                objections.add(node + " cannot have a copy: " + reply.getProblem());
+            } else {
+                source.filter(from -> !from.equals(node)).flatMap(from -> difference(reply, from, replies.get(from)))
+                        .ifPresent(why -> objections.add(node + " cannot have a copy: " + why));
+            }
+        });
+        return objections;
+    }
+
+    private static Optional<String> difference(InspectLayoutReply reply, NodeName source, InspectLayoutReply original) {
+        for (var setting : reply.getSettingsList()) {
+            for (var other : original.getSettingsList()) {
+                if (other.getKey().equals(setting.getKey()) && !other.getValue().equals(setting.getValue())) {
+                    return Optional.of("its " + setting.getKey() + " is " + setting.getValue() + ", but "
+                            + other.getValue() + " on " + source);
+                }
+            }
+        }
+        return Optional.of("it has " + (reply.getFreeBytes() >> 20) + " MB free, and the data on " + source + " takes "
+                + (original.getDataBytes() >> 20) + " MB").filter(_ -> reply.getFreeBytes() < original.getDataBytes());
+    }
+
+    private <T> Optional<T> ask(Node node, long millis, Function<NodeCopiesGrpc.NodeCopiesBlockingStub, T> call) {
+        try {
+            return Optional.of(call.apply(NodeCopiesGrpc.newBlockingStub(channels.to(node)).withDeadlineAfter(millis,
+                    TimeUnit.MILLISECONDS)));
+        } catch (StatusRuntimeException e) {
+            LOG.debug("A node did not answer about its copy: node={} error={}", node.name(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}
