@@ -78,7 +78,7 @@ public final class Lab implements AutoCloseable {
     }
 
     /// The same of a command that prints one JSON object, for tests that ask again and again.
-    Answer look(String command) {
+    public Answer look(String command) {
         return console.ask(command + " -o json");
     }
 

@@ -13,6 +13,7 @@ import io.fci.core.Cluster;
 import io.fci.core.MixedLog;
 import io.fci.core.ScenarioChanges;
 import io.fci.core.health.ObservedHealth;
+import io.fci.core.health.ProblemCode;
 import io.fci.core.placement.Majority;
 import io.fci.core.state.State;
 import io.fci.v1.ClusterHealth.Verdict;
@@ -44,6 +45,11 @@ class HealthAgreementTest {
         }
     }
 
+    @Test
+    void whileAVoterIsFencedAndAnotherIsDown() {
+        List.of(118, 132, 255).forEach(this::inEveryStateOfAGeneratedLog);
+    }
+
     private static void agree(State state) {
         var health = ObservedHealth.of(state);
         var header = ResponseHeader.newBuilder().setFailuresTolerated(Majority.failuresTolerated(state)).build();
@@ -63,7 +69,14 @@ class HealthAgreementTest {
         var released = new StatusScreen(header, members, groups, true).health();
         if (released.getVerdict() == Verdict.VERDICT_DEGRADED) {
             assertThat(CheckCode.of(screen.health())).as("%s", released).isIn(CheckCode.WARNING, CheckCode.CRITICAL);
-            assertThat(health.problems()).as("%s", released).hasSizeGreaterThanOrEqualTo(released.getProblemsCount());
+            // A quorum at risk stands for the missing standbys. The released rules fold them too, but not during fencing.
+            boolean atRisk = health.problems().stream()
+                    .anyMatch(problem -> problem.code() == ProblemCode.QUORUM_AT_RISK);
+            long expected = released.getProblemsList().stream()
+                    .filter(problem -> !(atRisk
+                            && problem.getMessage().contains(" is online, but no other node may run it")))
+                    .count();
+            assertThat(health.problems()).as("%s", released).hasSizeGreaterThanOrEqualTo((int) expected);
         }
     }
 }

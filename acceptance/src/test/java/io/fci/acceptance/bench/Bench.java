@@ -1,6 +1,7 @@
 package io.fci.acceptance.bench;
 
 import java.util.List;
+import java.util.Optional;
 
 /// The entry of `dev bench`: Markdown on standard output, progress on standard error.
 final class Bench {
@@ -15,7 +16,9 @@ final class Bench {
                 case "channels" -> new ChannelsBench(options);
                 case "http" -> new HttpBench(options);
                 case "keepalived" -> new KeepalivedBench(options);
-                case "peers" -> new PeersBench(options);
+                case "peers" -> options.value("--case").equals(Optional.of("postgres"))
+                        ? new PostgresBench(options)
+                        : new PeersBench(options);
                 case "scale" -> new ScaleBench(options);
                 case "soak" -> new SoakBench(options);
                 case "stalls" -> new StallsBench(options);

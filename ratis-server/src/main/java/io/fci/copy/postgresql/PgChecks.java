@@ -82,7 +82,7 @@ public final class PgChecks {
         refuseIf(!PgData.list(data.resolve("pg_tblspc")).isEmpty(),
                 "the database has tablespaces, which FCI cannot clone");
         refuseIf(Files.exists(data.resolve("backup_label")) || Files.exists(data.resolve("recovery.signal"))
-                || PgData.isPartial(layout),
+                || PgData.isUnverified(data),
                 data + " holds an unfinished restore or clone; complete its recovery first");
         refuseIf(Files.exists(data.resolve("standby.signal")) && !Files.exists(data.resolve(PgData.ID_FILE)),
                 data + " is a standby of another server; adopt the primary, or promote this one first");

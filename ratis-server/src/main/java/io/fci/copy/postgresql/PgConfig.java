@@ -3,6 +3,7 @@ package io.fci.copy.postgresql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.copy.driver.DurableFile;
+import io.fci.core.state.Replicated;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,10 +37,13 @@ final class PgConfig {
             "fsync=on",
             "full_page_writes=on", "synchronous_commit=on", "restart_after_crash=off", "restore_command=",
             "recovery_target_timeline=latest", "recovery_target=", "recovery_target_lsn=", "recovery_target_name=",
-            "recovery_target_time=", "recovery_target_xid=", "recovery_min_apply_delay=0");
+            "recovery_target_time=", "recovery_target_xid=", "recovery_min_apply_delay=0", "update_process_title=on");
 
+    /// Where it differs from what the user may expect.
+    final List<String> remarks = new ArrayList<>();
     private final PgLayout layout;
     private final Path userRules;
+    private final List<String> fixed;
     private final Map<String, Long> limits = new TreeMap<>();
     private Managed managed = Managed.SEALED;
     private List<String> peers = List.of();
@@ -59,15 +63,27 @@ final class PgConfig {
     PgConfig(PgLayout layout) throws IOException, InterruptedException {
         this.layout = layout;
         this.userRules = Path.of(layout.setting("hba_file"));
+        this.fixed = fixedSettings();
     }
 
     /// The command line overrides every file, `ALTER SYSTEM` included.
-    List<String> arguments() throws IOException, InterruptedException {
+    List<String> arguments() {
+        return Stream.concat(
+                Stream.of("-D", layout.data().toString(), "--config_file=" + layout.home().resolve("postgresql.conf")),
+                fixed.stream().map(each -> "--" + each)).toList();
+    }
+
+    private List<String> fixedSettings() throws IOException, InterruptedException {
         var settings = new ArrayList<>(FIXED);
         var control = layout.control();
         for (var name : LIMITS.keySet()) {
-            limits.put(name, Math.max(Math.max(Long.parseLong(layout.setting(name)), required(control, name)),
-                    name.equals("max_wal_senders") ? MIN_SENDERS : 0));
+            long wanted = Math.max(Long.parseLong(layout.setting(name)),
+                    name.equals("max_wal_senders") ? MIN_SENDERS : 0);
+            limits.put(name, Math.max(wanted, required(control, name)));
+            if (wanted < required(control, name)) {
+                remarks.add(
+                        name + " is " + limits.get(name) + ", not " + wanted + ", because a primary has run with that");
+            }
         }
         limits.forEach((name, value) -> settings.add(name + "=" + value));
         if (layout.setting("wal_level").equals("minimal")) {
@@ -76,15 +92,14 @@ final class PgConfig {
         var sockets = layout.setting("unix_socket_directories");
         long walLimit = layout.walLimitMegabytes();
         settings.addAll(
-                List.of("config_file=" + layout.home().resolve("postgresql.conf"), "data_directory=" + layout.data(),
+                List.of("data_directory=" + layout.data(),
                         "hba_file=" + layout.home().resolve("pg_hba.conf"),
                         "unix_socket_directories=" + (sockets.isEmpty() ? "" : sockets + ",") + layout.home(),
                         "max_replication_slots="
-                                + Math.max(MIN_SENDERS, Long.parseLong(layout.setting("max_replication_slots"))),
+                                + (Replicated.MAX_COPIES + Long.parseLong(layout.setting("max_replication_slots"))),
                         "max_slot_wal_keep_size=" + walLimit + "MB",
                         "wal_keep_size=" + Math.min(WAL_KEEP_MEGABYTES, walLimit) + "MB"));
-        return Stream.concat(Stream.of("-D", layout.data().toString()), settings.stream().map(each -> "--" + each))
-                .toList();
+        return settings;
     }
 
     private static long required(Map<String, String> control, String name) {
@@ -119,6 +134,9 @@ final class PgConfig {
     synchronized void write(Managed next) throws IOException {
         var text = new StringBuilder("# Written by FCI. Edit " + layout.config() + " instead.\n");
         text.append(frozen.orElse("include " + quoted(layout.config().toString()))).append('\n');
+        // Each reload would log an error for a file that differs from the command line.
+        fixed.stream().map(each -> each.split("=", 2))
+                .forEach(parts -> text.append(parts[0]).append(" = ").append(quoted(parts[1])).append('\n'));
         for (int i = 0; i < MANAGED.size(); i++) {
             text.append(MANAGED.get(i)).append(" = ").append(quoted(next.values().get(i))).append('\n');
         }

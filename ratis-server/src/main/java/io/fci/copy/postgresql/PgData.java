@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,13 +18,14 @@ import java.util.Optional;
 /// The data directory of a copy: its identity, and the only code that erases it.
 final class PgData {
     static final String ID_FILE = "fci.copy";
-    private static final String MARKER = "rebuild";
+    /// In place of the ID, until the copy has reached the primary's timeline.
+    private static final String REBUILT = "rebuilt";
 
     private final PgLayout layout;
     private final Path data;
     private final String owner;
 
-    /// @param owner identifies the group and the node, so that an ID that came with a clone or a restore is invalid
+    /// @param owner identifies the group and the node, so that an ID that came from another node is invalid
     PgData(PgLayout layout, String owner) {
         this.layout = layout;
         this.data = layout.data();
@@ -32,25 +34,27 @@ final class PgData {
 
     /// Empty unless the directory holds a whole copy of this group.
     Optional<String> id() throws IOException {
+        return mark().filter(mark -> !mark.equals(REBUILT) && Files.notExists(data.resolve("backup_label")));
+    }
+
+    private Optional<String> mark() throws IOException {
         var line = DurableFile.read(data.resolve(ID_FILE)).strip();
-        if (!line.startsWith(owner + " ") || isMarked() || Files.exists(data.resolve("backup_label"))
-                || !Files.exists(data.resolve("global/pg_control"))) {
+        if (!line.startsWith(owner + " ") || !Files.exists(data.resolve("global/pg_control"))) {
             return Optional.empty();
         }
-        var prefix = prefix();
+        var prefix = prefix(data);
         return line.startsWith(prefix) ? Optional.of(line.substring(prefix.length())) : Optional.empty();
     }
 
     /// The control file begins with the identifier of the database.
-    private String prefix() throws IOException {
-        try (var control = Files.newInputStream(data.resolve("global/pg_control"))) {
+    private String prefix(Path directory) throws IOException {
+        try (var control = Files.newInputStream(directory.resolve("global/pg_control"))) {
             return owner + " " + HexFormat.of().formatHex(control.readNBytes(Long.BYTES)) + " ";
         }
     }
 
     void identify(String id) throws IOException {
-        DurableFile.write(data.resolve(ID_FILE), prefix() + id + "\n");
-        DurableFile.delete(layout.home().resolve(MARKER));
+        DurableFile.write(data.resolve(ID_FILE), prefix(data) + id + "\n");
     }
 
     /// A server keeps writing to files that have been deleted, and would acknowledge commits.
@@ -60,48 +64,65 @@ final class PgData {
         }
     }
 
-    /// Whether the directory holds a stale or partial copy of this group.
+    /// Whether the directory holds a copy of this group.
     boolean mayErase() throws IOException {
-        return isMarked() || id().isPresent();
+        return id().isPresent() || mark().equals(Optional.of(REBUILT));
     }
 
-    /// The inode tells the directory from one that somebody has put in its place.
-    private boolean isMarked() throws IOException {
-        return Files.exists(data) && DurableFile.read(layout.home().resolve(MARKER)).equals(owner + inode(data));
+    /// Whether any group has rebuilt the directory, and has not seen it catch up.
+    static boolean isUnverified(Path data) throws IOException {
+        return DurableFile.read(data.resolve(ID_FILE)).strip().endsWith(" " + REBUILT);
     }
 
-    /// Whether any group has left a rebuild of the directory unfinished.
-    static boolean isPartial(PgLayout layout) throws IOException {
-        return DurableFile.read(layout.home().resolve(MARKER)).endsWith(inode(layout.data()));
+    /// Where a copy is rewound or cloned. Half-finished data is never in the data directory, so nothing that an
+    /// operator puts there can be taken for it.
+    Path work() {
+        return layout.home().resolve("rebuild");
     }
 
-    private static String inode(Path directory) throws IOException {
-        return " " + Files.getAttribute(directory, "unix:ino") + " " + Files.getAttribute(directory, "unix:uid") + "\n";
+    /// Erases what an interrupted rebuild has left.
+    void clearWork() throws IOException {
+        deleteTree(work());
+        deleteTree(discarded());
     }
 
-    /// From here on the directory has no ID, whatever happens.
-    void beginRebuild() throws IOException {
-        DurableFile.write(layout.home().resolve(MARKER), owner + inode(data));
-        DurableFile.delete(data.resolve(ID_FILE));
+    private Path discarded() {
+        return layout.home().resolve("discarded");
     }
 
-    /// Leaves an empty directory. Data that is not a copy of this group is renamed.
-    void clear() throws IOException {
-        if (!mayErase() && !list(data).isEmpty()) {
+    /// Moves this group's copy into the work directory. It has no ID from here on, whatever happens.
+    void moveToWork() throws IOException {
+        if (!mayErase()) {
+            throw new IOException(data + " is no longer this group's copy");
+        }
+        move(data, work());
+    }
+
+    /// Replaces the data directory with the work directory. Data that is not a copy of this group is renamed.
+    void install() throws IOException {
+        DurableFile.write(work().resolve(ID_FILE), prefix(work()) + REBUILT + "\n");
+        Files.setPosixFilePermissions(work(), PosixFilePermissions.fromString(
+                Files.getPosixFilePermissions(work().resolve("PG_VERSION")).contains(PosixFilePermission.GROUP_READ)
+                        ? "rwxr-x---"
+                        : "rwx------"));
+        if (mayErase()) {
+            move(data, discarded());
+        } else if (!list(data).isEmpty()) {
             var aside = data.resolveSibling(data.getFileName() + ".before-fci");
             for (int number = 2; Files.exists(aside, LinkOption.NOFOLLOW_LINKS); number++) {
                 aside = data.resolveSibling(data.getFileName() + ".before-fci." + number);
             }
-            Files.move(data, aside, StandardCopyOption.ATOMIC_MOVE);
+            move(data, aside);
             System.err.println("fci-copy: moved the data that was here to " + aside);
         }
-        Files.createDirectories(data);
-        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
-        DurableFile.sync(data.getParent());
-        beginRebuild();
-        for (var entry : list(data)) {
-            deleteTree(entry);
-        }
+        move(work(), data);
+        clearWork();
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.sync(from.getParent());
+        DurableFile.sync(to.getParent());
     }
 
     /// Symbolic links are not followed.

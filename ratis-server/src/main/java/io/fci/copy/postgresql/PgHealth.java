@@ -56,7 +56,7 @@ final class PgHealth {
     }
 
     private void check() throws InterruptedException {
-        var notes = new ArrayList<String>();
+        var notes = new ArrayList<>(server.config.remarks);
         var failing = "PostgreSQL accepts no connection: ";
         try (var session = connect(notes)) {
             var lead = primary;

@@ -20,7 +20,7 @@ final class PgPrimary implements PgStage {
     static final Duration UNBOUNDED = Duration.ofDays(3_650);
     /// Every acknowledged commit is on the standbys, so a kill loses none.
     private static final long SHUTDOWN_MILLIS = 5_000;
-    /// The next primary is being promoted meanwhile, and may need this copy soon after.
+    /// The next primary is being promoted meanwhile, and only then is there anything to follow.
     private static final long RESTART_DELAY_MILLIS = 500;
     private static final long CHANGING_MILLIS = 1_000;
     private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS + ", pg_current_wal_flush_lsn() - '0/0', "
@@ -47,9 +47,9 @@ final class PgPrimary implements PgStage {
     /// PostgreSQL becomes a standby only by a restart.
     static long demote(PgDriver driver, long now) throws IOException, InterruptedException {
         var since = new AtomicLong(-1);
-        return driver.shutDown(SHUTDOWN_MILLIS, now, (goal, later) -> {
+        return driver.shutDown(SHUTDOWN_MILLIS, now, (_, later) -> {
             since.compareAndSet(-1, later);
-            return goal.task() instanceof CopyGoal.Follow || later - since.get() >= RESTART_DELAY_MILLIS
+            return later - since.get() >= RESTART_DELAY_MILLIS
                     ? driver.enter(driver::open)
                     : CopyDriver.BUSY_MILLIS;
         });

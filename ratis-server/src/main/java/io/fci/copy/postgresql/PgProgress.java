@@ -1,19 +1,31 @@
 package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.DurableFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
-/// Watches the replay of a server that accepts no connection.
+/// Watches the replay of a server that accepts no connection, through the process that does it.
 final class PgProgress {
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
     private static final long LOOK_MILLIS = 1_000;
+    /// Waiting for more WAL takes far less.
+    private static final long BUSY_CPU_MILLIS = 100;
     /// The server logs each connection that it refuses.
     private static final long MAX_PAUSE_MILLIS = 500;
 
     private long began = -1;
     private long lookedAt;
     private long movedAt;
-    private String file = "";
+    private Optional<Sample> last = Optional.empty();
 
-    /// For how long it has stayed in one WAL file.
+    /// @param reads its line about the bytes that it has read from the disk
+    private record Sample(String segment, String reads, long cpuMillis) {}
+
+    /// For how long the replay has done nothing.
     long stalledMillis(PgServer server, long now) {
         if (began < 0) {
             began = now;
@@ -21,12 +33,33 @@ final class PgProgress {
             movedAt = now;
         }
         if (now - lookedAt >= LOOK_MILLIS) {
-            var next = server.replayedFile();
-            movedAt = next.isEmpty() || !next.equals(file) ? now : movedAt;
+            var next = server.process.handle().children().flatMap(child -> sample(child).stream()).findFirst();
+            boolean same = next.isPresent() && last.filter(old -> old.segment().equals(next.get().segment())
+                    && old.reads().equals(next.get().reads())
+                    && next.get().cpuMillis() - old.cpuMillis() < BUSY_CPU_MILLIS).isPresent();
+            movedAt = same ? movedAt : now;
             lookedAt = now;
-            file = next;
+            last = next;
         }
         return lookedAt - movedAt;
+    }
+
+    /// Empty unless the process has a WAL file in its title, and does not wait for the disk.
+    private static Optional<Sample> sample(ProcessHandle process) {
+        var files = Path.of("/proc", Long.toString(process.pid()));
+        try {
+            var segment = SEGMENT.matcher(DurableFile.read(files.resolve("cmdline")));
+            if (!segment.find() || DurableFile.read(files.resolve("stat")).contains(") D ")) {
+                return Optional.empty();
+            }
+            return Optional.of(new Sample(segment.group(),
+                    DurableFile.read(files.resolve("io")).lines().filter(line -> line.startsWith("read_bytes"))
+                            .findFirst().orElse(""),
+                    process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis()));
+        } catch (IOException e) {
+            // It has exited.
+            return Optional.empty();
+        }
     }
 
     long pause(long now) {

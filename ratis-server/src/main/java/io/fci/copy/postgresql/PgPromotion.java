@@ -36,7 +36,15 @@ final class PgPromotion implements PgStage {
             request(now);
             requestedAt = now;
         }
-        var session = server.session();
+        PgSession session;
+        try {
+            session = server.session();
+        } catch (PgSession.Rejected e) {
+            if (!e.isStartingUp()) {
+                throw e;
+            }
+            return CopyDriver.IDLE_MILLIS;
+        }
         if (!slotsExist) {
             PgSlots.create(session, lead);
             slotsExist = true;
@@ -59,6 +67,7 @@ final class PgPromotion implements PgStage {
 
     private void request(long now) throws IOException, InterruptedException {
         var server = driver.server();
+        driver.timelines.completeForkSegment(false);
         driver.timelines.skipTo(lead.term());
         if (!connectable) {
             driver.layout.run(PgLayout.TOOL_TIMEOUT, "pg_ctl", "promote", "--no-wait", "-D",

@@ -91,35 +91,41 @@ final class PgRebuild implements PgStage {
         if (PgData.runningServer(layout.data()).isPresent()) {
             throw new IOException("PostgreSQL is running in " + layout.data() + " outside FCI; stop it");
         }
+        if (!facts[1].equals("0") && !rewinds) {
+            throw new IOException("the primary has tablespaces, which FCI cannot clone");
+        }
+        driver.data().clearWork();
         if (rewinds) {
             rewind(layout);
         } else {
-            clone(layout, !facts[1].equals("0"), Long.parseLong(facts[2]));
+            clone(layout, Long.parseLong(facts[2]));
         }
+        driver.data().install();
         return true;
     }
 
     private void rewind(PgLayout layout) throws IOException, InterruptedException {
         // pg_rewind takes the primary's timeline from its last checkpoint.
         access.run("checkpoint", PgPrimary.UNBOUNDED);
-        driver.data().beginRebuild();
         began = true;
+        driver.data().moveToWork();
         layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--no-ensure-shutdown", "--target-pgdata",
-                layout.data().toString(), "--source-server", access.forTools());
+                driver.data().work().toString(), "--source-server", access.forTools());
     }
 
-    private void clone(PgLayout layout, boolean tablespaces, long bytes) throws IOException, InterruptedException {
-        if (tablespaces) {
-            throw new IOException("the primary has tablespaces, which FCI cannot clone");
-        }
+    /// The stale copy stays until the clone is complete, if there is room for both.
+    private void clone(PgLayout layout, long bytes) throws IOException, InterruptedException {
         long free = layout.freeBytes() + (driver.data().mayErase() ? PgData.size(layout.data()) : 0);
         if (free < bytes) {
             throw new IOException("a clone needs " + (bytes >> 20) + " MB, and " + layout.data().getParent() + " has "
                     + (free >> 20) + " MB free");
         }
         began = true;
-        driver.data().clear();
-        layout.run(PgPrimary.UNBOUNDED, "pg_basebackup", "--pgdata", layout.data().toString(), "--dbname",
+        if (driver.data().mayErase() && layout.freeBytes() < 2 * bytes) {
+            driver.data().moveToWork();
+            driver.data().clearWork();
+        }
+        layout.run(PgPrimary.UNBOUNDED, "pg_basebackup", "--pgdata", driver.data().work().toString(), "--dbname",
                 access.forTools(), "--slot", access.slot(),
                 "--wal-method=stream", "--checkpoint=fast", "--no-manifest", "--no-password");
     }

@@ -1,20 +1,15 @@
 package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of the server. It always begins as a standby that cannot commit, whatever the copy was before.
@@ -24,7 +19,6 @@ final class PgServer {
     static final String MANAGED_COLUMNS = "current_setting('" + String.join("'), current_setting('", PgConfig.MANAGED)
             + "')";
     private static final long RELOAD_MILLIS = 200;
-    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
     final PgConfig config;
     final ServerProcess process;
@@ -119,6 +113,7 @@ final class PgServer {
     }
 
     void configure(PgConfig.Managed managed, long now) throws IOException, InterruptedException {
+        overridden |= config.removeOverrides();
         config.write(managed);
         configuredAt = now;
         session().query("select pg_reload_conf()");
@@ -139,9 +134,7 @@ final class PgServer {
 
     private void repair(long now) throws IOException, InterruptedException {
         var session = session();
-        overridden |= config.removeOverrides();
-        if (!config.isFrozen() && !session
-                .query("select from pg_file_settings where error is not null and not applied limit 1").isEmpty()) {
+        if (!config.isFrozen() && session.query("select from pg_file_settings where applied limit 1").isEmpty()) {
             config.freeze(Optional.of(
                     session.query("select name, setting from pg_settings where source = 'configuration file'").stream()
                             .map(row -> row.getFirst() + " = " + PgConfig.quoted(row.getLast()))
@@ -150,9 +143,11 @@ final class PgServer {
         configure(config.managed(), now);
     }
 
-    /// Whether `ALTER SYSTEM` has ever overridden a managed setting of this run.
-    boolean wasOverridden() {
-        return overridden;
+    /// Whether `ALTER SYSTEM` has overridden a managed setting since the last call.
+    boolean takeOverridden() {
+        boolean was = overridden;
+        overridden = false;
+        return was;
     }
 
     /// A query can hold up the replay for as long as `max_standby_streaming_delay`.
@@ -167,19 +162,6 @@ final class PgServer {
             var row = sender.row("IDENTIFY_SYSTEM");
             return new CopyPosition(Long.parseLong(row.get(1)), PgTimelines.offset(row.get(2)));
         }
-    }
-
-    /// The WAL file that it replays, for a server that accepts no connection; empty before the replay has begun.
-    String replayedFile() {
-        return process.handle().children().flatMap(child -> {
-            try {
-                return SEGMENT.matcher(DurableFile.read(Path.of("/proc/" + child.pid() + "/cmdline"))).results()
-                        .map(MatchResult::group);
-            } catch (IOException e) {
-                // It has exited.
-                return Stream.empty();
-            }
-        }).max(String::compareTo).orElse("");
     }
 
     /// Thread-safe.

@@ -34,6 +34,10 @@ final class PgSession implements AutoCloseable {
             this.code = code;
         }
 
+        boolean isStartingUp() {
+            return code.startsWith("57");
+        }
+
         boolean isAuthentication() {
             return code.startsWith("28");
         }

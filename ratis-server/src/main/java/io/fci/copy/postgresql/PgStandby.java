@@ -22,6 +22,8 @@ final class PgStandby implements PgStage {
     private static final long BLOCKED_MILLIS = 200;
     private static final long DIAGNOSIS_MILLIS = 2_000;
     private static final long RESTART_MILLIS = 60_000;
+    private static final long STUCK_MILLIS = 30_000;
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final PgDriver driver;
     private final Observation seen;
@@ -31,7 +33,9 @@ final class PgStandby implements PgStage {
     private Optional<Row> identified = Optional.empty();
     private long replayedAt;
     private long streamedAt;
-    private long receiverSince;
+    private long furthest;
+    /// Since when the primary has answered that it is ahead.
+    private long behindSince = NEVER;
     private long askedAt = Long.MIN_VALUE / 2;
     private String problem = "";
 
@@ -91,8 +95,8 @@ final class PgStandby implements PgStage {
         var next = new Row(Long.parseLong(columns.get(3)), Long.parseLong(columns.get(4)), columns.get(5),
                 columns.get(6).equals("t"), columns.get(7).equals("t"));
         replayedAt = next.replayed() != row.replayed() ? now : replayedAt;
-        receiverSince = next.receiver().isEmpty() || !next.receiver().equals(row.receiver()) ? now : receiverSince;
-        streamedAt = next.received() != row.received() ? now : streamedAt;
+        streamedAt = next.received() > furthest ? now : streamedAt;
+        furthest = Math.max(furthest, next.received());
         row = next;
         seen.enter(CopyReport.Phase.STANDBY);
         seen.position = new CopyPosition(seen.position.term(), row.end());
@@ -160,11 +164,13 @@ final class PgStandby implements PgStage {
     private long connect(CopyGoal.Follow primary, long now) throws IOException, InterruptedException {
         leave();
         var access = driver.access(primary);
+        driver.timelines.completeForkSegment(false);
         upstream = Optional.of(primary);
         identified = Optional.empty();
         seen.offer = Optional.empty();
         streamedAt = now;
         problem = "";
+        furthest = row.replayed();
         driver.server()
                 .configure(new PgConfig.Managed(PgConfig.NOBODY, access.forStreaming(seen.dataId), access.slot()), now);
         return CopyDriver.BUSY_MILLIS;
@@ -174,21 +180,31 @@ final class PgStandby implements PgStage {
         if (row.receiver().isEmpty()) {
             unblockReplay(now);
         }
-        if (now - receiverSince >= DIAGNOSIS_MILLIS || now - Math.max(streamedAt, replayedAt) < DIAGNOSIS_MILLIS) {
+        // A working primary commits every two seconds.
+        if (now - Math.max(streamedAt,
+                replayedAt) < (row.receiver().isEmpty() ? DIAGNOSIS_MILLIS : 2 * DIAGNOSIS_MILLIS) || row.paused()) {
             leave();
             problem = "";
+            behindSince = NEVER;
             return CopyDriver.IDLE_MILLIS;
         }
+        var end = "('0/1'::pg_lsn + " + row.end() + ")";
         var answer = ask(primary,
-                "exists (select from pg_ls_dir('pg_wal', false, false) name where name ~ '^[0-9A-F]{24}$'"
-                        + " and substr(name, 9) <= substr(pg_walfile_name('0/1'::pg_lsn + " + row.end()
-                        + "), 9))::text",
+                "case when not exists (select from pg_ls_dir('pg_wal', false, false) name where name ~ '^[0-9A-F]{24}$'"
+                        + " and substr(name, 9) <= substr(pg_walfile_name" + end + ", 9)) then 'gone'"
+                        + " when pg_current_wal_flush_lsn() > " + end + " then 'behind' else 'level' end",
                 now);
-        if (answer.equals(Optional.of("false"))) {
-            System.err.println("fci-copy: the primary no longer has the WAL that this copy needs");
+        if (answer.isEmpty()) {
+            return CopyDriver.IDLE_MILLIS;
+        }
+        behindSince = answer.get().equals("behind") ? Math.min(behindSince, now) : NEVER;
+        problem = behindSince == NEVER ? "" : "it reaches the primary but does not stream from it; see its log";
+        if (answer.get().equals("gone") || behindSince <= now - STUCK_MILLIS) {
+            System.err.println("fci-copy: " + (behindSince == NEVER
+                    ? "the primary no longer has the WAL that this copy needs"
+                    : "this copy makes no progress"));
             return driver.shutDown(0, now, new PgRebuild(driver, primary, false));
         }
-        answer.ifPresent(_ -> problem = "it reaches the primary but does not stream from it; see its log");
         return CopyDriver.IDLE_MILLIS;
     }
 
@@ -212,6 +228,7 @@ final class PgStandby implements PgStage {
             return Optional.of(done.get().result());
         } catch (IOException e) {
             problem = "it cannot reach the primary: " + e.getMessage();
+            behindSince = NEVER;
             return Optional.empty();
         }
     }

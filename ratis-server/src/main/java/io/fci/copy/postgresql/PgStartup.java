@@ -41,7 +41,7 @@ final class PgStartup implements PgStage {
             return CopyDriver.BUSY_MILLIS;
         } catch (IOException e) {
             server.closeSession();
-            if (e instanceof PgSession.Rejected rejected && !rejected.code.startsWith("57")
+            if (e instanceof PgSession.Rejected rejected && !rejected.isStartingUp()
                     && !rejected.isAuthentication()) {
                 throw e;
             }

@@ -3,9 +3,13 @@ package io.fci.copy.postgresql;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableSet;
@@ -20,8 +24,14 @@ record PgTimelines(Path wal) {
     private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
 
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private static String hex(long number) {
+        return HexFormat.of().withUpperCase().toHexDigits((int) number);
+    }
+
     static String fileName(long timeline) {
-        return HexFormat.of().withUpperCase().toHexDigits((int) timeline) + ".history";
+        return hex(timeline) + ".history";
     }
 
     /// "0/3000060" as a number.
@@ -84,5 +94,59 @@ record PgTimelines(Path wal) {
             Files.delete(file(number));
         }
         skipTo(target);
+        completeForkSegment(true);
+    }
+
+    /// A standby that changes its timeline streams the segment of the fork again, from its beginning and into a new file.
+    /// The server prefers that file to the old one, so if the stream breaks off, it loses WAL that it has acknowledged.
+    ///
+    /// @param crashed the file may have holes, and not only end early
+    void completeForkSegment(boolean crashed) throws IOException {
+        long child = newest();
+        var fork = fork(child);
+        long size = PgData.list(wal).stream().filter(file -> SEGMENT.matcher(file.getFileName().toString()).matches())
+                .mapToLong(file -> file.toFile().length()).max().orElse(0);
+        if (fork.isEmpty() || size == 0) {
+            return;
+        }
+        long offset = fork.get().offset();
+        var name = hex(offset >>> 32) + hex((offset & 0xFFFFFFFFL) / size);
+        try (var old = FileChannel.open(wal.resolve(hex(fork.get().term()) + name));
+                var next = FileChannel.open(wal.resolve(hex(child) + name), StandardOpenOption.READ,
+                        StandardOpenOption.WRITE)) {
+            long end = offset % size;
+            if (isPartOf(next, old, crashed ? 0 : Math.max(0, end - CHUNK_BYTES), end)) {
+                for (long done = 0; done < end;) {
+                    done += old.transferTo(done, end - done, next.position(done));
+                }
+                next.force(true);
+            }
+        } catch (NoSuchFileException e) {
+            // The standby has not begun that segment, or is long past it.
+        }
+    }
+
+    /// Whether the files differ in the range, but only where the first has zeros.
+    private static boolean isPartOf(FileChannel part, FileChannel whole, long from, long end) throws IOException {
+        boolean differs = false;
+        for (long at = from; at < end && whole.size() >= end; at += CHUNK_BYTES) {
+            var ours = read(part, at, end);
+            var theirs = read(whole, at, end);
+            for (int i = Arrays.mismatch(ours, theirs); i >= 0 && i < ours.length; i++) {
+                if (ours[i] != 0 && ours[i] != theirs[i]) {
+                    return false;
+                }
+                differs = true;
+            }
+        }
+        return differs;
+    }
+
+    private static byte[] read(FileChannel file, long at, long end) throws IOException {
+        var buffer = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - at));
+        for (int count = 0; count >= 0 && buffer.hasRemaining();) {
+            count = file.read(buffer, at + buffer.position());
+        }
+        return buffer.array();
     }
 }

@@ -28,7 +28,7 @@ final class PgWaitSet {
     PgWaitSet(PgDriver driver) {
         this.driver = driver;
         this.server = driver.server();
-        this.waiting = server.wasOverridden() ? Waiting.OFF_OR_UNKNOWN : Waiting.ON;
+        this.waiting = server.takeOverridden() ? Waiting.OFF_OR_UNKNOWN : Waiting.ON;
     }
 
     /// Of the set that is in force; 0 before the first.
@@ -47,9 +47,8 @@ final class PgWaitSet {
 
     /// @param row begins with [PgServer#MANAGED_COLUMNS], as the driver's session has them
     void verify(List<String> row, long now) throws IOException, InterruptedException {
-        if (inForce.filter(value -> !value.equals(row.getFirst())).isPresent()) {
-            System.err.println(
-                    "fci-copy: synchronous_standby_names was changed to '" + row.getFirst() + "'; restoring it");
+        if (server.takeOverridden() || inForce.filter(value -> !value.equals(row.getFirst())).isPresent()) {
+            System.err.println("fci-copy: a setting of replication was changed outside FCI; restoring it");
             tamperedAt = OptionalLong.of(version);
             inForce = Optional.empty();
             waiting = Waiting.OFF_OR_UNKNOWN;

@@ -106,6 +106,9 @@ final class RedisVerbs implements DriverVerbs {
             DurableFile.sync(Files.createLink(aside, dump).getParent());
         }
         DurableFile.delete(idFile());
+        // A new history makes it ask for all the data. No address leads here meanwhile.
+        calls(TIMEOUT,
+                List.of(List.of("REPLICAOF", "NO", "ONE"), List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast())));
         follow(Optional.of(primary));
         while (!"up".equals(info().get("master_link_status"))) {
             Thread.sleep(POLL_MILLIS);

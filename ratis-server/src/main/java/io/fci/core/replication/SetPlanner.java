@@ -33,7 +33,8 @@ public final class SetPlanner {
 
     private record Mark(long offset, long since) {}
 
-    private record HoldDown(long until, long millis) {}
+    /// @param offset that the copy has to reach first: one that hangs is not far behind on a quiet database
+    private record HoldDown(long until, long millis, long offset) {}
 
     /// Takes a status that has just arrived. Time alone judges no copy, because an old status says nothing about it.
     ///
@@ -60,7 +61,7 @@ public final class SetPlanner {
                             .standbyTimeoutMillis()
                     && next.details().commitsWait()) {
                 slow.add(node);
-                holdDown(node, now);
+                holdDown(node, offset, now);
             }
         });
         long least = standbys.values().stream().mapToLong(this::flushed).min().orElse(offset);
@@ -83,12 +84,12 @@ public final class SetPlanner {
     }
 
     /// Each relapse doubles the time until the copy may join again, because it stalls every client.
-    private void holdDown(NodeName node, long now) {
+    private void holdDown(NodeName node, long offset, long now) {
         var last = holdDowns.get(node);
         long millis = last == null || now - last.until() > MAX_HOLD_DOWN_MILLIS
                 ? MIN_HOLD_DOWN_MILLIS
                 : Math.min(MAX_HOLD_DOWN_MILLIS, last.millis() * (now < last.until() ? 1 : 2));
-        holdDowns.put(node, new HoldDown(now + millis, millis));
+        holdDowns.put(node, new HoldDown(now + millis, millis, offset));
     }
 
     private long flushed(String dataId) {
@@ -126,6 +127,6 @@ public final class SetPlanner {
         long flushed = CopyStates.report(state, group, node).map(report -> flushed(report.dataId())).orElse(-1L);
         var holdDown = holdDowns.get(node);
         return flushed >= 0 && (blocked || (status.orElseThrow().position().offset() - flushed < MAX_JOIN_LAG_BYTES
-                && (holdDown == null || now >= holdDown.until())));
+                && (holdDown == null || (now >= holdDown.until() && flushed >= holdDown.offset()))));
     }
 }

@@ -45,7 +45,8 @@ final class CopyOverrides {
                         .isEligibleExcept(Finding.Rule.NO_COMPLETE_COPY))
                 .orElseThrow(() -> Refused.because(NODE_NOT_ELIGIBLE,
                         "node '" + node + "' has no running copy of group '"
-                                + group.name() + "' that it could promote; see 'fci status " + group.name() + "'",
+                                + group.name() + "' that it could promote; see 'fci status " + group.name()
+                                + "'. To start from restored data, delete the group and create it again with --data-from",
                         "node", node.value()));
         var next = group.replication().withVersion(turn.revision());
         for (var other : Stream
@@ -73,6 +74,10 @@ final class CopyOverrides {
         }
         var copy = group.replication().copy(node);
         var dataId = copy.report().map(CopyReport::dataId).filter(id -> !id.isEmpty());
+        if (dataId.isEmpty() && copy.report().filter(report -> report.phase() != CopyReport.Phase.STARTING).isEmpty()) {
+            throw Refused.because(OPERATION_IN_PROGRESS, "the copy of group '" + group.name() + "' on " + node
+                    + " has not reported its data yet; repeat this when it has started", "group", group.name().value());
+        }
         var next = (copy.isKept() ? copy.as(Copy.Membership.NONE, "") : copy).withDiscard(dataId);
         if (!next.equals(copy)) {
             turn.put(group.withReplication(group.replication().with(node, next)));

@@ -262,11 +262,12 @@ public final class CopyRules {
                 });
     }
 
-    /// A member stays until the owner drops it, so that the set does not shrink below its minimum.
+    /// A member stays until the owner drops it, so that the set does not shrink below its minimum. A kept copy may return.
     static void forgetRemoved(Turn turn, Group group) {
         var next = group.replication();
         for (var node : next.copies().keySet()) {
-            if (Children.on(turn.state(), group, node).isEmpty() && !next.copy(node).isMember()) {
+            if (Children.on(turn.state(), group, node).isEmpty() && !next.copy(node).isMember()
+                    && !(next.copy(node).isKept() && turn.state().node(node).isPresent())) {
                 next = next.with(node, Copy.NONE);
             }
         }

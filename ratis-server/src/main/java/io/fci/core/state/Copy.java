@@ -48,6 +48,6 @@ public record Copy(Membership membership, String dataId, Optional<Message> reaso
     }
 
     public Copy withReport(CopyReport next, long now) {
-        return new Copy(membership, dataId, reason, discard.filter(next.dataId()::equals), Optional.of(next), now);
+        return new Copy(membership, dataId, reason, discard.filter(id -> next.dataId().isEmpty() || next.dataId().equals(id)), Optional.of(next), now);
     }
 }

@@ -1,0 +1,154 @@
+package io.fci.acceptance.bench;
+
+import static io.fci.acceptance.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fci.acceptance.Stall;
+import io.fci.acceptance.Tool;
+import io.fci.acceptance.bench.Results.Cell;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Replicated PostgreSQL under FCI and under Patroni: the time without commits after each fault, and the throughput.
+final class PostgresBench implements Runnable {
+    private static final String FCI = "FCI lan";
+    private static final String PATRONI = "Patroni";
+    private static final String HOST_LOST = "primary's host lost, ms";
+    private static final String SWITCHOVER = "switchover, ms";
+    private static final String STANDBY_LOST = "standby's host lost, ms";
+    private static final String PARTITION = "2 s partition of all nodes, ms";
+    private static final String RESTARTS = "servers restarted or promoted by that partition";
+    private static final String COMMITS = "commits per second";
+    private static final String LEDGER = "scripts/lib/pg_ledger.py";
+    private static final Duration REST = Duration.ofSeconds(1);
+    private static final int ROWS_AFTER = 50;
+    private static final List<String> PGBENCH = List.of("pgbench", "-h", DatabaseCluster.ADDRESS, "-U", "postgres");
+
+    private final Results results = new Results();
+    private final List<String> systems;
+    private final List<String> loads;
+    private final int runs;
+    private final Path rows = Testbed.DIRECTORY.resolveSibling("rows");
+
+    PostgresBench(Options options) {
+        systems = options.someOf("--only", "fci", "patroni");
+        loads = options.someOf("--load", "idle", "pgbench");
+        runs = options.number("--runs", 10);
+    }
+
+    @Override
+    public void run() {
+        if (systems.contains("fci")) {
+            Testbed.withFci(3, "lan", testbed -> {
+                try (var cluster = new FciCluster(testbed)) {
+                    measure(FCI, DatabaseCluster.of(cluster));
+                }
+            });
+        }
+        if (systems.contains("patroni")) {
+            Testbed.withPeer("patroni", testbed -> measure(PATRONI, DatabaseCluster.ofPatroni(testbed)));
+        }
+        System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
+        System.out.println(targets().table());
+        System.out.println(
+                "A time is the longest gap between the acknowledged rows of a client that inserts one every 5 ms through the"
+                        + " address.\nThe load is pgbench with two clients at scale 5. Commits wait for both standbys in both systems.\n"
+                        + Machine.version("patroni")
+                        + " has ttl 20, loop_wait 1 and retry_timeout 3, and vip-manager polls every 100 ms.");
+    }
+
+    private Targets targets() {
+        var targets = new Targets(results);
+        for (var load : loads) {
+            Map.of(HOST_LOST, 0.1, SWITCHOVER, 0.25, STANDBY_LOST, 1.0).forEach((measure, ratio) -> targets.ratioAtMost(
+                    load + ": " + measure + ", against Patroni", new Cell(load + ": " + measure, FCI),
+                    new Cell(load + ": " + measure, PATRONI), ratio));
+            targets.atMost(load + ": " + SWITCHOVER, new Cell(load + ": " + SWITCHOVER, FCI), 500);
+        }
+        targets.ratioAtLeast(COMMITS + ", against Patroni", new Cell(COMMITS, FCI), new Cell(COMMITS, PATRONI), 0.95);
+        targets.atMost("idle: " + HOST_LOST, new Cell("idle: " + HOST_LOST, FCI), 1_000);
+        return targets;
+    }
+
+    private static String[] pgbench(String... options) {
+        return Stream.concat(PGBENCH.stream(), Stream.of(options)).toArray(String[]::new);
+    }
+
+    private void measure(String subject, DatabaseCluster cluster) {
+        cluster.settle();
+        Machine.run(pgbench("--initialize", "--scale=5", "--quiet"));
+        Machine.write(rows, "");
+        try (var writer = Tool.start(List.of(LEDGER, "write", DatabaseCluster.ADDRESS, rows.toString()))) {
+            for (var load : loads) {
+                // pgbench ends with its connections, or hangs on those to a lost host.
+                try (var pgbench = Tool.start(List.of("bash", "-c", load.equals("idle")
+                        ? "read -r || true"
+                        : "while ! read -rt 0; do timeout 4 \"$@\" > /dev/null 2>&1; sleep 0.05; done", "bash",
+                        "pgbench", "--no-vacuum", "--client=2", "--time=3",
+                        "host=" + DatabaseCluster.ADDRESS + " user=postgres tcp_user_timeout=300"))) {
+                    IntStream.range(0, runs).forEach(_ -> faults(subject, load + ": ", cluster));
+                    pgbench.end();
+                }
+            }
+            writer.end();
+        }
+        var checked = Machine.attempt(List.of(LEDGER, "check", DatabaseCluster.ADDRESS, rows.toString())).out();
+        results.add("acknowledged rows lost", subject,
+                Long.parseLong(checked.replaceAll("(?s).*; ([0-9]+) of .*", "$1")));
+        for (int run = 0; run < runs; run++) {
+            cluster.settle();
+            var printed = Machine.run(pgbench("--no-vacuum", "--client=4", "--time=3")).out();
+            results.add(COMMITS, subject, Double.parseDouble(printed.replaceAll("(?s).*tps = ([0-9.]+).*", "$1")));
+        }
+    }
+
+    private void faults(String subject, String load, DatabaseCluster cluster) {
+        var testbed = cluster.testbed();
+        var first = cluster.settle();
+        results.add(load + SWITCHOVER, subject,
+                gap(() -> cluster.switchOver().accept(first, testbed.nodeAfter(first))));
+        cluster.settle();
+        var before = cluster.runs();
+        results.add(load + PARTITION, subject,
+                gap(() -> Stall.network(testbed.plan(), testbed.nodes(), Duration.ofSeconds(2)).run()));
+        var primary = cluster.settle();
+        var after = cluster.runs();
+        results.add(load + RESTARTS, subject,
+                IntStream.range(0, 3).filter(i -> !before.get(i).equals(after.get(i))).count());
+        results.add(load + STANDBY_LOST, subject, gap(() -> testbed.crash(testbed.nodeAfter(primary))));
+        testbed.boot(testbed.nodeAfter(primary));
+        var lost = cluster.settle();
+        results.add(load + HOST_LOST, subject, gap(() -> testbed.crash(lost)));
+        testbed.boot(lost);
+    }
+
+    private double gap(Runnable fault) {
+        Machine.pass(REST);
+        long from = rows.toFile().length();
+        fault.run();
+        long done = rows.toFile().length();
+        eventually("commits return", DatabaseCluster.PATIENCE, () -> timesFrom(done).length,
+                count -> count > ROWS_AFTER);
+        var times = timesFrom(Math.max(0, from - 200));
+        return IntStream.range(1, times.length).mapToLong(i -> times[i] - times[i - 1]).max().orElseThrow() / 1e6;
+    }
+
+    /// Of the whole lines after the offset.
+    private long[] timesFrom(long offset) {
+        try (var in = Files.newInputStream(rows)) {
+            in.skipNBytes(offset);
+            var text = new String(in.readAllBytes(), UTF_8);
+            return text.substring(0, text.lastIndexOf('\n') + 1).lines().skip(1)
+                    .mapToLong(line -> Long.parseLong(line.split(" ", 2)[1])).toArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.fci.acceptance.replication;
+
+import static io.fci.acceptance.Eventually.eventually;
+
+import io.fci.acceptance.Answer;
+import io.fci.acceptance.Lab;
+import io.fci.acceptance.Plan;
+import io.fci.acceptance.Shell;
+import io.fci.acceptance.Tool;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A lab whose hosts have a disk for PostgreSQL, and a client that writes to the group `db` all the time.
+final class PostgresLab implements AutoCloseable {
+    static final String HOME = "/var/lib/postgresql";
+    private static final Path LEDGER = Path.of(System.getProperty("fci.root"), "scripts/lib/pg_ledger.py");
+
+    final Lab lab;
+    final String address;
+    /// Of the distribution's packages.
+    final String version;
+    String data;
+    private final Path rows;
+    private Optional<Tool> writer = Optional.empty();
+
+    /// @param witness two hosts and a witness instead of three hosts
+    PostgresLab(boolean witness) {
+        lab = Lab.up((witness ? Plan.of(List.of("n1", "n2"), "10.77.0", "fci.test", false) : Plan.DEFAULT)
+                .withProfile("vm"));
+        try {
+            if (witness) {
+                lab.threeNodes("join", "w", "--witness");
+                lab.await("the witness is up", GroupCopies.LIMIT, seen -> seen.node("w").up());
+                eventually("the witness votes", GroupCopies.LIMIT, () -> lab.look("status"),
+                        answer -> answer.code() == 0
+                                && answer.json().getAsJsonObject("membership").getAsJsonArray("voters").size() == 3);
+            }
+            lab.threeNodes("postgres", "--disk", "3G");
+            version = sh("n1", "ls /etc/postgresql");
+        } catch (Throwable e) {
+            lab.close();
+            throw e;
+        }
+        address = lab.plan.host(51);
+        data = HOME + "/" + version + "/main";
+        rows = lab.file("rows");
+    }
+
+    /// @param postgresql and `replication` are fields in YAML's flow style
+    Answer create(String postgresql, String replication) {
+        var file = lab.file("db.yaml");
+        write(file, """
+                name: db
+                spec:
+                  replication: {%s}
+                  resources:
+                    - {id: pg, postgresql: {%s}}
+                    - {id: ip, depends_on: [{any_of: [pg]}], ip_address: {address: %s/24}}
+                """.formatted(replication, postgresql, address));
+        return lab.fci("create", "-f", file.toString());
+    }
+
+    static void write(Path file, String text) {
+        try {
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    String cluster() {
+        return "cluster: " + version + "/main";
+    }
+
+    void startWriting() {
+        writer.ifPresent(Tool::end);
+        write(rows, "");
+        writer = Optional.of(Tool
+                .start(lab.inNamespace("client", Tool.python(), LEDGER.toString(), "write", address, rows.toString())));
+    }
+
+    GroupCopies await(String what, Predicate<GroupCopies> good) {
+        return GroupCopies.await(lab, "db", what, good);
+    }
+
+    /// The state may be older than a fault, but a commit that returns afterwards is not.
+    GroupCopies awaitComplete() {
+        awaitCommit();
+        return await("all copies are in sync", GroupCopies::isComplete);
+    }
+
+    long acknowledgedBytes() {
+        return rows.toFile().length();
+    }
+
+    /// Several, because the first may have been on its way.
+    void awaitCommit() {
+        long before = acknowledgedBytes();
+        eventually("commits return", GroupCopies.LIMIT, this::acknowledgedBytes, bytes -> bytes > before + 200);
+    }
+
+    /// Its exit code is 0 if no acknowledged row is lost.
+    Shell.Ran check() {
+        return eventually("the database answers", GroupCopies.LIMIT,
+                () -> lab.onClient(Tool.python(), LEDGER.toString(), "check", address, rows.toString()),
+                ran -> !ran.out().isEmpty());
+    }
+
+    void assertNoRowIsLost() {
+        check().orFail();
+    }
+
+    String sh(String node, String script) {
+        return lab.onNode(node, "sh", "-ec", script).orFail().out().strip();
+    }
+
+    Shell.Ran psql(String node, String... statements) {
+        return lab.onNode(node,
+                Stream.concat(
+                        Stream.of("psql", "-XAtq", "-h", lab.plan.address(node), "-U", "postgres", "-v",
+                                "ON_ERROR_STOP=1"),
+                        Stream.of(statements).flatMap(sql -> Stream.of("-c", sql))).toArray(String[]::new));
+    }
+
+    String sql(String node, String... statements) {
+        return psql(node, statements).orFail().out().strip();
+    }
+
+    /// Runs on the node itself, until its commit returns or its server ends.
+    CompletableFuture<Shell.Ran> insertLater(String node, long row) {
+        return CompletableFuture.supplyAsync(() -> psql(node, "insert into ledger values (" + row + ")"),
+                Thread::startVirtualThread);
+    }
+
+    void awaitSql(String node, String condition) {
+        eventually(condition + " on " + node, GroupCopies.LIMIT, () -> psql(node, "select " + condition),
+                ran -> ran.out().strip().equals("t"));
+    }
+
+    String dataId(String node) {
+        return sh(node, "cut -d ' ' -f 4 " + data + "/fci.copy");
+    }
+
+    /// @return false if the server was not running
+    boolean signalServer(String node, String signal) {
+        return lab.onNode(node, "sh", "-c", "kill -" + signal + " $(head -n 1 " + data + "/postmaster.pid)")
+                .code() == 0;
+    }
+
+    /// All at the same moment, and with everything that they have not flushed.
+    void cutPower(List<String> nodes) {
+        nodes.forEach(lab::pause);
+        for (var node : nodes) {
+            if (lab.plan.nodes().contains(node)) {
+                var own = Lab.directory().resolve("postgres").resolve(node);
+                Shell.run(Map.of(), GroupCopies.LIMIT,
+                        List.of("sh", "-ec", "\"$0\" \"$1\" /proc/$(cat \"$2\")/root" + HOME
+                                + " \"$(losetup --noheadings --output NAME --associated \"$3\")\"", Tool.python(),
+                                lab.bring("lose_writes.py").toString(),
+                                Lab.directory().resolve("nodes/" + node + "/init.pid").toString(),
+                                own.resolve("disk").toString()))
+                        .orFail();
+            }
+            lab.kill(node);
+        }
+    }
+
+    /// Gives a node that is off a new disk, which has only the parent of the data directory.
+    void wipe(String node) {
+        var own = Lab.directory().resolve("postgres").resolve(node);
+        Shell.run(Map.of(), GroupCopies.LIMIT,
+                List.of("sh", "-ec", "cd \"$0\"; rm disk; truncate -s 3G disk; install -d -o postgres \"empty/$1\";"
+                        + " mkfs.ext4 -qF -d empty disk", own.toString(),
+                        Path.of(HOME).relativize(Path.of(data).getParent()).toString()))
+                .orFail();
+    }
+
+    /// At once, because a node without a quorum is not up before the others are.
+    void start(List<String> nodes) {
+        nodes.stream().map(node -> CompletableFuture.runAsync(() -> lab.start(node), Thread::startVirtualThread))
+                .toList().forEach(CompletableFuture::join);
+    }
+
+    void moveTo(String node) {
+        lab.look("move db " + node).orFail();
+    }
+
+    String history() {
+        return lab.fci("history", "db", "-o", "json").orFail().out();
+    }
+
+    /// For the report of a failure.
+    String describe() {
+        return lab.fci("status").out() + tail(lab.fci("history").out(), 60) + lab.plan.nodes().stream()
+                .map(node -> "\n" + node + ":\n" + tail(lab.fci("logs", "db", "--node", node).out(), 40))
+                .collect(Collectors.joining());
+    }
+
+    private static String tail(String text, int lines) {
+        return text.lines().skip(Math.max(0, text.lines().count() - lines)).collect(Collectors.joining("\n"));
+    }
+
+    /// Adds the state of the cluster to a failure.
+    void explaining(Runnable test) {
+        try {
+            test.run();
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + describe(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (lab) {
+            writer.ifPresent(Tool::close);
+        }
+    }
+}

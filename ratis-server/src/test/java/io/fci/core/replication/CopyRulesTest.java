@@ -1,0 +1,187 @@
+package io.fci.core.replication;
+
+import static io.fci.core.replication.ToyCluster.A;
+import static io.fci.core.replication.ToyCluster.B;
+import static io.fci.core.replication.ToyCluster.C;
+import static io.fci.core.replication.ToyCluster.DB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.Simulate;
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.explain.CopyView;
+import io.fci.core.explain.CopyView.Condition;
+import io.fci.core.explain.Explain;
+import io.fci.core.health.ObservedHealth;
+import io.fci.core.health.ProblemCode;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.Replication;
+import io.fci.core.state.Sorted;
+import io.fci.core.status.GroupStates;
+import io.fci.core.status.GroupStates.GroupState;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The policies of replicated data, one story each.
+class CopyRulesTest {
+    private final ToyCluster cluster = new ToyCluster(ToyCopy.Flaw.NONE);
+
+    @BeforeEach
+    void startThreeCopies() {
+        cluster.create(DB, ToyCluster.database(List.of(), OptionalInt.empty(), false, 0));
+        cluster.awaitComplete();
+        assertThat(cluster.owner(DB)).contains(A);
+        assertThat(cluster.commits()).isTrue();
+    }
+
+    private String explanation() {
+        return Explain.of(cluster.state, cluster.db(), cluster.now).headline();
+    }
+
+    private static String refusal(Outcome outcome) {
+        return ((Outcome.Refused) outcome).refusal().message();
+    }
+
+    /// Only c is up, and it was dropped before the last write.
+    private void leaveOnlyAStaleCopy() {
+        cluster.crash(C);
+        assertThat(cluster.commits()).isTrue();
+        cluster.crash(B);
+        cluster.crash(A);
+        cluster.boot(C);
+        cluster.runFor(70_000);
+    }
+
+    @Test
+    void withoutACompleteCopyTheGroupWaitsAndNamesTheNodesThatItNeeds() {
+        leaveOnlyAStaleCopy();
+        assertThat(GroupStates.of(cluster.db())).isEqualTo(GroupState.BLOCKED);
+        assertThat(explanation()).contains("c was down", "a or b", "--accept-data-loss");
+        cluster.boot(B);
+        cluster.runUntil("b serves", () -> GroupStates.of(cluster.db()) == GroupState.ONLINE);
+        assertThat(cluster.owner(DB)).contains(B);
+        assertThat(cluster.hasLostAWrite()).isFalse();
+    }
+
+    @Test
+    void anOverrideLeavesTheOtherCopiesUntouchedUntilTheyAreRebuilt() {
+        assertThat(refusal(cluster.apply(new Command.AcceptDataLoss(DB, C, OptionalLong.empty()))))
+                .contains("not waiting");
+        leaveOnlyAStaleCopy();
+        cluster.apply(new Command.AcceptDataLoss(DB, C, OptionalLong.empty()));
+        cluster.boot(A);
+        cluster.boot(B);
+        cluster.runFor(10_000);
+        assertThat(cluster.owner(DB)).contains(C);
+        assertThat(cluster.hasLostAWrite()).isTrue();
+        assertThat(cluster.hosts.get(A).copy.writes).containsAll(cluster.acknowledged);
+        cluster.apply(new Command.RebuildCopy(DB, B));
+        cluster.runFor(10_000);
+        assertThat(CopyView.of(cluster.state, cluster.db())).map(CopyView::condition).containsExactly(Condition.KEPT,
+                Condition.IN_SYNC, Condition.IN_SYNC);
+    }
+
+    @Test
+    void commitsWaitRatherThanGoToOneCopy() {
+        cluster.crash(B);
+        cluster.crash(C);
+        assertThat(cluster.commits()).isFalse();
+        assertThat(ObservedHealth.of(cluster.state).problems())
+                .anyMatch(problem -> problem.code() == ProblemCode.COMMITS_WAIT);
+        cluster.boot(B);
+        assertThat(cluster.commits()).isTrue();
+    }
+
+    @Test
+    void aStandbyThatHoldsUpACommitIsDroppedAndJoinsAgain() {
+        cluster.hosts.get(C).cutOff = true;
+        assertThat(cluster.commits()).isTrue();
+        assertThat(cluster.db().replication().inSync()).containsExactly(A, B);
+        assertThat(cluster.db().replication().copy(C).reason().orElseThrow().is(MessageCode.COPY_TOO_SLOW)).isTrue();
+        cluster.boot(C);
+        cluster.awaitComplete();
+    }
+
+    /// Incident 8.
+    @Test
+    void aLateConfirmationDoesNotCountForAWipedCopy() {
+        cluster.crash(C);
+        cluster.runFor(1_000);
+        cluster.boot(C);
+        cluster.runUntil("c joins", () -> cluster.db().replication().copy(C).isMember());
+        var late = new Command.ConfirmCopy(DB, C, cluster.db().replication().version());
+        cluster.crash(C);
+        cluster.hosts.get(C).copy.wipe();
+        cluster.apply(late);
+        cluster.crash(B);
+        cluster.crash(A);
+        cluster.boot(C);
+        cluster.runFor(70_000);
+        assertThat(cluster.owner(DB)).isEmpty();
+    }
+
+    @Test
+    void aFormerOwnerCannotChangeTheSet() {
+        var before = cluster.db().replication();
+        cluster.move(B);
+        cluster.runFor(5_000);
+        assertThat(cluster.apply(new Command.SetCopies(DB, A, before.version(), CopyPosition.UNKNOWN,
+                Sorted.without(before.members(), B), false)))
+                .isInstanceOf(Outcome.Refused.class);
+        assertThat(cluster.owner(DB)).contains(B);
+    }
+
+    @Test
+    void aDrainDropsTheCopyBeforeItStopsAndKeepsOneThatCommitsNeed() {
+        cluster.drain(A);
+        cluster.runFor(5_000);
+        assertThat(cluster.owner(DB.on(A))).isEmpty();
+        assertThat(cluster.db().replication().inSync()).containsExactly(B, C);
+        var standby = cluster.owner(DB).orElseThrow().equals(B) ? C : B;
+        cluster.drain(standby);
+        assertThat(cluster.commits()).isTrue();
+        assertThat(cluster.owner(DB.on(standby))).isPresent();
+        assertThat(ObservedHealth.of(cluster.state).problems())
+                .anyMatch(problem -> problem.code() == ProblemCode.DRAIN_FAILED);
+    }
+
+    @Test
+    void anUpdateMayNotDropTheLastCompleteCopy() {
+        leaveOnlyAStaleCopy();
+        assertThat(refusal(cluster.update(DB, ToyCluster.database(List.of(C), OptionalInt.empty(), false, 0))))
+                .contains("last in-sync copy");
+    }
+
+    /// Incident 17.
+    @Test
+    void aMoveToACopyWithABacklogIsRefusedWithItsSize() {
+        var last = cluster.db().replication().copy(B).report().orElseThrow();
+        cluster.apply(
+                new Command.ReportCopy(DB, B,
+                        new CopyReport(last.epoch(), last.attempt(), last.run(), last.phase(), last.dataId(),
+                                last.offer(), new CopyReport.Details(0, 300L << 20, false, "", "")),
+                        Replication.Secret.NONE));
+        assertThat(refusal(cluster.move(B))).contains("300 MB to replay");
+    }
+
+    @Test
+    void aSimulationPredictsTheFailover() {
+        var simulated = Simulate.of(cluster.state, List.of(new Simulate.Incident.NodeLost(A)));
+        assertThat(simulated.refused()).isEmpty();
+        cluster.crash(A);
+        cluster.runFor(5_000);
+        assertThat(simulated.moves()).singleElement().extracting(Simulate.Move::to).isEqualTo(cluster.owner(DB));
+    }
+
+    @Test
+    void aDeletionEndsWhenAllCopiesHaveStopped() {
+        cluster.apply(new Command.DeleteGroup(DB, OptionalLong.empty(), true));
+        cluster.runUntil("no group is left", () -> cluster.state.groups().isEmpty());
+        assertThat(cluster.hosts.values()).noneMatch(host -> host.copy.running);
+    }
+}

@@ -1,0 +1,98 @@
+package io.fci.core.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.health.ObservedHealth;
+import io.fci.core.health.ProblemCode;
+import io.fci.core.placement.RequirementResults;
+import io.fci.core.state.Children;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupRequirement;
+import io.fci.core.state.ResourceKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A service on every node, and a group that follows one of its copies.
+class EveryNodeTest {
+    private static final GroupName PROXY = new GroupName("proxy");
+    private static final GroupName FRONT = new GroupName("front");
+
+    private final ToyCluster cluster = new ToyCluster(ToyCopy.Flaw.NONE);
+
+    @BeforeEach
+    void start() {
+        cluster.create(PROXY, ToyCluster.process("/bin/v1").withEveryNode(true));
+        cluster.create(FRONT, ToyCluster.process("/bin/front")
+                .withRequires(List.of(new GroupRequirement.OnlineGroup(PROXY, GroupRequirement.Where.SAME_NODE))));
+        cluster.runFor(5_000);
+        assertThat(cluster.isComplete(PROXY)).isTrue();
+        assertThat(ObservedHealth.of(cluster.state).problems()).isEmpty();
+    }
+
+    private List<String> programs() {
+        return Children.of(cluster.state, cluster.state.group(PROXY).orElseThrow()).stream()
+                .map(child -> ((ResourceKind.Process) child.spec().resources().getFirst().kind()).command().getFirst())
+                .toList();
+    }
+
+    private void requireFrontToHaveACopy() {
+        cluster.watcher = (_, _) -> cluster.owner(FRONT)
+                .ifPresent(node -> assertThat(RequirementResults.isOnline(cluster.state, PROXY.on(node))).isTrue());
+    }
+
+    @Test
+    void anUpdateGoesNodeByNodeAndMovesTheDependantFirst() {
+        requireFrontToHaveACopy();
+        cluster.update(PROXY, ToyCluster.process("/bin/v2").withEveryNode(true));
+        assertThat(programs()).containsOnlyOnce("/bin/v2");
+        cluster.runFor(20_000);
+        assertThat(programs()).containsOnly("/bin/v2");
+        assertThat(cluster.state.operations().anyRuns()).isFalse();
+    }
+
+    @Test
+    void anUpdateHaltsAtItsFirstFailureAndCanBeUndone() {
+        cluster.hosts.values().forEach(host -> host.broken.add("/bin/v2"));
+        cluster.update(PROXY, ToyCluster.process("/bin/v2").withEveryNode(true));
+        cluster.runFor(60_000);
+        assertThat(programs()).containsOnlyOnce("/bin/v2");
+        assertThat(ObservedHealth.of(cluster.state).problems())
+                .anyMatch(problem -> problem.code() == ProblemCode.COPY_INCOMPLETE);
+        cluster.update(PROXY, ToyCluster.process("/bin/v1").withEveryNode(true));
+        cluster.runFor(20_000);
+        assertThat(cluster.isComplete(PROXY)).isTrue();
+    }
+
+    @Test
+    void aDrainMovesTheDependantBeforeItStopsTheCopy() {
+        requireFrontToHaveACopy();
+        var node = cluster.owner(FRONT).orElseThrow();
+        cluster.drain(node);
+        cluster.runFor(2_000);
+        assertThat(cluster.state.groups().countOwnedBy(node)).isZero();
+        cluster.apply(new Command.ResumeNode(node, Command.ResumeNode.Back.STAY));
+        cluster.runUntil("the copy is back", () -> cluster.isComplete(PROXY));
+    }
+
+    @Test
+    void theDependantLeavesAFailedCopy() {
+        var node = cluster.owner(FRONT).orElseThrow();
+        cluster.hosts.get(node).broken.add("/bin/v1");
+        cluster.runFor(2_000);
+        assertThat(cluster.owner(FRONT).orElseThrow()).isNotEqualTo(node);
+    }
+
+    @Test
+    void aCopyCannotBeChangedOnItsOwn() {
+        var child = PROXY.on(ToyCluster.A);
+        assertThat(List.of(new Command.DeleteGroup(child, OptionalLong.empty(), true),
+                new Command.TakeOffline(child, OptionalLong.empty()),
+                new Command.MoveGroup(PROXY, Optional.empty(), Optional.empty(), OptionalLong.empty(), false)))
+                .allMatch(command -> cluster.apply(command) instanceof Outcome.Refused);
+    }
+}
