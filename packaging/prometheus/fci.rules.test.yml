@@ -422,3 +422,26 @@ tests:
             exp_annotations:
               summary: The nodes have run different versions for a day.
               runbook: docs/troubleshooting.md#fciversionskew
+
+  - name: waiting commits raise an alert soon, and an incomplete copy after the time for a rejoin
+    interval: 1m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x20}
+      - {series: 'fci_group_commits_waiting{job="fci", instance="a", group="db"}', values: 0 1x19}
+      - {series: 'fci_copy_complete{job="fci", instance="a", group="db", copy="b"}', values: 1 0x19}
+    alert_rule_test:
+      - {alertname: FciCopyIncomplete, eval_time: 5m}
+      - alertname: FciCommitsWait
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: critical, group: db}
+            exp_annotations:
+              summary: Commits of group db wait, because too few copies acknowledge them.
+              runbook: docs/troubleshooting.md#fcicommitswait
+      - alertname: FciCopyIncomplete
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: warning, group: db, copy: b}
+            exp_annotations:
+              summary: The copy of group db on b is not running or not in sync.
+              runbook: docs/troubleshooting.md#fcicopyincomplete

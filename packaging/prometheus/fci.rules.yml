@@ -99,6 +99,22 @@ groups:
           summary: "No node could take over group {{ $labels.group }}."
           runbook: docs/troubleshooting.md#fcinostandby
 
+      - alert: FciCommitsWait
+        expr: min by (job, cluster, group) (fci_group_commits_waiting and on (job, instance) fci_state_stale == 0) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Commits of group {{ $labels.group }} wait, because too few copies acknowledge them."
+          runbook: docs/troubleshooting.md#fcicommitswait
+
+      - alert: FciCopyIncomplete
+        expr: max by (job, cluster, group, copy) (fci_copy_complete and on (job, instance) fci_state_stale == 0) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of group {{ $labels.group }} on {{ $labels.copy }} is not running or not in sync."
+          runbook: docs/troubleshooting.md#fcicopyincomplete
+
       - alert: FciRequirementFailed
         expr: min by (job, cluster, group) (fci_group_requirement_owner_failing and on (job, instance) fci_state_stale == 0) == 1
         for: 1m

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Sourced by peer-node. Patroni in strict synchronous mode with its shortest timeouts, etcd, and vip-manager for the address.
+# Sourced by peer-node. Patroni in strict synchronous mode with its shortest timeouts, etcd and vip-manager.
 own=${address[$node]%/*} data=$lab/data/$node/patroni endpoints=''
 for member in "${names[@]}"; do endpoints+=,${address[$member]%/*}:2379; done
 install -d -o postgres "$data" /run/postgresql
@@ -11,7 +11,8 @@ restapi: {listen: "$own:8008", connect_address: "$own:8008"}
 watchdog: {mode: "off"}
 bootstrap:
   initdb: [{locale: C.UTF-8}]
-  pg_hba: [local all all peer, host all all $net trust, host replication all $net trust, host replication all 127.0.0.1/32 trust]
+  pg_hba: [local all all peer, host all all $net trust,
+    host replication all $net trust, host replication all 127.0.0.1/32 trust]
   dcs:
     ttl: 20
     loop_wait: 1
@@ -37,6 +38,7 @@ export ETCD_ENABLE_V2=true
 . "$lab/dist/bin/etcd-node.sh"
 (cd / && exec setpriv --reuid=postgres --regid=postgres --init-groups env HOME="$data" patroni "$data/patroni.yaml") &
 while :; do
-  vip-manager --ip "${own%.*}.51" --netmask "${net#*/}" --interface eth0 --trigger-key /service/bench/leader --trigger-value "$node" \
+  vip-manager --ip "${own%.*}.51" --netmask "${net#*/}" --interface eth0 \
+    --trigger-key /service/bench/leader --trigger-value "$node" \
     --dcs-type etcd --dcs-endpoints "http://$own:2379" --interval 100 > /dev/null 2>&1 || sleep 0.1
 done &

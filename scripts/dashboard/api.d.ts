@@ -100,7 +100,17 @@ declare namespace Api {
       probeWait?: string;
       requirements?: { description: string; strict?: boolean; results?: RequirementResult[] }[];
       requirementWarning?: string;
+      copies?: Copy[];
+      copySummary?: string;
     };
+  }
+  interface Copy {
+    node: string;
+    role?: string;
+    state: string;
+    detail?: string;
+    flushLagBytes?: string;
+    replayLagBytes?: string;
   }
 
   interface Step { action: string; target?: string; node?: string; state: string; startTime: string; elapsed?: string; failure?: Failure }

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Inserts numbered rows into a PostgreSQL database, and checks later that the acknowledged ones are there.
 
-Usage: pg_ledger.py write ADDRESS FILE   until its standard input ends; appends "ROW NANOSECONDS" for each acknowledged row
+Usage: pg_ledger.py write ADDRESS FILE   until its input ends; appends "ROW NANOSECONDS" for each acknowledged row
        pg_ledger.py check ADDRESS FILE   prints the longest gap between two rows and the number lost; fails if any is
 
 The database must trust this client. It never cancels a commit, and uses no number twice.

@@ -7,7 +7,7 @@ const ENDS_OF_OWNERSHIP = new Set([
 
 /** The group or node of an event. @param {{subject?: string}} event */
 export function eventObject({ subject = "" }) {
-  return subject.split("/", 2).join("/");
+  return subject.split("/", 2).join("/").split("@")[0];
 }
 
 /**

@@ -7,6 +7,7 @@ import { stateVersion, useQuery } from "../data/query.js";
 import { capitalize, clockText, durationText, enumText, holdText, shortName, toMillis } from "../format.js";
 import { html } from "../html.js";
 import { Age, Card, Facts, Filter, NameList, Note, ObjectLink, Pending, StateBadge, Suggestions } from "../parts/basics.js";
+import { CopiesCard } from "../parts/copies.js";
 import { EventList } from "../parts/events.js";
 import { DependencyGraph } from "../parts/graph.js";
 import { OutputCard } from "../parts/output.js";
@@ -41,7 +42,8 @@ function WhyHere({ group, cluster }) {
   /** @type {Api.Explanation | undefined} */
   const explanation = data?.explanation;
   const live = freshness(cluster) === "live";
-  return html`<${Card} id="why" title=${group.status.owner ? "Why here" : "Why nowhere"}>
+  const runs = group.status.owner || group.status.state === "STATE_ONLINE";
+  return html`<${Card} id="why" title=${runs ? "Why here" : "Why nowhere"}>
     ${!live ? html`<p class="empty">Unknown while the page is not live.</p>` : !explanation ? html`<${Pending} error=${error} />` : html`
       <p class="lead">${explanation.headline}</p>
       <ul class="rows candidates">
@@ -140,6 +142,7 @@ export function GroupView(props) {
       "If its lease expires": status.suspension && expiryText(status.suspension),
       "Last change": status.lastChange && html`<${Age} time=${status.lastChange.createTime} />`,
     }} /></section>
+    <${CopiesCard} group=${group} cluster=${cluster} />
     <div class="columns"><${WhyHere} ...${props} /><${LastChange} ...${props} group=${group} /></div>
     <${RequirementsCard} group=${group} />
     <${Card} id="resources" title="Resources" aside=${html`<span class="muted">Arrows show the start order${hasAlternatives && "; dashed ones are alternatives"}</span>`}>

@@ -20,7 +20,16 @@ const MAX_EVENTS = 6;
 /** @param {Api.Group[]} groups @returns {Map<string, Api.Group[]>} by owner, "" for none; most urgent first */
 function byOwner(groups) {
   const byTone = Map.groupBy(groups, ({ status }) => stateTone(status.state));
-  return Map.groupBy(TONES.flatMap((tone) => byTone.get(tone) ?? []), ({ status }) => status.owner ?? "");
+  /** @type {Map<string, Api.Group[]>} */
+  const owned = new Map();
+  for (const group of TONES.flatMap((tone) => byTone.get(tone) ?? [])) {
+    const { owner, copies = [] } = group.status;
+    const hosts = copies.filter(({ role, state }) => !role && state === "STATE_ONLINE").map(({ node }) => node);
+    for (const node of hosts.length ? hosts : [owner ?? ""]) {
+      if (!owned.get(node)?.push(group)) owned.set(node, [group]);
+    }
+  }
+  return owned;
 }
 
 /** @param {ViewProps} props */

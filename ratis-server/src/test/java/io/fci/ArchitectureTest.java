@@ -73,6 +73,8 @@ class ArchitectureTest {
     private static final List<Arrow> SUBSYSTEMS = List.of(
             new Arrow("core..", "", "decisions must not depend on how they are stored, requested or carried out"),
             new Arrow("time..", "", "every subsystem may use the clock and the task runner"),
+            new Arrow("copy..", "core.state core.replication time",
+                    "a copy runs in its own process, which knows only its goal"),
             new Arrow("config..", "core.. time guard.protocol",
                     "the configuration file is read before anything starts"),
             new Arrow("transport..", "core.state config time guard.protocol",
@@ -88,7 +90,8 @@ class ArchitectureTest {
             new Arrow("cluster..", "core.. time consensus transport.guard resource.exec",
                     "evidence is collected and proposed; the core decides what follows"),
             new Arrow("node..",
-                    "core.. time consensus consensus.codec transport transport.guard resource.. guard.protocol proto..",
+                    "core.. time consensus consensus.codec transport transport.guard resource.. guard.protocol"
+                            + " proto.. copy.wire",
                     "a node follows its orders, whoever requested them"),
             new Arrow("notify..", "core.. time consensus resource.exec", "notifications follow the applied state"),
             new Arrow("api..",
@@ -117,10 +120,13 @@ class ArchitectureTest {
             new Arrow("core.status", "core.state", "derived facts only read the state"),
             new Arrow("core.placement", "core.state core.status", "placement only reads the state"),
             new Arrow("core.wording", "core.state", "wording only renders messages"),
-            new Arrow("core.explain", "core.state core.status core.placement core.fencing core.wording",
+            new Arrow("core.explain",
+                    "core.state core.status core.placement core.fencing core.wording core.replication",
                     "explanations use the same functions as decisions"),
             new Arrow("core.health", "core.state core.status core.placement core.explain core.membership core.wording",
                     "the health follows from the state and its explanations"),
+            new Arrow("core.replication", "core.state core.command core.status",
+                    "the set follows from the state and from the copies"),
             new Arrow("core.fencing", "core.state core.command", "fencing follows from the state and from results"),
             new Arrow("core.liveness", "core.state core.command core.status core.placement core.explain",
                     "failure detection follows from the state and from heartbeats"),
@@ -177,7 +183,7 @@ class ArchitectureTest {
     @TestFactory
     Stream<DynamicTest> librariesHaveOneHome() {
         var peerServices = " network.connections network.arp network.members resource.logs resource.ocf node.preflight validate"
-                + " setup setup.daemon";
+                + " setup setup.daemon node.copy";
         return Stream.of(
                 only("org.apache.ratis..", "consensus.ratis..", "all other code uses the interface to the log"),
                 only("io.grpc..",

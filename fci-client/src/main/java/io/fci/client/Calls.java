@@ -60,7 +60,13 @@ final class Calls {
     /// @param request contains `requestId` already
     <Q extends Message, A extends Message> Action<A> mutate(MethodDescriptor<Q, A> method, Q request,
             String requestId) {
-        return call(new Plan<>(method, request, Optional.of(requestId), Duration.ZERO, session.preferred(),
+        return mutate(method, request, requestId, Duration.ZERO);
+    }
+
+    /// @param held how long the node may work on it before it proposes anything
+    <Q extends Message, A extends Message> Action<A> mutate(MethodDescriptor<Q, A> method, Q request, String requestId,
+            Duration held) {
+        return call(new Plan<>(method, request, Optional.of(requestId), held, session.preferred(),
                 any -> Optional.empty()));
     }
 

@@ -372,15 +372,23 @@ public final class Groups {
     }
 
     Action<ValidateGroupResponse> validateAction(Group group) {
-        return calls.read(GroupServiceGrpc.getValidateGroupMethod(),
-                ValidateGroupRequest.newBuilder().setGroup(group).build());
+        return calls.longPoll(GroupServiceGrpc.getValidateGroupMethod(),
+                ValidateGroupRequest.newBuilder().setGroup(group).build(), checkTime(group));
+    }
+
+    /// The nodes run PostgreSQL's programs to check the layout of a database.
+    private static Duration checkTime(Group group) {
+        return Duration.ofSeconds(
+                group.getSpec().getResourcesList().stream().anyMatch(resource -> resource.hasPostgresql()) ? 5 : 0);
     }
 
     Action<Committed> createAction(Group group, Consumer<CreateGroupRequest.Builder> settings) {
         var request = CreateGroupRequest.newBuilder().setGroup(group);
         settings.accept(request);
         var id = Calls.idOf(request.getRequestId());
-        return calls.mutate(GroupServiceGrpc.getCreateGroupMethod(), request.setRequestId(id).build(), id)
+        return calls
+                .mutate(GroupServiceGrpc.getCreateGroupMethod(), request.setRequestId(id).build(), id,
+                        checkTime(request.getGroup()))
                 .map(answer -> new Committed(answer.getGroup(), answer.getHeader().getRevision(),
                         operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader())));
     }
@@ -396,7 +404,9 @@ public final class Groups {
             }
         }
         var id = Calls.idOf(request.getRequestId());
-        return calls.mutate(GroupServiceGrpc.getUpdateGroupMethod(), request.setRequestId(id).build(), id)
+        return calls
+                .mutate(GroupServiceGrpc.getUpdateGroupMethod(), request.setRequestId(id).build(), id,
+                        checkTime(request.getGroup()))
                 .map(answer -> new Committed(answer.getGroup(), answer.getHeader().getRevision(),
                         operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader())));
     }

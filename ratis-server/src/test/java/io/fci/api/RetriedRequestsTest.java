@@ -111,6 +111,8 @@ class RetriedRequestsTest {
                 .filter(method -> !method.getService().getName().equals("UserService"))
                 // NotificationCallsTest retries these, whose responses have no version.
                 .filter(method -> !method.getService().getName().equals("NotificationService"))
+                // DatabaseLayoutsIT retries this one, which needs running copies.
+                .filter(method -> !method.getName().equals("RebuildCopy"))
                 // TokenCallsTest retries these, whose responses have no version.
                 .filter(method -> !method.getService().getName().equals("TokenService"))
                 .map(MethodDescriptor::getName).flatMap(rpc -> Stream.of(2, 3, 4)

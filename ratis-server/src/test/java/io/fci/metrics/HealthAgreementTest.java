@@ -69,7 +69,8 @@ class HealthAgreementTest {
         var released = new StatusScreen(header, members, groups, true).health();
         if (released.getVerdict() == Verdict.VERDICT_DEGRADED) {
             assertThat(CheckCode.of(screen.health())).as("%s", released).isIn(CheckCode.WARNING, CheckCode.CRITICAL);
-            // A quorum at risk stands for the missing standbys. The released rules fold them too, but not during fencing.
+            // A quorum at risk stands for the missing standbys. The released rules fold them too, but not during
+            // fencing.
             boolean atRisk = health.problems().stream()
                     .anyMatch(problem -> problem.code() == ProblemCode.QUORUM_AT_RISK);
             long expected = released.getProblemsList().stream()

@@ -56,7 +56,8 @@ record DatabaseCluster(Testbed testbed, BiConsumer<String, String> switchOver, B
         eventually("both standbys are synchronous", PATIENCE, () -> {
             Machine.pass(Duration.ofMillis(300));
             return sql(ADDRESS,
-                    "select count(*) from pg_stat_replication where sync_state = 'sync' and sent_lsn - replay_lsn < 1e6")
+                    "select count(*) from pg_stat_replication where sync_state = 'sync' and sent_lsn - replay_lsn <"
+                            + " 1e6")
                     .equals("2")
                     && ready.getAsBoolean();
         }, Boolean::booleanValue);

@@ -58,8 +58,10 @@ final class PostgresBench implements Runnable {
         System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
         System.out.println(targets().table());
         System.out.println(
-                "A time is the longest gap between the acknowledged rows of a client that inserts one every 5 ms through the"
-                        + " address.\nThe load is pgbench with two clients at scale 5. Commits wait for both standbys in both systems.\n"
+                "A time is the longest gap between the acknowledged rows of a client that inserts one every 5 ms"
+                        + " through the"
+                        + " address.\nThe load is pgbench with two clients at scale 5. Commits wait for both"
+                        + " standbys in both systems.\n"
                         + Machine.version("patroni")
                         + " has ttl 20, loop_wait 1 and retry_timeout 3, and vip-manager polls every 100 ms.");
     }

@@ -4,6 +4,7 @@ import static io.fci.acceptance.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.Lab;
+import io.fci.acceptance.Places;
 import io.fci.acceptance.Shell;
 import io.fci.acceptance.Stall;
 import java.time.Duration;
@@ -17,14 +18,17 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Incidents that users of other cluster managers have reported, by the numbers of docs/replication.md. Each test leaves
-/// three copies in sync, and every acknowledged row there.
+/// Incidents that users of other cluster managers have reported, by the numbers of docs/replication.md. Each test
+/// leaves three copies in sync, and every acknowledged row there.
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class DatabaseIncidentsIT {
-    private static final String WAITING = "exists (select from pg_stat_activity where wait_event = 'SyncRep' and application_name = 'psql')";
-    private static final String BULK = "create table bulk as select repeat(md5(g::text), 30) from generate_series(1, %d) g";
+    private static final String WAITING =
+            "exists (select from pg_stat_activity where wait_event = 'SyncRep' and application_name = 'psql')";
+    private static final String BULK =
+            "create table bulk as select repeat(md5(g::text), 30) from generate_series(1, %d) g";
     private static PostgresLab db;
     private static Lab lab;
+    private static boolean intact = true;
 
     private String primary;
     private String first;
@@ -44,6 +48,8 @@ class DatabaseIncidentsIT {
     }
 
     private void incident(Runnable story) {
+        assertThat(intact).as("an earlier incident has left the cluster in disorder").isTrue();
+        intact = false;
         db.explaining(() -> {
             var copies = db.awaitComplete();
             primary = copies.owner();
@@ -53,6 +59,7 @@ class DatabaseIncidentsIT {
             db.awaitComplete();
             db.assertNoRowIsLost();
         });
+        intact = true;
     }
 
     /// Blocks the node's connections to other databases. Its lease holds, and it stays a standby.
@@ -93,7 +100,7 @@ class DatabaseIncidentsIT {
             var blocked = db.await("the group is blocked",
                     copies -> copies.state().equals("BLOCKED") && copies.is(first, "EMPTY"));
             assertThat(blocked.json().getAsJsonObject("failure").get("message").getAsString())
-                    .contains("start " + primary, "--accept-data-loss");
+                    .contains("the copy on " + primary, "--accept-data-loss");
             restoreReplication(second);
             lab.start(primary);
         });
@@ -154,7 +161,8 @@ class DatabaseIncidentsIT {
         incident(() -> {
             var commit = waitingCommit(6);
             db.sql(primary,
-                    "select pg_cancel_backend(pid) from pg_stat_activity where application_name = 'psql' and wait_event = 'SyncRep'");
+                    "select pg_cancel_backend(pid) from pg_stat_activity where application_name = 'psql' and"
+                            + " wait_event = 'SyncRep'");
             assertThat(commit.join().orFail().err()).contains("WARNING");
             assertThat(hasRow(primary, 6)).isTrue();
             db.cutPower(List.of(primary));
@@ -409,7 +417,7 @@ class DatabaseIncidentsIT {
     void aRestartOfTheDaemonLeavesThePrimaryAlone() {
         incident(() -> {
             long epoch = db.awaitComplete().epoch();
-            db.sh(primary, "pkill -KILL -f '[i]o.fci.server.Main'");
+            Places.ofDaemon(primary).forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
             db.signalServer(second, "KILL");
             db.await("the new daemon drops the standby", copies -> !copies.is(second, "IN_SYNC"));
             assertThat(db.awaitComplete().epoch()).isEqualTo(epoch);

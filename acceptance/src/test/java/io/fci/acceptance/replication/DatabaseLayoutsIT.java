@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.acceptance.Lab;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -80,10 +81,14 @@ class DatabaseLayoutsIT {
             assertThat(lab.onClient("curl", "-s", "http://" + lab.plan.address(reader) + ":7403/metrics").out())
                     .contains("fci_copy_flush_lag_bytes{", "fci_copy_state{");
             var id = db.dataId("n1");
-            lab.fci("rebuild", "db", "n1").orFail();
+            var request = UUID.randomUUID().toString();
+            lab.fci("rebuild", "db", "n1", "--request-id", request).orFail();
             eventually("n1 is cloned", GroupCopies.LIMIT, () -> lab.onNode("n1", "cat", db.data + "/fci.copy").out(),
                     line -> !line.contains(id));
             db.awaitComplete();
+            var before = db.history().split("COPY_REBUILDING", -1).length;
+            lab.fci("rebuild", "db", "n1", "--request-id", request).orFail();
+            assertThat(db.history().split("COPY_REBUILDING", -1)).as("a retry orders nothing").hasSize(before);
             db.assertNoRowIsLost();
         });
     }

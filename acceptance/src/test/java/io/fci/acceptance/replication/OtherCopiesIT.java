@@ -52,7 +52,7 @@ class OtherCopiesIT {
                   resources:
                     - id: haproxy
                       process: {command: [/usr/sbin/haproxy, -db, -f, %s]}
-                      checks: [{tcp: {host: 127.0.0.1, port: 8080}}]
+                      checks: [{tcp: {address: 127.0.0.1, port: 8080}}]
                 """.formatted(config));
     }
 
@@ -102,7 +102,8 @@ class OtherCopiesIT {
                               replicated:
                                 driver: [redis]
                                 process:
-                                  command: [/usr/bin/redis-server, --dir, /tmp, --save, "", --requirepass, words, --repl-diskless-sync-delay, "0"]
+                                  command: [/usr/bin/redis-server, --dir, /tmp, --save, "", --requirepass, words,
+                            --repl-diskless-sync-delay, "0"]
                                   user: nobody
                                   environment: {REDISCLI_AUTH: words}
                             - {id: ip, depends_on: [{any_of: [redis]}], ip_address: {address: %s/24}}

@@ -29,8 +29,8 @@ public final class OnlineCommand implements Callable<Integer> {
     @Option(names = "--node", paramLabel = "NODE", defaultValue = "", description = "Start the group on this node. Default: the best eligible node.")
     private String node;
 
-    @Option(names = "--accept-data-loss", description = "If no copy of the group's data is known to have every commit, start"
-            + " from the one on --node. The other copies stay untouched until 'fci rebuild'.")
+    @Option(names = "--accept-data-loss", description = "If no copy of the group's data is known to have every"
+            + " commit, start from the one on --node. The other copies stay untouched until 'fci rebuild'.")
     private boolean acceptDataLoss;
 
     OnlineCommand(Terminal terminal) {

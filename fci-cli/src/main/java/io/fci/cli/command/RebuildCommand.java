@@ -11,8 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `fci rebuild`.
-@Command(name = "rebuild", mixinStandardHelpOptions = true, description = "Erase a node's copy of replicated data, and clone the primary.", footer = {
-        "  fci rebuild db n2"})
+@Command(name = "rebuild", mixinStandardHelpOptions = true, description = "Erase a node's copy of replicated"
+        + " data, and clone the primary.", footer = {
+                "  fci rebuild db n2"})
 public final class RebuildCommand implements Callable<Integer> {
     private final Terminal terminal;
 

@@ -12,20 +12,20 @@ import picocli.CommandLine.Option;
 
 /// The options of a new group with replicated data.
 public final class ReplicationOptions {
-    @Option(names = "--postgres", paramLabel = "VERSION/NAME", description = "Run this PostgreSQL cluster, such as 15/main, with"
-            + " a standby on each other possible node. Other layouts than Debian's need a file.")
+    @Option(names = "--postgres", paramLabel = "VERSION/NAME", description = "Run this PostgreSQL cluster, such as"
+            + " 15/main, with a standby on each other possible node. Other layouts than Debian's need a file.")
     private String cluster;
 
-    @Option(names = "--data-from", paramLabel = "NODE", description = "Node whose database is adopted. The others get a clone;"
-            + " data that they have is renamed, not erased.")
+    @Option(names = "--data-from", paramLabel = "NODE", description = "Node whose database is adopted. The others"
+            + " get a clone; data that they have is renamed, not erased.")
     private String dataFrom;
 
-    @Option(names = "--min-copies", paramLabel = "N", description = "Commits wait rather than go to fewer copies. Default: 2,"
-            + " or 1 with two hosts.")
+    @Option(names = "--min-copies", paramLabel = "N", description = "Commits wait rather than go to fewer copies."
+            + " Default: 2, or 1 with two hosts.")
     private Integer minCopies;
 
-    @Option(names = "--read-ip", paramLabel = "ADDRESS/LEN", description = "Also create the group NAME-read, whose virtual IP"
-            + " follows an in-sync standby.")
+    @Option(names = "--read-ip", paramLabel = "ADDRESS/LEN", description = "Also create the group NAME-read, whose"
+            + " virtual IP follows an in-sync standby.")
     private String readAddress;
 
     public boolean isGiven() {

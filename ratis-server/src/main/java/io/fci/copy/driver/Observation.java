@@ -33,7 +33,8 @@ public final class Observation {
         return "c" + HexFormat.of().toHexDigits(RANDOM.nextLong());
     }
 
-    /// Identifies a group in the files of its copies. Names and revisions repeat in other clusters; its secret does not.
+    /// Identifies a group in the files of its copies. Names and revisions repeat in other clusters; its secret does
+    /// not.
     public static String ownerOf(CopyGoal goal) {
         return UUID.nameUUIDFromBytes(goal.secret().value().getBytes(UTF_8)).toString();
     }

@@ -87,7 +87,8 @@ public final class PgChecks {
         refuseIf(Files.exists(data.resolve("standby.signal")) && !Files.exists(data.resolve(PgData.ID_FILE)),
                 data + " is a standby of another server; adopt the primary, or promote this one first");
         refuseIf("minimal".equals(layout.control().get("wal_level setting")),
-                "the database last ran with wal_level = minimal; set it to replica, then start and stop the server once");
+                "the database last ran with wal_level = minimal; set it to replica, then start and stop the server"
+                        + " once");
         requireOwnConfiguration(layout);
     }
 

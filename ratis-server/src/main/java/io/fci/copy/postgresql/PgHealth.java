@@ -102,8 +102,10 @@ final class PgHealth {
                 role.ensure(session);
                 PgSlots.maintain(session, lead.get());
                 session.query(
-                        "select 'logical slots do not fail over' where exists (select from pg_replication_slots where slot_type = 'logical')"
-                                + " union all select 'it has tablespaces, so no copy can be cloned' where exists (select from pg_tablespace where oid >= 16384)")
+                        "select 'logical slots do not fail over' where exists (select from pg_replication_slots"
+                                + " where slot_type = 'logical')"
+                                + " union all select 'it has tablespaces, so no copy can be cloned' where exists"
+                                + " (select from pg_tablespace where oid >= 16384)")
                         .forEach(row -> notes.add(row.getFirst()));
             }
         } catch (IOException e) {

@@ -16,7 +16,8 @@ import java.util.Optional;
 final class PgStandby implements PgStage {
     private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS
             + ", coalesce(pg_last_wal_replay_lsn() - '0/0', 0),"
-            + " coalesce(pg_last_wal_receive_lsn() - '0/0', 0), (select max(pid) from pg_stat_get_activity(null) where backend_type = 'walreceiver'),"
+            + " coalesce(pg_last_wal_receive_lsn() - '0/0', 0), (select max(pid) from pg_stat_get_activity(null)"
+            + " where backend_type = 'walreceiver'),"
             + " " + PgStartup.REPLAY_IS_IDLE + ", pg_get_wal_replay_pause_state() = 'paused', pg_is_in_recovery()";
     /// After this a query is taken to hold up the replay.
     private static final long BLOCKED_MILLIS = 200;

@@ -97,8 +97,9 @@ record PgTimelines(Path wal) {
         completeForkSegment(true);
     }
 
-    /// A standby that changes its timeline streams the segment of the fork again, from its beginning and into a new file.
-    /// The server prefers that file to the old one, so if the stream breaks off, it loses WAL that it has acknowledged.
+    /// A standby that changes its timeline streams the segment of the fork again, from its beginning and into a new
+    /// file. The server prefers that file to the old one, so if the stream breaks off, it loses WAL that it has
+    /// acknowledged.
     ///
     /// @param crashed the file may have holes, and not only end early
     void completeForkSegment(boolean crashed) throws IOException {

@@ -559,14 +559,16 @@ public sealed interface Command {
     /// Replaces the report of a node's copy.
     ///
     /// @param secret becomes the group's if that has none yet, because rules cannot draw random numbers
-    record ReportCopy(GroupName group, NodeName node, CopyReport report, Replication.Secret secret) implements OfCopies {}
+    record ReportCopy(GroupName group, NodeName node, CopyReport report,
+            Replication.Secret secret) implements OfCopies {}
 
     /// The owner has promoted its copy, and replaces the set. New members are joining.
     ///
     /// @param version of the set that it replaces
     /// @param members with their data IDs, the owner included
     /// @param reconfirm commits may have skipped the members, so all standbys are joining again
-    record SetCopies(GroupName group, NodeName node, long version, CopyPosition fork, SortedMap<NodeName, String> members,
+    record SetCopies(GroupName group, NodeName node, long version, CopyPosition fork, SortedMap<NodeName,
+            String> members,
             boolean reconfirm) implements OfCopies {
         public SetCopies {
             members = Sorted.copyOf(members);

@@ -37,7 +37,8 @@ public record UpdateMask(SortedSet<Part> parts, SortedSet<String> labels) {
                 source.apply(Part.RESOURCES).resources(), source.apply(Part.DESCRIPTION).description(),
                 source.apply(Part.TAKEOVER).takeover(), source.apply(Part.FAILBACK).failback(),
                 source.apply(Part.APART).apart(), source.apply(Part.PRIORITY).priority(),
-                source.apply(Part.REQUIRES).requires(), source.apply(Part.SUSPEND_LIMIT).suspendLimitMillis(), source.apply(Part.POSSIBLE_NODES).everyNode());
+                source.apply(Part.REQUIRES).requires(), source.apply(Part.SUSPEND_LIMIT).suspendLimitMillis(),
+                        source.apply(Part.POSSIBLE_NODES).everyNode());
     }
 
     public SortedMap<String, String> merge(SortedMap<String, String> stored, SortedMap<String, String> given) {

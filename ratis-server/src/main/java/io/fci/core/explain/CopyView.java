@@ -31,7 +31,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
 
     /// The names are part of the API.
     public enum Condition {
-        ONLINE, IN_SYNC, JOINING, CATCHING_UP, STARTING, REWINDING, CLONING, EMPTY, KEPT, STOPPING, STOPPED, FAILED, NODE_DOWN
+        ONLINE, IN_SYNC, JOINING, CATCHING_UP, STARTING, REWINDING, CLONING, EMPTY, KEPT, STOPPING, STOPPED, FAILED,
+        NODE_DOWN
     }
 
     public static List<CopyView> of(State state, Group group) {
@@ -54,11 +55,15 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         }
         var details = Stream.of(
                 CopyStates.failure(child).filter(_ -> Children.isExpected(state, child)).map(Wording::of),
-                child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream()).findFirst(),
+                child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream())
+                        .findFirst(),
                 report.map(each -> each.details().note()),
-                copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because " + Wording.of(why)),
-                Optional.of("replace it with 'fci rebuild " + group.name() + " " + node + "'").filter(_ -> copy.isKept()),
-                Optional.of("its configuration files differ from the primary's").filter(_ -> differs(state, group, report)),
+                copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
+                        + Wording.of(why)),
+                Optional.of("replace it with 'fci rebuild " + group.name() + " " + node + "'")
+                        .filter(_ -> copy.isKept()),
+                Optional.of("its configuration files differ from the primary's")
+                        .filter(_ -> differs(state, group, report)),
                 Optional.of("runs the previous definition").filter(_ -> Rollout.isOutdated(group, child)));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous(),
@@ -77,7 +82,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
             case STARTING -> Condition.STARTING;
             case STOPPING -> Condition.STOPPING;
             case OFFLINE -> Condition.STOPPED;
-            case FAILED, BLOCKED, RECOVERING -> Children.isExpected(state, child) ? Condition.FAILED : Condition.STOPPED;
+            case FAILED, BLOCKED, RECOVERING -> Children.isExpected(state, child)
+                    ? Condition.FAILED : Condition.STOPPED;
         };
     }
 
@@ -104,7 +110,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
 
     private static boolean differs(State state, Group group, Optional<CopyReport> report) {
         return Stream.of(report, group.owner().flatMap(owner -> CopyStates.report(state, group, owner.node())))
-                .flatMap(Optional::stream).map(each -> each.details().configuration()).filter(digest -> !digest.isEmpty())
+                .flatMap(Optional::stream).map(each -> each.details().configuration())
+                .filter(digest -> !digest.isEmpty())
                 .distinct().count() > 1;
     }
 

@@ -65,7 +65,8 @@ public final class LocalRequirements {
                 failure(each), ""));
     }
 
-    /// The groups on the child's node that need it there: its parent, and those that require its parent on the same node.
+    /// The groups on the child's node that need it there: its parent, and those that require its parent on the same
+    /// node.
     public static List<Group> dependants(State state, Group child) {
         var parent = child.name().root();
         var requiring = state.groups().requiring(parent).filter(

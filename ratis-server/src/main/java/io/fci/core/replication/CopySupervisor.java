@@ -14,8 +14,8 @@ import io.fci.core.status.CopyStates;
 import io.fci.core.status.Times;
 import java.util.Optional;
 
-/// Follows one process of a copy: what the log is told about it, which changes of the set it proposes as the primary, and
-/// when it has failed. Times are as in [SetPlanner].
+/// Follows one process of a copy: what the log is told about it, which changes of the set it proposes as the primary,
+/// and when it has failed. Times are as in [SetPlanner].
 public final class CopySupervisor {
     public static final long FAILURE_MILLIS = 10_000;
     /// A note may change with every attempt, and each report is written to the disks of all nodes.
@@ -137,7 +137,8 @@ public final class CopySupervisor {
                 .filter(_ -> heardAt - progressAt >= timeout);
     }
 
-    /// Whether the owner's role is online: until its own commit has returned, clients could see what the next failover loses.
+    /// Whether the owner's role is online: until its own commit has returned, clients could see what the next failover
+    /// loses.
     public boolean isServing(Group group) {
         return group.replication().isPromoted() && status.flatMap(CopyStatus::primary)
                 .filter(primary -> primary.acknowledged() && ownEpoch(group).equals(Optional.of(primary.epoch())))

@@ -14,7 +14,8 @@ import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import java.util.Optional;
 
-/// The reports of copies that do at once what they are told, for what-if questions. They are taken to be equally far ahead.
+/// The reports of copies that do at once what they are told, for what-if questions. They are taken to be equally far
+/// ahead.
 public final class ObedientCopies {
     private ObedientCopies() {}
 

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Decides, on the owner, when copies join the set, are confirmed and are dropped. One instance serves one epoch. Its
-/// memory only times things, so a new daemon can begin with a new one. Times are milliseconds of a clock that stands still
-/// while the node is suspended.
+/// memory only times things, so a new daemon can begin with a new one. Times are milliseconds of a clock that stands
+/// still while the node is suspended.
 public final class SetPlanner {
     private static final long MAX_JOIN_LAG_BYTES = 1 << 20;
     private static final long MIN_HOLD_DOWN_MILLIS = 1_000;

@@ -67,7 +67,8 @@ final class ChildSpecRules {
 
     private void everyNode() {
         refuseIf(spec.resources().stream().anyMatch(each -> !(each.kind() instanceof ResourceKind.Program)), RESOURCES,
-                "runs on every node, so it can have no address, name or replicated resource; put those into another group");
+                "runs on every node, so it can have no address, name or replicated resource; put those into another"
+                        + " group");
         refuseIf(
                 !spec.preferredNodes().isEmpty() || !spec.apart().keys().isEmpty()
                         || !spec.failback().equals(Failback.NEVER)

@@ -46,7 +46,8 @@ final class CopyOverrides {
                 .orElseThrow(() -> Refused.because(NODE_NOT_ELIGIBLE,
                         "node '" + node + "' has no running copy of group '"
                                 + group.name() + "' that it could promote; see 'fci status " + group.name()
-                                + "'. To start from restored data, delete the group and create it again with --data-from",
+                                + "'. To start from restored data, delete the group and create it again with"
+                                + " --data-from",
                         "node", node.value()));
         var next = group.replication().withVersion(turn.revision());
         for (var other : Stream

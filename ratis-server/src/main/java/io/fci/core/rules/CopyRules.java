@@ -262,7 +262,8 @@ public final class CopyRules {
                 });
     }
 
-    /// A member stays until the owner drops it, so that the set does not shrink below its minimum. A kept copy may return.
+    /// A member stays until the owner drops it, so that the set does not shrink below its minimum. A kept copy may
+    /// return.
     static void forgetRemoved(Turn turn, Group group) {
         var next = group.replication();
         for (var node : next.copies().keySet()) {

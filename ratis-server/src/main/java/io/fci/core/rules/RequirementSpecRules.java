@@ -44,7 +44,8 @@ final class RequirementSpecRules {
                     .filter(other -> standby ? other.role().isEmpty() : !other.everyNode())
                     .ifPresent(_ -> wrong.add(Refused.because(INVALID_FIELD, "group '" + local.group() + (standby
                             ? "' has no replicated data, so it has no standby"
-                            : "' cannot be required on the same node, because it does not run on every node; set anywhere,"
+                            : "' cannot be required on the same node, because it does not run on every node; set"
+                                    + " anywhere,"
                                     + " or put the resources into one group"),
                             "field", FIELD)));
         }

@@ -10,7 +10,8 @@ import java.util.Optional;
 /// @param reportedAt cluster time
 public record Copy(Membership membership, String dataId, Optional<Message> reason, Optional<String> discard,
         Optional<CopyReport> report, long reportedAt) {
-    public static final Copy NONE = new Copy(Membership.NONE, "", Optional.empty(), Optional.empty(), Optional.empty(), 0);
+    public static final Copy NONE = new Copy(Membership.NONE, "", Optional.empty(), Optional.empty(),
+            Optional.empty(), 0);
 
     /// The names are stored.
     public enum Membership {
@@ -48,6 +49,7 @@ public record Copy(Membership membership, String dataId, Optional<Message> reaso
     }
 
     public Copy withReport(CopyReport next, long now) {
-        return new Copy(membership, dataId, reason, discard.filter(id -> next.dataId().isEmpty() || next.dataId().equals(id)), Optional.of(next), now);
+        return new Copy(membership, dataId, reason, discard.filter(id -> next.dataId().isEmpty() || next.dataId()
+                .equals(id)), Optional.of(next), now);
     }
 }

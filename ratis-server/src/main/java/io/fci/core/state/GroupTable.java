@@ -272,7 +272,8 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
     private static List<Key> keys(Group group, boolean specified) {
         var keys = new ArrayList<Key>();
         group.owner().ifPresent(owner -> keys.add(new Key(By.OWNER, owner.node().value())));
-        group.owner().filter(_ -> group.name().isChild()).ifPresent(owner -> keys.add(new Key(By.PARENT, owner.node().value())));
+        group.owner().filter(_ -> group.name().isChild()).ifPresent(owner -> keys.add(new Key(By.PARENT, owner.node()
+                .value())));
         group.destination().ifPresent(node -> keys.add(new Key(By.DESTINATION, node.value())));
         group.waiting().ifPresent(
                 waiting -> waiting.nodes().forEach(node -> keys.add(new Key(By.LOST_OWNER, node.value()))));

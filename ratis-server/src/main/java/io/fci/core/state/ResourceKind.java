@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /// What a resource is, with its settings. Defaults are filled in when a request is read, so that what is stored is what
 /// will be done.
 public sealed interface ResourceKind
-        permits ResourceKind.Address, ResourceKind.Ipv6Tunnel, ResourceKind.NetworkName, ResourceKind.Program, Replicated {
+        permits ResourceKind.Address, ResourceKind.Ipv6Tunnel, ResourceKind.NetworkName, ResourceKind.Program,
+                Replicated {
     /// The types this version knows, as they are named in sentences.
     List<String> TYPES = List.of("ip_address", "ipv6_tunnel_address", "network_name", "process", "ocf",
             "file_system", "systemd_unit", "postgresql", "replicated");

@@ -77,7 +77,8 @@ public final class GroupStates {
     private static GroupState ofChildren(State state, Group parent) {
         var children = Children.of(state, parent);
         if (parent.desired() == Group.Desired.OFFLINE) {
-            return children.stream().anyMatch(child -> child.owner().isPresent()) ? GroupState.STOPPING : GroupState.OFFLINE;
+            return children.stream().anyMatch(child -> child.owner().isPresent())
+                    ? GroupState.STOPPING : GroupState.OFFLINE;
         }
         var states = children.stream().map(child -> shown(state, child)).toList();
         return Stream.of(GroupState.ONLINE, GroupState.STARTING, GroupState.STOPPING, GroupState.FAILED)

@@ -37,8 +37,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the [CopySupervisor] of one group's copy on this node: it passes the goal to the copy, and the copy's reports and
-/// changes of the set to the log. Thread-safe.
+/// Runs the [CopySupervisor] of one group's copy on this node: it passes the goal to the copy, and the copy's reports
+/// and changes of the set to the log. Thread-safe.
 final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CopyKeeper.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -266,7 +266,8 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         task.wake();
     }
 
-    /// Not bounded: the role waits for as long as the set needs a copy that is away. The supervisor bounds the promotion.
+    /// Not bounded: the role waits for as long as the set needs a copy that is away. The supervisor bounds the
+    /// promotion.
     synchronized void awaitServing(Ending ending) throws InterruptedException {
         while (ending.how().isEmpty() && group().filter(supervisor::isServing).isEmpty()) {
             wait(INTERVAL.toMillis());

@@ -82,8 +82,10 @@ final class ToyCopy {
         } else if (goal.adopt() && dataId.isEmpty()) {
             dataId = "data" + unique.getAsLong();
             start();
-        } else if (goal.task() instanceof CopyGoal.Follow next && upstream.filter(each -> !each.equals(next)).isEmpty()) {
-            hosts.apply(next.host()).filter(primary -> primary.isPrimary(next.epoch())).ifPresent(primary -> follow(goal, next, primary));
+        } else if (goal.task() instanceof CopyGoal.Follow next && upstream.filter(each -> !each.equals(next))
+                .isEmpty()) {
+            hosts.apply(next.host()).filter(primary -> primary.isPrimary(next.epoch()))
+                    .ifPresent(primary -> follow(goal, next, primary));
         } else if (flaw != Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED || goal.task() instanceof CopyGoal.Follow) {
             upstream = Optional.empty();
             phase = dataId.isEmpty() ? Phase.EMPTY : Phase.STANDBY;
@@ -126,7 +128,8 @@ final class ToyCopy {
 
     /// Receives one write, and acknowledges its position.
     void stream(Function<String, Optional<ToyCopy>> hosts) {
-        upstream.flatMap(from -> hosts.apply(from.host()).filter(primary -> primary.isPrimary(from.epoch()))).ifPresent(primary -> {
+        upstream.flatMap(from -> hosts.apply(from.host()).filter(primary -> primary.isPrimary(from.epoch())))
+                .ifPresent(primary -> {
             if (lead.isEmpty() && writes.size() < primary.writes.size()) {
                 writes.add(primary.writes.get(writes.size()));
                 term = Math.max(term, -writes.getLast());
@@ -145,10 +148,12 @@ final class ToyCopy {
             return List.of();
         }
         var positions = set.map(CopyGoal.WaitSet::dataIds).orElse(List.of()).stream()
-                .filter(id -> flaw != Flaw.DROPS_SILENT_STANDBYS_ITSELF || flushed.getOrDefault(id, 0L) > writes.size() - 3)
+                .filter(id -> flaw != Flaw.DROPS_SILENT_STANDBYS_ITSELF || flushed.getOrDefault(id,
+                0L) > writes.size() - 3)
                 .mapToLong(id -> flushed.getOrDefault(id, 0L));
         int before = committed;
-        committed = (int) Math.max(committed, (flaw == Flaw.WAITS_FOR_ANY_STANDBY ? positions.max() : positions.min()).orElse(writes.size()));
+        committed = (int) Math.max(committed, (flaw == Flaw.WAITS_FOR_ANY_STANDBY ? positions.max() : positions.min())
+                .orElse(writes.size()));
         return writes.subList(before, committed).stream().filter(write -> write > 0).toList();
     }
 
@@ -156,8 +161,10 @@ final class ToyCopy {
         var position = new CopyPosition(term, writes.size());
         var followers = new TreeMap<String, CopyStatus.Follower>();
         flushed.forEach((id, offset) -> followers.put(id, new CopyStatus.Follower(offset, offset)));
-        boolean sealed = phase == Phase.STANDBY && (upstream.isEmpty() || flaw == Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED);
-        return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term)).filter(_ -> sealed), "",
+        boolean sealed = phase == Phase.STANDBY && (upstream.isEmpty()
+                || flaw == Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED);
+        return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term))
+                .filter(_ -> sealed), "",
                 new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", ""),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
                         committed > fork, false, true, followers)));

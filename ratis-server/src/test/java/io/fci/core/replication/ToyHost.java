@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// A node's daemon, with the real [CopySupervisor] and [CopyGoals]. It has no lease: a host that the log has given up keeps
-/// running on what it last knew, because the promise must hold without one.
+/// A node's daemon, with the real [CopySupervisor] and [CopyGoals]. It has no lease: a host that the log has given up
+/// keeps running on what it last knew, because the promise must hold without one.
 final class ToyHost {
     private static final Replication.Secret SECRET = new Replication.Secret("secret");
 

@@ -1,0 +1,58 @@
+import { LOCAL_READ } from "../data/api.js";
+import { freshness } from "../data/health.js";
+import { stateVersion, useQuery } from "../data/query.js";
+import { capitalize, enumText, numberText } from "../format.js";
+import { html } from "../html.js";
+import { useEffect, useState } from "../vendor/hooks.js";
+import { Card, Icon, ObjectLink, stateLook } from "./basics.js";
+
+/** The lag changes without a new revision. */
+const LAG_INTERVAL_MILLIS = 2000;
+
+/** @param {string} state */
+function tone(state) {
+  if (["STATE_ONLINE", "STATE_IN_SYNC"].includes(state)) return "good";
+  if (["STATE_FAILED", "STATE_NODE_DOWN"].includes(state)) return "bad";
+  if (state === "STATE_STOPPED") return "idle";
+  return ["STATE_KEPT", "STATE_EMPTY"].includes(state) ? "warn" : "busy";
+}
+
+/** @param {Api.Copy} [copy] */
+function lagText(copy) {
+  if (copy?.replayLagBytes === undefined) return "";
+  const [flush, replay] = [copy.flushLagBytes, copy.replayLagBytes].map((bytes) => Math.ceil(Number(bytes) / 1024));
+  return replay ? `${numberText(replay)} kB${flush ? `, ${numberText(flush)} kB not received` : ""}` : "None";
+}
+
+/** @param {Pick<import("../app.js").ViewProps, "cluster"> & {group: Api.Group}} props */
+export function CopiesCard({ group, cluster }) {
+  const { copies, copySummary, owner } = group.status;
+  const live = freshness(cluster) === "live";
+  const polls = Boolean(copies && owner && live);
+  const [tick, setTick] = useState(0);
+  useEffect(() => {
+    const timer = polls ? setInterval(() => setTick(Date.now()), LAG_INTERVAL_MILLIS) : undefined;
+    return () => clearInterval(timer);
+  }, [polls]);
+  const request = polls ? { name: group.name, read: LOCAL_READ } : undefined;
+  const { data } = useQuery("GroupService/GetGroup", request, `${tick} ${stateVersion(cluster)}`);
+  /** @type {Api.Copy[]} */
+  const measured = (polls && data?.group.status.copies) || [];
+  return copies && html`<${Card} id="copies" title="Copies"
+    aside=${live && copySummary && html`<span class="muted">${capitalize(copySummary)}</span>`}>
+    <table>
+      <thead><tr><th>Node</th><th>Role</th><th>State</th><th>Lag</th><th>Detail</th></tr></thead>
+      <tbody>
+        ${copies.map(({ node, role, state, detail }) => html`<tr key=${node}>
+          <td><${ObjectLink} name=${node} /></td>
+          <td>${role && capitalize(enumText(role))}</td>
+          <td><span class="result">
+            <${Icon} tone=${live ? tone(state) : "idle"} />${capitalize(stateLook(state).text)}
+          </span></td>
+          <td>${lagText(measured.find((copy) => copy.node === node))}</td>
+          <td>${detail && capitalize(detail)}</td>
+        </tr>`)}
+      </tbody>
+    </table>
+  <//>`;
+}

@@ -1,0 +1,104 @@
+package io.fci.copy.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The rules about a copy's files that need no server.
+class PgFilesTest {
+    private static final int SEGMENT_BYTES = 1 << 20;
+    private static final int FORK = 200_000;
+
+    @TempDir
+    private Path parent;
+
+    private Path database(Path directory, String identifier) throws IOException {
+        Files.createDirectories(directory.resolve("global"));
+        Files.writeString(directory.resolve("global/pg_control"), identifier);
+        Files.writeString(directory.resolve("PG_VERSION"), "15");
+        return directory;
+    }
+
+    private PgData data(String owner) {
+        return new PgData(new PgLayout(parent.resolve("main"), parent, parent, 0), owner);
+    }
+
+    @Test
+    void anIdCountsOnlyForItsGroupNodeAndDatabase() throws IOException {
+        var main = database(parent.resolve("main"), "database");
+        data("group n1").identify("c1");
+        assertThat(data("group n1").id()).contains("c1");
+        assertThat(data("group n2").mayErase()).isFalse();
+        assertThat(data("other n1").mayErase()).isFalse();
+        Files.createFile(main.resolve("backup_label"));
+        assertThat(data("group n1").mayErase()).as("a restored backup").isFalse();
+        Files.delete(main.resolve("backup_label"));
+        database(main, "another!");
+        assertThat(data("group n1").mayErase()).isFalse();
+    }
+
+    @Test
+    void dataThatIsRestoredDuringARebuildIsSetAside() throws IOException {
+        var data = data("group n1");
+        for (var aside : List.of("main.before-fci", "main.before-fci.2")) {
+            database(data.work(), "database");
+            PgData.deleteTree(parent.resolve("main"));
+            Files.writeString(database(parent.resolve("main"), "database").resolve("mine"), aside);
+            data.install();
+            assertThat(parent.resolve(aside).resolve("mine")).hasContent(aside);
+            assertThat(data.id()).as("before it has caught up").isEmpty();
+        }
+    }
+
+    private Path segment(int timeline, int filled, long seed) throws IOException {
+        var bytes = new byte[SEGMENT_BYTES];
+        new Random(seed).nextBytes(bytes);
+        Arrays.fill(bytes, filled, SEGMENT_BYTES, (byte) 0);
+        return Files.write(parent.resolve("0000000" + timeline + "0000000000000003"), bytes);
+    }
+
+    private void fork(int timeline) throws IOException {
+        Files.writeString(parent.resolve(PgTimelines.fileName(timeline)),
+                "1\t0/" + Integer.toHexString(3 * SEGMENT_BYTES + FORK) + "\tno reason\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8_192, FORK - 1})
+    void aPartlyStreamedSegmentOfAForkIsCompleted(int streamed) throws IOException {
+        var old = segment(1, FORK, 1);
+        var next = segment(3, streamed, 1);
+        fork(3);
+        new PgTimelines(parent).prepareStart();
+        assertThat(next).hasSameBinaryContentAs(old);
+    }
+
+    @Test
+    void aSegmentThatIsNoPartOfTheOldOneStays() throws IOException {
+        segment(1, FORK, 1);
+        var before = Files.readAllBytes(segment(2, 8_192, 2));
+        fork(2);
+        new PgTimelines(parent).prepareStart();
+        assertThat(parent.resolve("000000020000000000000003")).hasBinaryContent(before);
+    }
+
+    @Test
+    void aStartForgetsTimelinesWithoutWal() throws IOException {
+        var timelines = new PgTimelines(parent);
+        segment(3, FORK, 1);
+        fork(3);
+        fork(5);
+        timelines.skipTo(8);
+        timelines.prepareStart();
+        assertThat(timelines.newest()).isEqualTo(3);
+        assertThat(parent.resolve(PgTimelines.fileName(2))).isEmptyFile();
+    }
+}
