@@ -80,7 +80,7 @@ final class PostgresBench implements Runnable {
     }
 
     private static String[] pgbench(String... options) {
-        return Stream.concat(PGBENCH.stream(), Stream.of(options)).toArray(String[]::new);
+        return Stream.of(PGBENCH, List.of(options), List.of("postgres")).flatMap(List::stream).toArray(String[]::new);
     }
 
     private void measure(String subject, DatabaseCluster cluster) {

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// leaves three copies in sync, and every acknowledged row there.
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class DatabaseIncidentsIT {
-    private static final String WAITING =
-            "exists (select from pg_stat_activity where wait_event = 'SyncRep' and application_name = 'psql')";
-    private static final String BULK =
-            "create table bulk as select repeat(md5(g::text), 30) from generate_series(1, %d) g";
+    private static final String WAITING = "exists (select from pg_stat_activity "
+            + "where wait_event = 'SyncRep' and application_name = 'psql')";
+    private static final String BULK = "create table bulk as select repeat(md5(g::text), 30)"
+            + " from generate_series(1, %d) g";
     private static PostgresLab db;
     private static Lab lab;
     private static boolean intact = true;

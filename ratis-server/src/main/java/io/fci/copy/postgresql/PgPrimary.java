@@ -31,14 +31,16 @@ final class PgPrimary implements PgStage {
 
     private final PgDriver driver;
     private final long epoch;
+    private final long firstVersion;
     private final CopyPosition fork;
     private final PgWaitSet set;
     private Optional<Job<Boolean>> checkpoint = Optional.empty();
     private long changedAt;
 
-    PgPrimary(PgDriver driver, long epoch, CopyPosition fork) {
+    PgPrimary(PgDriver driver, CopyGoal.Lead first, CopyPosition fork) {
         this.driver = driver;
-        this.epoch = epoch;
+        this.epoch = first.epoch();
+        this.firstVersion = first.set().version();
         this.fork = fork;
         this.set = new PgWaitSet(driver);
         driver.beginChecks();
@@ -62,10 +64,10 @@ final class PgPrimary implements PgStage {
             return demote(driver, now);
         }
         driver.health().lead(lead.get());
-        if (driver.seen.primary.isEmpty()) {
-            // The other copies follow once the log has the fork, so that comes before the set.
+        if (lead.get().set().version() == firstVersion) {
+            // No copy follows until the log has the fork, and that changes the set.
             publish(lead.get(), new TreeMap<>());
-            return 0;
+            return CopyDriver.IDLE_MILLIS;
         }
         long before = set.version();
         boolean inForce = set.apply(lead.get().set(), now);

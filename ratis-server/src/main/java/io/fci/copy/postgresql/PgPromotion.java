@@ -62,7 +62,7 @@ final class PgPromotion implements PgStage {
         }
         server.markAsStandby();
         driver.role().ensure(session);
-        return driver.enter(new PgPrimary(driver, lead.epoch(), fork.get()));
+        return driver.enter(new PgPrimary(driver, lead, fork.get()));
     }
 
     private void request(long now) throws IOException, InterruptedException {

@@ -16,7 +16,7 @@ public final class CopyGoals {
 
     /// How far the node's monitor has got with the primary role of the present epoch.
     public enum RoleStep {
-        NOT_STARTED, STARTED, LEAVING, STOPPED
+        STARTED, LEAVING, STOPPED
     }
 
     public static CopyGoal of(State state, Group group, NodeName self, RoleStep step) {
@@ -25,7 +25,7 @@ public final class CopyGoals {
         var nodes = Children.of(state, group).stream().map(Children::nodeOf).toList();
         var peers = nodes.stream().flatMap(node -> state.nodes().get(node).allAddresses().stream())
                 .map(addresses -> Node.Addresses.host(addresses.raft())).distinct().toList();
-        var task = owns && step != RoleStep.NOT_STARTED
+        var task = owns
                 ? lead(group, self, nodes, step == RoleStep.LEAVING)
                 : follow(state, group, self).orElse(new CopyGoal.Seal());
         return new CopyGoal(task, replication.secret(), peers,

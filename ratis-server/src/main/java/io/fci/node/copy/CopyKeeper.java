@@ -12,7 +12,6 @@ import io.fci.core.replication.CopyGoals.RoleStep;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.replication.CopySupervisor;
 import io.fci.core.state.Children;
-import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -61,7 +60,7 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     private Optional<Ending> process = Optional.empty();
     private Optional<Ending> role = Optional.empty();
     private long roleEpoch;
-    private RoleStep roleStep = RoleStep.NOT_STARTED;
+    private RoleStep roleStep = RoleStep.STOPPED;
     private long leavingSince;
     /// The latest epoch of the role whose process has been replaced.
     private long exitedEpoch;
@@ -215,16 +214,9 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         return goal;
     }
 
-    /// A new daemon has no agent for the role yet, and must not demote the primary that it finds.
+    /// The promotion needs no agent, so it does not wait for the probes that the group's other resources need.
     private RoleStep stepOf(Group group) {
-        if (owns(group, roleEpoch)) {
-            return roleStep;
-        }
-        return supervisor.status()
-                .filter(status -> status.phase() == CopyReport.Phase.PRIMARY && !supervisor.isDemoted(group))
-                .isPresent()
-                        ? RoleStep.STARTED
-                        : RoleStep.NOT_STARTED;
+        return owns(group, roleEpoch) ? roleStep : runs(group) ? RoleStep.STARTED : RoleStep.STOPPED;
     }
 
     private boolean owns(Group group, long epoch) {

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicationReaderTest {
     private static final String FROM = "replication {data_from: 'n1'} ";
-    private static final String REDIS =
-            "resources {id: 'r' replicated {driver: 'redis' process {command: '/bin/redis' command: 'secret'}}}";
+    private static final String REDIS = "resources {id: 'r' replicated {driver: 'redis'"
+            + " process {command: '/bin/redis' command: 'secret'}}}";
 
     private static GroupSpec read(String text) throws TextFormat.ParseException {
         return new GroupReader(false).spec("spec", TextFormat.parse(text, io.fci.v1.GroupSpec.class));

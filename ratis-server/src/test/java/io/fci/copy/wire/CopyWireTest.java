@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 /// A copy may outlive an upgrade of its daemon, so these lines must stay readable.
 class CopyWireTest {
-    private static final String LEAD =
-            "secret=s&peer=10.0.0.1&adopt=false&retired=&discard=&task=lead&run=r&id=d&epoch=7&term=3&standby=n2"
+    private static final String LEAD = "secret=s&peer=10.0.0.1&adopt=false&retired=&discard="
+            + "&task=lead&run=r&id=d&epoch=7&term=3&standby=n2"
             + "&version=9&member=e&in_sync=true&asynchronous=false&leaving=false";
-    private static final String PRIMARY =
-            "run=r&phase=PRIMARY&id=d&position_term=3&position=80&trouble=&port=5432&backlog=0&waiting=false"
+    private static final String PRIMARY = "run=r&phase=PRIMARY&id=d&position_term=3&position=80"
+            + "&trouble=&port=5432&backlog=0&waiting=false"
             + "&configuration=c&note=a+%3D+b%0A&epoch=7&fork_term=2&fork=40&version=9&acknowledged=true"
             + "&tampered=false&prepared=false"
             + "&follower=e&flushed=80&applied=60";

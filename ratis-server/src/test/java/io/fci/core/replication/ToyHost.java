@@ -35,8 +35,6 @@ final class ToyHost {
     private CopySupervisor supervisor;
     private Optional<CopyGoal> goal = Optional.empty();
     private List<Long> start = List.of();
-    private long roleEpoch;
-    private RoleStep step = RoleStep.NOT_STARTED;
 
     ToyHost(NodeName name, ToyCopy copy, State known, Consumer<Command> log) {
         this.name = name;
@@ -80,20 +78,22 @@ final class ToyHost {
         known.group(ToyCluster.DB).filter(_ -> copy.running).ifPresent(group -> {
             supervisor.observe(group, copy.status(), now);
             supervisor.report(known, group, SECRET, now).ifPresent(log);
-            var current = group.owner().filter(owner -> owner.epoch() == roleEpoch).isPresent()
-                    ? step
-                    : RoleStep.NOT_STARTED;
+            var current = stepOf(group);
             supervisor.changeOfSet(known, group, now).filter(_ -> current != RoleStep.STOPPED).ifPresent(log);
             goal = Optional.of(CopyGoals.of(known, group, name, current));
         });
     }
 
+    private static RoleStep stepOf(Group group) {
+        return group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run).isPresent()
+                ? RoleStep.STARTED
+                : RoleStep.STOPPED;
+    }
+
     private void keepRole(Group group) {
         var owner = group.owner().orElseThrow();
         var role = group.spec().role().orElseThrow().name();
-        roleEpoch = owner.epoch();
-        step = owner.intent() instanceof Ownership.Intent.Stop ? RoleStep.STOPPED : RoleStep.STARTED;
-        if (step == RoleStep.STOPPED) {
+        if (stepOf(group) == RoleStep.STOPPED) {
             if (!copy.running || supervisor.isDemoted(group)) {
                 var stopped = group.resource(role);
                 log.accept(new Command.Released(name, incarnation, group.name(), owner.epoch(),
