@@ -113,17 +113,17 @@ final class PostgresBench implements Runnable {
 
     private void faults(String subject, String load, DatabaseCluster cluster) {
         var testbed = cluster.testbed();
-        var first = cluster.settle();
-        results.add(load + SWITCHOVER, subject,
-                gap(() -> cluster.switchOver().accept(first, testbed.nodeAfter(first))));
         cluster.settle();
         var before = cluster.runs();
         results.add(load + PARTITION, subject,
                 gap(() -> Stall.network(testbed.plan(), testbed.nodes(), Duration.ofSeconds(2)).run()));
-        var primary = cluster.settle();
+        var first = cluster.settle();
         var after = cluster.runs();
         results.add(load + RESTARTS, subject,
                 IntStream.range(0, 3).filter(i -> !before.get(i).equals(after.get(i))).count());
+        results.add(load + SWITCHOVER, subject,
+                gap(() -> cluster.switchOver().accept(first, testbed.nodeAfter(first))));
+        var primary = cluster.settle();
         results.add(load + STANDBY_LOST, subject, gap(() -> testbed.crash(testbed.nodeAfter(primary))));
         testbed.boot(testbed.nodeAfter(primary));
         var lost = cluster.settle();

@@ -65,7 +65,9 @@ class DatabaseIncidentsIT {
     /// Blocks the node's connections to other databases. Its lease holds, and it stays a standby.
     private static void cutReplication(String node) {
         db.sh(node, "nft 'add table inet cut; add chain inet cut out { type filter hook output priority 0; };"
-                + " add rule inet cut out oifname eth0 tcp dport 5432 drop'");
+                + " add rule inet cut out oifname eth0 tcp dport 5432 drop;"
+                + " add chain inet cut in { type filter hook input priority 0; };"
+                + " add rule inet cut in iifname eth0 tcp sport 5432 drop'");
     }
 
     private static void restoreReplication(String node) {

@@ -6,6 +6,7 @@ import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.ExplainWriter;
 import io.fci.api.codec.SimulateReader;
 import io.fci.core.Simulate;
+import io.fci.core.explain.CopySummary;
 import io.fci.core.state.Group;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
@@ -60,7 +61,8 @@ public final class ConfigCalls extends ConfigServiceGrpc.ConfigServiceImplBase {
         }
         var after = simulated.after();
         for (var group : after.groups().withoutChildren().toList()) {
-            if (group.desired() == Group.Desired.ONLINE && !isOnline(GroupStates.shown(after, group))) {
+            if (group.desired() == Group.Desired.ONLINE && (!isOnline(GroupStates.shown(after, group))
+                    || CopySummary.waitingCommits(after, group).isPresent())) {
                 var written = bytes < maxDetailBytes
                         ? ExplainWriter.write(after, group, after.clusterTime())
                         : Explanation.newBuilder().setName(ApiNames.of(group.name()))

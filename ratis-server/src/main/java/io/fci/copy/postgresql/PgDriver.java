@@ -173,5 +173,8 @@ public final class PgDriver implements CopyDriver {
             server().shutDown();
             server().process.awaitExit();
         }
+        if (data.isPresent() && data().id().isPresent()) {
+            PgServer.removeSlots(layout.data());
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,11 @@ final class PgServer {
         Files.deleteIfExists(data.resolve("promote"));
         markAsStandby();
         new PgTimelines(layout.wal()).prepareStart();
+        removeSlots(data);
+    }
+
+    /// Of a server that does not run. One that is started without FCI would keep its WAL for them without a limit.
+    static void removeSlots(Path data) throws IOException {
         for (var slot : PgData.list(data.resolve("pg_replslot"))) {
             if (slot.getFileName().toString().startsWith(PgPrimaryAccess.SLOT_PREFIX)) {
                 // The server removes a directory of that name itself, if this is interrupted.

@@ -137,7 +137,9 @@ public final class VerbDriver implements CopyDriver {
                 : promoted
                         ? CopyReport.Phase.PRIMARY
                         : seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STANDBY);
-        seen.note = problem.isEmpty() && detached ? "it is not connected to the primary" : problem;
+        seen.note = problem.isEmpty() && (detached || rebuilding && !report.connected())
+                ? "it does not stream from the primary; if this lasts, see the server's log"
+                : problem;
         if (running.isEmpty() && achieved.orElse(null) instanceof CopyGoal.Seal && !seen.dataId.isEmpty()) {
             seen.offer = Optional.of(new CopyReport.Offer(seen.position, term));
         }

@@ -27,7 +27,10 @@ public final class CopySummary {
         }
         int copies = group.replication().inSync().size();
         return waitingCommits(state, group)
-                .or(() -> Optional.of("every commit is on " + (copies == 1 ? "1 copy" : copies + " copies")));
+                .or(() -> Optional.of("every commit is on " + (copies == 1 ? "1 copy" : copies + " copies")
+                        + (copies > 1 && copies <= CopyStates.minCopies(state, group)
+                                ? ", and commits would wait if one were lost"
+                                : "")));
     }
 
     /// Why no commit returns; empty if they do.
@@ -36,12 +39,14 @@ public final class CopySummary {
             return Optional.empty();
         }
         var owner = group.owner().orElseThrow().node();
-        if (!SetChoice.needsAbsentMember(state, group)
+        boolean absent = SetChoice.needsAbsentMember(state, group);
+        if (!absent
                 && CopyStates.report(state, group, owner).filter(report -> report.details().commitsWait()).isEmpty()) {
             return Optional.empty();
         }
         return Optional.of("commits wait, because they need " + CopyStates.minCopies(state, group) + " copies: "
-                + CopyView.of(state, group).stream().filter(copy -> !copy.node().equals(owner))
+                + CopyView.of(state, group).stream()
+                        .filter(copy -> !copy.node().equals(owner) && !(absent && copy.isComplete()))
                         .map(copy -> copy.isComplete() ? copy.node() + " does not acknowledge them" : copy.sentence())
                         .collect(Collectors.joining("; ")));
     }

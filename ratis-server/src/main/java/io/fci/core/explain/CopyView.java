@@ -60,7 +60,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 report.map(each -> each.details().note()),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),
-                Optional.of("replace it with 'fci rebuild " + group.name() + " " + node + "'")
+                Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
+                        .isEmpty() && group.lastOwner().equals(Optional.of(node))),
+                Optional.of("it may have the commits that were given up")
                         .filter(_ -> copy.isKept()),
                 Optional.of("its configuration files differ from the primary's")
                         .filter(_ -> differs(state, group, report)),

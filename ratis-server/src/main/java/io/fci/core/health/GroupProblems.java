@@ -96,7 +96,7 @@ final class GroupProblems {
             add(ProblemCode.COPY_INCOMPLETE, Problem.UNKNOWN,
                     "has " + (incomplete.size() == 1 ? "an incomplete copy: " : "incomplete copies: ")
                             + abbreviated(incomplete.stream().map(CopyView::sentence).toList(), "; "),
-                    "if this lasts, run 'fci logs " + name.on(incomplete.getFirst().node()) + "'");
+                    remedy(incomplete.getFirst()));
         } else if (expectStandby && group.owner().isPresent() && Placement.standby(state, group).isEmpty()) {
             add(ProblemCode.NO_STANDBY, withoutStandbySince(), "is online, but " + whyNoStandby(), explain());
         }
@@ -240,5 +240,14 @@ final class GroupProblems {
 
     private void add(ProblemCode code, long sinceWall, String predicate, String remedy) {
         problems.add(new Problem(code, Subject.of(name), sinceWall, name + " " + predicate, remedy));
+    }
+
+    private String remedy(CopyView copy) {
+        return switch (copy.condition()) {
+            case KEPT -> "salvage what you need on " + copy.node() + "; then 'fci rebuild " + name + " " + copy.node()
+                    + "' erases it";
+            case NODE_DOWN -> "bring " + copy.node() + " back";
+            default -> "if this lasts, run 'fci logs " + name.on(copy.node()) + "'";
+        };
     }
 }

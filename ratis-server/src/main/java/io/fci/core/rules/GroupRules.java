@@ -446,7 +446,7 @@ public final class GroupRules {
     }
 
     private static Refused unknown(State state, GroupName name) {
-        var known = state.groups().keySet().stream().map(GroupName::value).toList();
+        var known = state.groups().withoutChildren().map(group -> group.name().value()).toList();
         var shown = known.isEmpty()
                 ? "there are no groups"
                 : "groups: " + String.join(", ", known.subList(0, Math.min(20, known.size())))

@@ -53,7 +53,7 @@ public final class Wording {
             case COPY_NODE_DOWN -> "{0} was down";
             case COPY_STOPPED -> "it was not running as a standby";
             case COPY_DATA_REPLACED -> "its data was lost or had to be rebuilt";
-            case COPY_DRAINED -> "its node was drained";
+            case COPY_DRAINED -> "its node was drained or shut down";
             case COPY_TOO_SLOW -> "it held up commits for {0}";
             case COPY_ASYNCHRONOUS -> "replication is asynchronous";
             case COPY_AFTER_RECOVERY -> "the cluster was recovered, and its record of the copies may be outdated";
