@@ -34,10 +34,12 @@ final class PostgresLab implements AutoCloseable {
 
     /// @param witness two hosts and a witness instead of three hosts
     PostgresLab(boolean witness) {
-        lab = Lab.up((witness ? Plan.of(List.of("n1", "n2"), "10.77.0", "fci.test", false) : Plan.DEFAULT)
-                .withProfile("vm"));
+        lab = Lab.up(witness
+                ? new Plan(List.of("n1", "n2"), "10.77.0", "fci.test", false, List.of("--init", "--names", "n1"))
+                : Plan.DEFAULT);
         try {
             if (witness) {
+                lab.threeNodes("join", "n2");
                 lab.threeNodes("join", "w", "--witness");
                 lab.await("the witness is up", GroupCopies.LIMIT, seen -> seen.node("w").up());
                 eventually("the witness votes", GroupCopies.LIMIT, () -> lab.look("status"),
