@@ -14,28 +14,29 @@ import sys
 import threading
 import time
 from pathlib import Path
+from typing import Any
 
 PORT = 7000
 stored = Path(sys.argv[1]) / os.environ["FCI_NODE"]
 # Each entry of the log is the term of the primary that has added it.
-data: dict = json.loads(stored.read_text()) if stored.exists() else {"id": "", "log": []}
-state: dict = {"term": 0, "upstream": "", "set": ["nobody"], "followers": {}}
+data: dict[str, Any] = json.loads(stored.read_text()) if stored.exists() else {"id": "", "log": []}
+state: dict[str, Any] = {"term": 0, "upstream": "", "set": ["nobody"], "followers": {}}
 changed = threading.Condition()
 
 
-def ask(host, *words):
+def ask(host: str, *words: str) -> Any:
     with socket.create_connection((host, PORT), 30 if host == "localhost" else 1) as connection:
         connection.sendall(" ".join(words).encode() + b"\n")
         return json.loads(connection.makefile().readline())
 
 
-def store(**fields):
+def store(**fields: object) -> None:
     data.update(fields)
     stored.with_suffix(".new").write_text(json.dumps(data))
     stored.with_suffix(".new").rename(stored)
 
 
-def answer(verb, *words):
+def answer(verb: str, *words: str) -> object:
     if verb == "status":
         followers = [f"follower {name} {position}" for name, position in state["followers"].items()]
         role = "primary" if state["term"] else "standby"
@@ -72,7 +73,7 @@ def answer(verb, *words):
 
 
 class Handler(socketserver.StreamRequestHandler):
-    def handle(self):
+    def handle(self) -> None:
         words = self.rfile.readline().decode().split()
         with changed:
             reply = answer(*words)
@@ -80,7 +81,7 @@ class Handler(socketserver.StreamRequestHandler):
         self.wfile.write(json.dumps(reply).encode() + b"\n")
 
 
-def replicate():
+def replicate() -> None:
     while True:
         time.sleep(0.02)
         upstream = state["upstream"]
