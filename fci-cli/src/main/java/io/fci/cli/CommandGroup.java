@@ -73,14 +73,14 @@ enum CommandGroup {
                     RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class,
                     ExportCommand.class);
             case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
-                    ClearCommand.class, RebuildCommand.class, MaintenanceCommand.class, LockCommand.On.class,
+                    ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class,
                     LockCommand.Off.class);
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,
                     SettingsCommand.class, NotifyCommand.class, ImportCommand.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
             case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, ValidateCommand.class,
                     BackupCommand.class,
-                    RecoverCommand.class);
+                    RecoverCommand.class, RebuildCommand.class);
             case OTHER -> List.of(ReportCommand.class, HostsCommand.class, SchemaCommand.class, HelpCommand.class,
                     CompletionCommand.class,
                     VersionCommand.class);

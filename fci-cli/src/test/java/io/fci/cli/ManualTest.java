@@ -71,6 +71,7 @@ class ManualTest {
     void everyFieldOfAGroupIsOnAPage() throws IOException {
         var pages = Files.readString(Manual.DOCS.resolve("resources.md"))
                 + Files.readString(Manual.DOCS.resolve("placement.md"))
+                + Files.readString(Manual.DOCS.resolve("replication.md"))
                 + Files.readString(Manual.DOCS.resolve("requirements.md"));
         var fields = new HashSet<String>();
         collect(fields, GroupSpec.getDescriptor(), new HashSet<>());

@@ -54,7 +54,8 @@ class RequirementsAndRoutesTest {
     void invalidInputIsRefusedWithItsReason() {
         Map.of("", "has no type", "tcp {port: 80 address: '192.0.2.1'}", "not a loopback", "link: '..'", "not valid",
                 "gateway: 'router'", "not a unicast", "link: 'a' passes: 0", "pass threshold", "exec {}", "is empty",
-                "group {name: 'db'}", "set anywhere", "group {name: 'db' anywhere: true} strict: true", "only orders")
+                "group {name: 'db' anywhere: true standby: true}", "leave out anywhere",
+                "group {name: 'db' anywhere: true} strict: true", "only orders")
                 .forEach((given, why) -> refused(group("a", "requires {" + given + "}", ""), why));
         Map.of("''", "not valid", "'::/0'", "own family", "'default' gateway: 'fe80::1'", "own family",
                 "'192.0.2.1/24'", "write 192.0.2.0/24", "'default' table: 255", "reserved", "'010.0.0.0/8'",

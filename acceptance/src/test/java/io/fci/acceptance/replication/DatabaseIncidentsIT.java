@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// Incidents that users of other cluster managers have reported, by the numbers of docs/replication.md. Each test
 /// leaves three copies in sync, and every acknowledged row there.
 @TestMethodOrder(MethodOrderer.MethodName.class)
+@Tag("agents")
 class DatabaseIncidentsIT {
     private static final String WAITING = "exists (select from pg_stat_activity "
             + "where wait_event = 'SyncRep' and application_name = 'psql')";

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// What is refused at creation, what happens to data that is in the way, and a layout other than Debian's.
 /// `-Dfci.postgres=PREFIX` runs the last test with another build of PostgreSQL; every user must be able to read it.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("agents")
 class DatabaseLayoutsIT {
     private static PostgresLab db;
     private static Lab lab;

@@ -11,9 +11,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// HAProxy on every node, Redis with its built-in driver, and a server with a driver program.
+@Tag("agents")
 class OtherCopiesIT {
     private static Lab lab;
 

@@ -7,11 +7,13 @@ import io.fci.acceptance.Stall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random faults under a writing client. `-Dfci.faults` sets their number for each layout.
+@Tag("agents")
 class RandomDatabaseFaultsIT {
     private static final int FAULTS = Integer.getInteger("fci.faults", 10);
     private static final long SEED = Long.getLong("fci.seed", new Random().nextLong());

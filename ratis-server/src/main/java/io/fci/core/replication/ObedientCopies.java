@@ -24,11 +24,11 @@ public final class ObedientCopies {
         if (group.spec().role().isEmpty()) {
             return Optional.empty();
         }
-        return Children.of(state, group).stream().flatMap(child -> report(state, group, child).stream()).findFirst()
+        return Children.of(state, group).stream().flatMap(child -> report(group, child).stream()).findFirst()
                 .or(() -> group.owner().flatMap(owner -> changeOfSet(state, group, owner.node())));
     }
 
-    private static Optional<Command> report(State state, Group group, Group child) {
+    private static Optional<Command> report(Group group, Group child) {
         if (GroupStates.of(child) != GroupState.ONLINE) {
             return Optional.empty();
         }
