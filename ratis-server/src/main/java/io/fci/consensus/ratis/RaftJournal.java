@@ -141,7 +141,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         this.clock = clock;
         this.timing = Timing.of(config.profile());
         this.fatal = new Fatal(fatal);
-        this.duties = new Duties(new ClusterInitialisation(config, this, duties), this.fatal);
+        this.duties = new Duties(new ClusterInitialisation(config, this, duties), this::leads, this.fatal);
         this.applier = new LogApplier(rules, clock, config.clusterId().toString(), this.fatal);
         applier.published().follow(change -> members.applied(change.after()));
         this.positions = new LogPositions(network, timing, clock);

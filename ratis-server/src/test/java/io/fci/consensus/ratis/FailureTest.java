@@ -29,6 +29,9 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,17 +186,7 @@ class FailureTest {
     @Test
     void leadershipIsToldInTurnAndOnlyToWhoHasIt() throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
-        var duties = new Duties(new LeaderDuties() {
-            @Override
-            public void leading(long term) {
-                told.add("leading " + term);
-            }
-
-            @Override
-            public void notLeading() {
-                told.add("not leading");
-            }
-        }, new Fatal(cause -> told.add(cause.getMessage())));
+        var duties = recording(told, () -> true);
         duties.notLeading();
         duties.leaderReady(3);
         Lab.await("told", () -> told.size() == 1);
@@ -203,6 +196,35 @@ class FailureTest {
         Lab.await("told", () -> told.size() == 4);
         duties.close();
         assertThat(told).containsExactly("leading 3", "not leading", "leading 5", "not leading");
+    }
+
+    @Test
+    void dutiesOfAnElectionDuringTheStartWaitUntilTheJournalLeads() {
+        List<String> told = new CopyOnWriteArrayList<>();
+        var questions = new AtomicInteger();
+        var leads = new AtomicBoolean();
+        var duties = recording(told, () -> questions.incrementAndGet() > 0 && leads.get());
+        duties.leaderReady(1);
+        Lab.await("a second question", () -> questions.get() > 1 || !told.isEmpty());
+        assertThat(told).isEmpty();
+        leads.set(true);
+        Lab.await("told", () -> !told.isEmpty());
+        duties.close();
+        assertThat(told).containsExactly("leading 1");
+    }
+
+    private static Duties recording(List<String> told, BooleanSupplier leads) {
+        return new Duties(new LeaderDuties() {
+            @Override
+            public void leading(long term) {
+                told.add("leading " + term);
+            }
+
+            @Override
+            public void notLeading() {
+                told.add("not leading");
+            }
+        }, leads, new Fatal(cause -> told.add(cause.getMessage())));
     }
 
     private static RaftJournal journal(NodeConfig config) {
