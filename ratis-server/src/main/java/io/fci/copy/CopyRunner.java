@@ -2,7 +2,7 @@ package io.fci.copy;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Replication;
@@ -20,7 +20,7 @@ final class CopyRunner {
     private static final long MAX_TICK_MILLIS = 1_000;
 
     private final Clock clock = new SystemClock();
-    private final Observation seen = new Observation();
+    private final CopyObservation seen = new CopyObservation();
     private final Semaphore wakeUp = new Semaphore(0);
     private final DaemonLink link;
     private volatile boolean stopping;
@@ -28,7 +28,7 @@ final class CopyRunner {
     private long ticked = clock.monotonicNanos();
 
     interface Factory {
-        CopyDriver create(Observation seen, Runnable wake) throws CopyFailure, IOException, InterruptedException;
+        CopyDriver create(CopyObservation seen, Runnable wake) throws CopyFailure, IOException, InterruptedException;
     }
 
     CopyRunner(Path socket) {

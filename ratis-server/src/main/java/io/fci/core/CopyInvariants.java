@@ -2,7 +2,7 @@ package io.fci.core;
 
 import static io.fci.core.Invariants.require;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Replication;
@@ -17,7 +17,8 @@ final class CopyInvariants {
         var name = group.name();
         if (name.isChild()) {
             require(broken, state.group(name.root()).filter(parent -> parent.spec().hasChildren()).isPresent()
-                    && group.spec().possibleNodes().size() == 1 && name.root().on(Children.nodeOf(group)).equals(name),
+                    && group.spec().possibleNodes().size() == 1
+                    && name.root().on(ChildGroups.nodeOf(group)).equals(name),
                     "child " + name + " has no parent, or is not pinned to its node");
         }
         require(broken, !group.spec().everyNode() || (group.ownership() instanceof Ownership.Unowned

@@ -8,7 +8,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Majority;
-import io.fci.core.placement.Offers;
+import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.StartOrder;
@@ -223,7 +223,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
 
         private void follow(Group group) {
             if (group.deferredStart().filter(start -> start.awaits() == RequirementState.Awaits.OFFERS).isPresent()
-                    && !Offers.candidates(state, group).isEmpty()) {
+                    && !PrimaryChoice.candidates(state, group).isEmpty()) {
                 apply(new Command.TimePassed(new TreeSet<>()), StartOrder.deadline(state, group).orElseThrow());
             }
             group.owner().ifPresent(owned -> {

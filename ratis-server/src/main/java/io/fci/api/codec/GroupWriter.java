@@ -4,7 +4,7 @@ import io.fci.core.explain.GroupFailure;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -178,7 +178,7 @@ public final class GroupWriter {
     /// The resources of a group on every node are shown as on a node that is in the group's state.
     private static Group representative(State state, Group group) {
         return group.spec().everyNode()
-                ? Children.of(state, group).stream()
+                ? ChildGroups.of(state, group).stream()
                         .filter(child -> GroupStates.shown(state, child) == GroupStates.shown(state, group)).findFirst()
                         .orElse(group)
                 : group;

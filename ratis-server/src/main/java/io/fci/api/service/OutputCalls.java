@@ -6,7 +6,7 @@ import io.fci.api.call.UnaryCalls;
 import io.fci.api.call.Unknown;
 import io.fci.api.codec.ApiNames;
 import io.fci.api.codec.Malformed;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
@@ -125,8 +125,8 @@ public final class OutputCalls extends OutputServiceGrpc.OutputServiceImplBase i
             Optional<NodeName> node) {
         return state.group(name).flatMap(group -> node.or(group::lastOwner)
                 .or(() -> group.spec().replicated().map(replicated -> replicated.policy().dataFrom()))
-                .map(chosen -> Children.on(state, group, chosen))
-                .orElseGet(() -> Children.of(state, group).stream().findFirst()))
+                .map(chosen -> ChildGroups.on(state, group, chosen))
+                .orElseGet(() -> ChildGroups.of(state, group).stream().findFirst()))
                 .filter(child -> resource.map(child.resources()::containsKey).orElse(true)).map(child -> child.name())
                 .orElse(name);
     }

@@ -10,7 +10,7 @@ public interface CopyDriver {
     long BUSY_MILLIS = 20;
     long IDLE_MILLIS = 200;
 
-    /// Does what can be done at once, and updates the copy's [Observation]. Slow work runs as a [Job].
+    /// Does what can be done at once, and updates the copy's [CopyObservation]. Slow work runs as a [BackgroundJob].
     ///
     /// @param now milliseconds of a clock that skips pauses
     /// @return the longest time until the next step

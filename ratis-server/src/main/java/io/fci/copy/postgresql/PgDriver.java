@@ -3,7 +3,7 @@ package io.fci.copy.postgresql;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.DurableFile;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class PgDriver implements CopyDriver {
     final PgLayout layout;
     final String node;
-    final Observation seen;
+    final CopyObservation seen;
     final Runnable wake;
     final PgTimelines timelines;
     private PgStage stage = this::open;
@@ -26,7 +26,7 @@ public final class PgDriver implements CopyDriver {
     private Optional<PgHealth> health = Optional.empty();
 
     /// @param wake causes the next step at once
-    public PgDriver(PgLayout layout, String node, Observation seen, Runnable wake)
+    public PgDriver(PgLayout layout, String node, CopyObservation seen, Runnable wake)
             throws CopyFailure, IOException, InterruptedException {
         this.layout = layout;
         this.node = node;
@@ -91,7 +91,7 @@ public final class PgDriver implements CopyDriver {
         }
         if (goal.adopt() && data().id().isEmpty()) {
             PgChecks.beforeAdoption(layout);
-            data().identify(Observation.randomId());
+            data().identify(CopyObservation.randomId());
         }
         seen.dataId = data().id().orElse("");
         if (goal.task() instanceof CopyGoal.Follow primary
@@ -118,7 +118,7 @@ public final class PgDriver implements CopyDriver {
             throw new CopyFailure("cannot write to " + layout.home() + ": " + e);
         }
         role = Optional.of(new PgRole(goal.secret()));
-        data = Optional.of(new PgData(layout, Observation.ownerOf(goal) + " " + node));
+        data = Optional.of(new PgData(layout, CopyObservation.ownerOf(goal) + " " + node));
     }
 
     void start(CopyGoal goal, PgConfig.Managed managed) throws InterruptedException, CopyFailure {
@@ -150,7 +150,7 @@ public final class PgDriver implements CopyDriver {
             }
             stopping.kill();
             server = Optional.empty();
-            seen.run = Observation.randomId();
+            seen.run = CopyObservation.randomId();
             seen.enter(CopyReport.Phase.STARTING);
             return enter(next);
         });

@@ -1,8 +1,8 @@
 package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Job;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.BackgroundJob;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class PgHealth {
     private final PgLayout layout;
     private final PgServer server;
     private final PgRole role;
-    private final Job<Void> job;
+    private final BackgroundJob<Void> job;
     private volatile Optional<CopyGoal.Lead> primary = Optional.empty();
     private volatile String trouble = "";
     private volatile String note = "";
@@ -29,7 +29,7 @@ final class PgHealth {
         this.layout = layout;
         this.server = server;
         this.role = role;
-        this.job = new Job<>(() -> {
+        this.job = new BackgroundJob<>(() -> {
             while (true) {
                 check();
                 Thread.sleep(INTERVAL_MILLIS);
@@ -42,7 +42,7 @@ final class PgHealth {
     }
 
     /// Adds its findings.
-    void describe(Observation seen) throws IOException, CopyFailure {
+    void describe(CopyObservation seen) throws IOException, CopyFailure {
         if (job.isDone()) {
             job.result();
         }

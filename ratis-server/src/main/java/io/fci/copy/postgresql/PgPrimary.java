@@ -2,7 +2,7 @@ package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Job;
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
@@ -34,7 +34,7 @@ final class PgPrimary implements PgStage {
     private final long firstVersion;
     private final CopyPosition fork;
     private final PgWaitSet set;
-    private Optional<Job<Boolean>> checkpoint = Optional.empty();
+    private Optional<BackgroundJob<Boolean>> checkpoint = Optional.empty();
     private long changedAt;
 
     PgPrimary(PgDriver driver, CopyGoal.Lead first, CopyPosition fork) {
@@ -95,7 +95,7 @@ final class PgPrimary implements PgStage {
         if (lead.leaving() && checkpoint.isEmpty()) {
             // The shutdown then has little to write.
             var server = driver.server();
-            checkpoint = Optional.of(new Job<>(() -> {
+            checkpoint = Optional.of(new BackgroundJob<>(() -> {
                 try (var session = server.connect(UNBOUNDED)) {
                     return session.query("checkpoint").isEmpty();
                 }
@@ -103,7 +103,7 @@ final class PgPrimary implements PgStage {
         }
         driver.seen.primary = Optional
                 .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
-                        checkpoint.filter(Job::isDone).isPresent(), followers));
+                        checkpoint.filter(BackgroundJob::isDone).isPresent(), followers));
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Job;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.BackgroundJob;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class PgRebuild implements PgStage {
     private volatile boolean rewinds;
     /// Whether the last attempt got past its checks.
     private volatile boolean began;
-    private Optional<Job<Boolean>> job = Optional.empty();
+    private Optional<BackgroundJob<Boolean>> job = Optional.empty();
     private long retryAt;
     private long retryMillis = MIN_RETRY_MILLIS;
     private String problem = "";
@@ -49,12 +49,12 @@ final class PgRebuild implements PgStage {
         }
         if (job.isEmpty() && now >= retryAt) {
             began = false;
-            job = Optional.of(new Job<>(this::rebuild, driver.wake));
+            job = Optional.of(new BackgroundJob<>(this::rebuild, driver.wake));
         }
         driver.seen.enter(rewinds ? CopyReport.Phase.REWINDING : CopyReport.Phase.CLONING);
         driver.seen.dataId = driver.data().id().orElse("");
         driver.seen.note = began && job.isPresent() ? "" : problem;
-        var done = job.filter(Job::isDone);
+        var done = job.filter(BackgroundJob::isDone);
         if (done.isEmpty()) {
             return CopyDriver.IDLE_MILLIS;
         }
@@ -65,7 +65,7 @@ final class PgRebuild implements PgStage {
             failed(e.getMessage(), now);
             return 0;
         }
-        var id = Observation.randomId();
+        var id = CopyObservation.randomId();
         driver.start(goal, new PgConfig.Managed(PgConfig.NOBODY, access.forStreaming(id), access.slot()));
         return driver.enter(new FirstStart(id));
     }

@@ -2,8 +2,8 @@ package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Job;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.BackgroundJob;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
@@ -27,7 +27,7 @@ final class PgStandby implements PgStage {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final PgDriver driver;
-    private final Observation seen;
+    private final CopyObservation seen;
     private Optional<CopyGoal.Follow> upstream;
     private Optional<Question> question = Optional.empty();
     private Row row = new Row(0, 0, "", false, false);
@@ -47,7 +47,7 @@ final class PgStandby implements PgStage {
         }
     }
 
-    private record Question(CopyGoal.Follow primary, Job<String> answer) {}
+    private record Question(CopyGoal.Follow primary, BackgroundJob<String> answer) {}
 
     /// @param upstream that it is configured to follow already
     PgStandby(PgDriver driver, Optional<CopyGoal.Follow> upstream) {
@@ -60,7 +60,7 @@ final class PgStandby implements PgStage {
     @Override
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
         if (seen.run.equals(goal.retiredRun())) {
-            seen.run = Observation.randomId();
+            seen.run = CopyObservation.randomId();
         }
         var lead = seen.lead(goal);
         if (lead.isPresent()) {
@@ -218,9 +218,9 @@ final class PgStandby implements PgStage {
         if (question.isEmpty() && now - askedAt >= DIAGNOSIS_MILLIS) {
             askedAt = now;
             question = Optional.of(new Question(primary,
-                    new Job<>(() -> driver.access(primary).ask(column, PgLayout.TOOL_TIMEOUT), driver.wake)));
+                    new BackgroundJob<>(() -> driver.access(primary).ask(column, PgLayout.TOOL_TIMEOUT), driver.wake)));
         }
-        var done = question.map(Question::answer).filter(Job::isDone);
+        var done = question.map(Question::answer).filter(BackgroundJob::isDone);
         if (done.isEmpty()) {
             return Optional.empty();
         }

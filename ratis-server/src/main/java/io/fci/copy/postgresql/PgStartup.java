@@ -2,7 +2,7 @@ package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
@@ -54,7 +54,7 @@ final class PgStartup implements PgStage {
     private long withoutConnection(CopyGoal goal, long now) throws IOException, InterruptedException {
         var seen = driver.seen;
         if (seen.run.equals(goal.retiredRun())) {
-            seen.run = Observation.randomId();
+            seen.run = CopyObservation.randomId();
         }
         if (goal.task() instanceof CopyGoal.Follow primary) {
             return PgRebuild.afterShutdown(driver, primary, now);

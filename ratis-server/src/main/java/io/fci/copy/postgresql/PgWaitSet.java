@@ -1,7 +1,7 @@
 package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Job;
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +13,7 @@ final class PgWaitSet {
     private final PgDriver driver;
     private final PgServer server;
     private Waiting waiting;
-    private Optional<Job<Boolean>> probe = Optional.empty();
+    private Optional<BackgroundJob<Boolean>> probe = Optional.empty();
     private boolean acknowledged;
     /// The value that a new connection has shown.
     private Optional<String> inForce = Optional.empty();
@@ -130,7 +130,7 @@ final class PgWaitSet {
 
     private void commit() {
         if (probe.isEmpty()) {
-            probe = Optional.of(new Job<>(() -> {
+            probe = Optional.of(new BackgroundJob<>(() -> {
                 try (var session = server.connect(PgPrimary.UNBOUNDED)) {
                     session.query("set synchronous_commit = on; " + PgHealth.COMMIT);
                     return !session.wasWarned();
@@ -140,7 +140,7 @@ final class PgWaitSet {
     }
 
     private void collectProbe() throws IOException, CopyFailure {
-        var done = probe.filter(Job::isDone);
+        var done = probe.filter(BackgroundJob::isDone);
         if (done.isPresent()) {
             probe = Optional.empty();
             boolean returned = done.get().result();

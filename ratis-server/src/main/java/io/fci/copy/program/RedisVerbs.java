@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.LocalConnection;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class RedisVerbs implements DriverVerbs {
 
     @Override
     public void open(CopyGoal goal) {
-        owner = Observation.ownerOf(goal) + " " + node + " ";
+        owner = CopyObservation.ownerOf(goal) + " " + node + " ";
     }
 
     @Override
@@ -78,7 +78,7 @@ final class RedisVerbs implements DriverVerbs {
 
     @Override
     public void adopt() throws IOException {
-        DurableFile.write(idFile(), owner + Observation.randomId() + "\n");
+        DurableFile.write(idFile(), owner + CopyObservation.randomId() + "\n");
     }
 
     @Override

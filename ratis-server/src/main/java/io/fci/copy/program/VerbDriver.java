@@ -2,8 +2,8 @@ package io.fci.copy.program;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.Job;
-import io.fci.copy.driver.Observation;
+import io.fci.copy.driver.BackgroundJob;
+import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
@@ -21,7 +21,7 @@ public final class VerbDriver implements CopyDriver {
     private static final long RETRY_MILLIS = 1_000;
 
     private final DriverVerbs verbs;
-    private final Observation seen;
+    private final CopyObservation seen;
     private final Runnable wake;
     private final ServerProcess server;
     private Optional<Running> running = Optional.empty();
@@ -39,9 +39,10 @@ public final class VerbDriver implements CopyDriver {
 
     /// @param task for which it was started
     /// @param job returns what the driver's thread does afterwards
-    private record Running(CopyGoal.Task task, Job<Runnable> job) {}
+    private record Running(CopyGoal.Task task, BackgroundJob<Runnable> job) {}
 
-    private VerbDriver(DriverVerbs verbs, List<String> command, Observation seen, Runnable wake) throws CopyFailure {
+    private VerbDriver(DriverVerbs verbs, List<String> command, CopyObservation seen, Runnable wake)
+            throws CopyFailure {
         this.verbs = verbs;
         this.seen = seen;
         this.wake = wake;
@@ -50,7 +51,7 @@ public final class VerbDriver implements CopyDriver {
     }
 
     /// @param arguments the length of the driver's command, that command, and the server's
-    public static VerbDriver of(List<String> arguments, String node, Observation seen, Runnable wake)
+    public static VerbDriver of(List<String> arguments, String node, CopyObservation seen, Runnable wake)
             throws CopyFailure, IOException {
         int end = 1 + Integer.parseInt(arguments.getFirst());
         var driver = arguments.subList(1, end);
@@ -63,7 +64,7 @@ public final class VerbDriver implements CopyDriver {
         server.requireAlive();
         verbs.open(goal);
         if (!promoted && seen.run.equals(goal.retiredRun())) {
-            seen.run = Observation.randomId();
+            seen.run = CopyObservation.randomId();
         }
         var lead = seen.lead(goal);
         var task = goal.task() instanceof CopyGoal.Lead && lead.isEmpty() ? new CopyGoal.Seal() : goal.task();
@@ -74,7 +75,8 @@ public final class VerbDriver implements CopyDriver {
         }
         observe(report.get());
         if (running.isEmpty() && now >= retryAt) {
-            next(goal, task).ifPresent(work -> running = Optional.of(new Running(task, new Job<>(work, wake))));
+            next(goal, task)
+                    .ifPresent(work -> running = Optional.of(new Running(task, new BackgroundJob<>(work, wake))));
         }
         return lead.isPresent() && !acknowledged ? BUSY_MILLIS : IDLE_MILLIS;
     }
@@ -166,7 +168,7 @@ public final class VerbDriver implements CopyDriver {
                 promoted = false;
                 acknowledged = false;
                 fork = Optional.empty();
-                seen.run = Observation.randomId();
+                seen.run = CopyObservation.randomId();
             });
         }
         if (goal.adopt() && seen.dataId.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.fci.core.explain;
 
-import io.fci.core.placement.Rollout;
-import io.fci.core.state.Children;
+import io.fci.core.placement.RollingUpdate;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
@@ -36,7 +36,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
     }
 
     public static List<CopyView> of(State state, Group group) {
-        return Children.of(state, group).stream().map(child -> of(state, group, child)).toList();
+        return ChildGroups.of(state, group).stream().map(child -> of(state, group, child)).toList();
     }
 
     /// Whether it is as good as it gets.
@@ -45,7 +45,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
     }
 
     private static CopyView of(State state, Group group, Group child) {
-        var node = Children.nodeOf(child);
+        var node = ChildGroups.nodeOf(child);
         var copy = group.replication().copy(node);
         var report = CopyStates.report(state, group, node);
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
@@ -54,7 +54,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
             condition = report.map(each -> ofData(group, copy, each)).orElse(Condition.STARTING);
         }
         var details = Stream.of(
-                CopyStates.failure(child).filter(_ -> Children.isExpected(state, child)).map(Wording::of),
+                CopyStates.failure(child).filter(_ -> ChildGroups.isExpected(state, child)).map(Wording::of),
                 child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream())
                         .findFirst(),
                 report.map(each -> each.details().note()),
@@ -66,14 +66,14 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .filter(_ -> copy.isKept()),
                 Optional.of("its configuration files differ from the primary's")
                         .filter(_ -> differs(state, group, report)),
-                Optional.of("runs the previous definition").filter(_ -> Rollout.isOutdated(group, child)));
+                Optional.of("runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
 
     private static Condition ofProcess(State state, Group child) {
-        if (!state.nodes().get(Children.nodeOf(child)).isUp()) {
+        if (!state.nodes().get(ChildGroups.nodeOf(child)).isUp()) {
             return Condition.NODE_DOWN;
         }
         if (child.resources().keySet().stream().anyMatch(name -> Overlooked.of(state, child, name).isPresent())) {
@@ -84,7 +84,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
             case STARTING -> Condition.STARTING;
             case STOPPING -> Condition.STOPPING;
             case OFFLINE -> Condition.STOPPED;
-            case FAILED, BLOCKED, RECOVERING -> Children.isExpected(state, child)
+            case FAILED, BLOCKED, RECOVERING -> ChildGroups.isExpected(state, child)
                     ? Condition.FAILED : Condition.STOPPED;
         };
     }

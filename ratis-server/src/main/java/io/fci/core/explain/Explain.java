@@ -14,7 +14,7 @@ import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -68,8 +68,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     /// Each node is a candidate for its own child.
     private static Explain onEveryNode(State state, Group group) {
-        var candidates = Children.of(state, group).stream().map(child -> new Candidate(
-                Verdicts.of(state, state.nodes().get(Children.nodeOf(child)), child.name(), child.spec()),
+        var candidates = ChildGroups.of(state, group).stream().map(child -> new Candidate(
+                Verdicts.of(state, state.nodes().get(ChildGroups.nodeOf(child)), child.name(), child.spec()),
                 child.owner().isPresent(), 0)).toList();
         boolean online = group.desired() == Group.Desired.ONLINE;
         return new Explain(

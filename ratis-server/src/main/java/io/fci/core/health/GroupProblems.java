@@ -10,7 +10,7 @@ import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -90,7 +90,7 @@ final class GroupProblems {
         }
         var incomplete = CopyView.of(state, group).stream()
                 .filter(copy -> !copy.isComplete() && (group.spec().role().isPresent()
-                        || Children.isExpected(state, Children.on(state, group, copy.node()).orElseThrow())))
+                        || ChildGroups.isExpected(state, ChildGroups.on(state, group, copy.node()).orElseThrow())))
                 .toList();
         if (!incomplete.isEmpty()) {
             add(ProblemCode.COPY_INCOMPLETE, Problem.UNKNOWN,

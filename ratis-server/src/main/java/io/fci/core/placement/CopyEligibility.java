@@ -1,7 +1,7 @@
 package io.fci.core.placement;
 
 import io.fci.core.placement.Finding.Rule;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -24,9 +24,9 @@ public final class CopyEligibility {
         if (missing.isPresent()) {
             return missing.map(words -> new Finding(Rule.NO_COMPLETE_COPY, words, ""));
         }
-        var child = Children.on(state, group, node.name()).orElseThrow();
+        var child = ChildGroups.on(state, group, node.name()).orElseThrow();
         boolean owns = group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
-        if (!Children.isExpected(state, child) || child.desired() == Group.Desired.OFFLINE
+        if (!ChildGroups.isExpected(state, child) || child.desired() == Group.Desired.OFFLINE
                 || CopyStates.isIn(state, group, node.name(), CopyReport.Phase.STANDBY)
                 || (owns && CopyStates.isIn(state, group, node.name(), CopyReport.Phase.PRIMARY))) {
             return Optional.empty();
@@ -42,7 +42,7 @@ public final class CopyEligibility {
         var replication = group.replication();
         var copy = replication.copy(node);
         var report = CopyStates.report(state, group, node);
-        if (Children.on(state, group, node).isEmpty()) {
+        if (ChildGroups.on(state, group, node).isEmpty()) {
             return Optional.of(MessageCode.HAS_NO_COPY.of());
         }
         if (!replication.isAdopted()) {
@@ -87,7 +87,7 @@ public final class CopyEligibility {
         var needed = group.replication().inSync().stream().filter(node -> missingData(state, group, node).isEmpty())
                 .toList();
         var clauses = Verdicts.of(state, group.name(), group.spec()).stream()
-                .filter(verdict -> Children.on(state, group, verdict.node()).isPresent())
+                .filter(verdict -> ChildGroups.on(state, group, verdict.node()).isPresent())
                 .map(verdict -> (needed.contains(verdict.node()) ? MessageCode.AND_IN_SYNC : MessageCode.NODE_IS)
                         .of(verdict.node(), verdict.obstacle().orElse(MessageCode.IS_ELIGIBLE.of())))
                 .toList();

@@ -25,8 +25,8 @@ public final class Deadlines {
                 .flatMapToLong(group -> LongStream.concat(StartOrder.deadline(state, group).stream(),
                         PreferenceRanking.move(state, group).stream().mapToLong(PreferenceRanking.Move::due)));
         var events = state.suspensions().pending().stream().mapToLong(Interruption::due);
-        var rollouts = state.groups().parents().flatMap(parent -> Rollout.next(state, parent).stream())
-                .mapToLong(Rollout.Step::due);
+        var rollouts = state.groups().parents().flatMap(parent -> RollingUpdate.next(state, parent).stream())
+                .mapToLong(RollingUpdate.Step::due);
         return Stream.of(all(state), starts, events, rollouts).flatMapToLong(each -> each).min();
     }
 

@@ -1,7 +1,7 @@
 package io.fci.core.placement;
 
 import io.fci.core.placement.Finding.Rule;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupRequirement.OnlineGroup;
 import io.fci.core.state.GroupRequirement.Where;
@@ -58,7 +58,7 @@ public final class LocalRequirements {
     /// A start waits for a required group that is still starting, as it does for a first result.
     static Stream<Finding> findings(State state, GroupSpec spec, NodeName node) {
         return failed(state, spec, node).map(each -> new Finding(state.group(each.group())
-                .map(group -> group.spec().everyNode() ? Children.on(state, group, node).orElse(group) : group)
+                .map(group -> group.spec().everyNode() ? ChildGroups.on(state, group, node).orElse(group) : group)
                 .filter(group -> GroupStates.of(group) == GroupState.STARTING).isPresent()
                         ? Rule.REQUIREMENT_UNKNOWN
                         : Rule.REQUIREMENT_FAILED,
@@ -72,7 +72,8 @@ public final class LocalRequirements {
         var requiring = state.groups().requiring(parent).filter(
                 group -> group.spec().localRequirements().stream().anyMatch(each -> each.group().equals(parent)));
         return Stream.concat(state.group(parent).stream(), requiring)
-                .filter(group -> group.owner().filter(owner -> owner.node().equals(Children.nodeOf(child))).isPresent())
+                .filter(group -> group.owner().filter(owner -> owner.node().equals(ChildGroups.nodeOf(child)))
+                        .isPresent())
                 .toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.fci.core.placement;
 
 import io.fci.core.placement.Finding.Rule;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -39,7 +39,7 @@ public final class RequirementResults {
         var parent = state.group(required).filter(group -> group.spec().everyNode());
         if (parent.isPresent()) {
             return parent.get().desired() == Group.Desired.ONLINE
-                    && Children.of(state, parent.get()).stream().anyMatch(child -> isOnline(state, child.name()));
+                    && ChildGroups.of(state, parent.get()).stream().anyMatch(child -> isOnline(state, child.name()));
         }
         return state.group(required).filter(group -> GroupStates.shown(state, group) == GroupState.ONLINE)
                 .flatMap(Group::owner)

@@ -80,7 +80,7 @@ public final class StartOrder {
             case REQUIREMENTS -> start.since() + requirementWaitMillis(state, group);
             case OWNER -> start.since() + OWNER_WAIT_MILLIS;
             case RECOVERY -> state.suspensions().startsFrom();
-            case OFFERS -> Offers.deadline(state, group, start.since());
+            case OFFERS -> PrimaryChoice.deadline(state, group, start.since());
         }).findFirst();
     }
 

@@ -1,6 +1,6 @@
 package io.fci.core.placement;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -26,7 +26,7 @@ public final class UnattendedGroups {
         state.groups().ownedBy(node).forEach(group -> {
             var intent = group.owner().orElseThrow().intent();
             var apart = group.spec().apart();
-            var copy = Children.on(state, group, node).filter(child -> child.owner().isPresent());
+            var copy = ChildGroups.on(state, group, node).filter(child -> child.owner().isPresent());
             if (copy.isPresent()) {
                 // Only a daemon can demote the copy, so the guard has to stop it before another one is promoted.
                 if (intent instanceof Intent.Stop || (mayLeave(group, intent) && hasSuccessor(state, group, node))) {

@@ -1,6 +1,6 @@
 package io.fci.core.replication;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -22,7 +22,7 @@ public final class CopyGoals {
     public static CopyGoal of(State state, Group group, NodeName self, RoleStep step) {
         var replication = group.replication();
         boolean owns = group.owner().filter(owner -> owner.node().equals(self)).isPresent() && step != RoleStep.STOPPED;
-        var nodes = Children.of(state, group).stream().map(Children::nodeOf).toList();
+        var nodes = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf).toList();
         var peers = nodes.stream().flatMap(node -> state.nodes().get(node).allAddresses().stream())
                 .map(addresses -> Node.Addresses.host(addresses.raft())).distinct().toList();
         var task = owns

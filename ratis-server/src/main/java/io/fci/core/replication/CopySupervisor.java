@@ -1,7 +1,7 @@
 package io.fci.core.replication;
 
 import io.fci.core.command.Command;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.Group;
@@ -83,7 +83,7 @@ public final class CopySupervisor {
     ///
     /// @param secret for a group that has none yet
     public Optional<Command.OfCopies> report(State state, Group group, Replication.Secret secret, long now) {
-        var child = Children.on(state, group, self)
+        var child = ChildGroups.on(state, group, self)
                 .filter(each -> each.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run)
                         .isPresent());
         var resource = child.map(each -> each.resources().get(each.resources().firstKey()))
@@ -160,7 +160,7 @@ public final class CopySupervisor {
                     .of(status.get().phase() == Phase.STOPPED && !note.isEmpty() ? note : "its server has restarted");
         }
         // Another primary helps only if the other copies could commit without this one.
-        var others = Children.of(state, group).stream().map(Children::nodeOf)
+        var others = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
                 .filter(node -> !node.equals(self) && CopyStates.isIn(state, group, node, Phase.STANDBY)).toList();
         return Optional
                 .of("its commits have waited for " + Times.period(FAILURE_MILLIS)

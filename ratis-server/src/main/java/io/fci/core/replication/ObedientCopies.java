@@ -1,7 +1,7 @@
 package io.fci.core.replication;
 
 import io.fci.core.command.Command;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
@@ -24,7 +24,7 @@ public final class ObedientCopies {
         if (group.spec().role().isEmpty()) {
             return Optional.empty();
         }
-        return Children.of(state, group).stream().flatMap(child -> report(group, child).stream()).findFirst()
+        return ChildGroups.of(state, group).stream().flatMap(child -> report(group, child).stream()).findFirst()
                 .or(() -> group.owner().flatMap(owner -> changeOfSet(state, group, owner.node())));
     }
 
@@ -32,7 +32,7 @@ public final class ObedientCopies {
         if (GroupStates.of(child) != GroupState.ONLINE) {
             return Optional.empty();
         }
-        var node = Children.nodeOf(child);
+        var node = ChildGroups.nodeOf(child);
         var last = group.replication().copy(node).report();
         var dataId = last.map(CopyReport::dataId).orElse("");
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();

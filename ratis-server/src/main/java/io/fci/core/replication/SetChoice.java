@@ -1,6 +1,6 @@
 package io.fci.core.replication;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
@@ -41,7 +41,7 @@ public final class SetChoice {
         if (choice.standbys().noneMatch(choice::isAbsent)) {
             choice.standbys().filter(slow).forEach(choice::drop);
         }
-        Children.of(state, group).stream().map(Children::nodeOf).filter(mayJoin).forEach(choice::join);
+        ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf).filter(mayJoin).forEach(choice::join);
         return choice.members;
     }
 

@@ -4,7 +4,7 @@ import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.PreferenceRanking;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
@@ -144,7 +144,7 @@ final class Assignment {
         Operations.fail(turn, blocked, reason);
         turn.put(blocked);
         // A child always waits for its node, and other events say why that is away.
-        if (!group.name().isChild() || Children.isExpected(turn.state(), blocked)) {
+        if (!group.name().isChild() || ChildGroups.isExpected(turn.state(), blocked)) {
             turn.event(group.name().isChild() ? Severity.WARNING : Severity.CRITICAL, EventCode.GROUP_BLOCKED, blocked,
                     Optional.empty(), MessageCode.GROUP_BLOCKED.of(group.name(), reason));
         }

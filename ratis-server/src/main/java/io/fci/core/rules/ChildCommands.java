@@ -5,8 +5,8 @@ import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
-import io.fci.core.placement.Rollout;
-import io.fci.core.state.Children;
+import io.fci.core.placement.RollingUpdate;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.State;
@@ -65,8 +65,9 @@ public final class ChildCommands {
     }
 
     static void checkUpdate(State state, Group group, Command.UpdateGroup c) {
-        boolean restarts = Children.of(state, group).stream().anyMatch(child -> child.owner().isPresent()
-                && Children.restarts(Rollout.wanted(group, child), Children.spec(c.spec(), Children.nodeOf(child))));
+        boolean restarts = ChildGroups.of(state, group).stream().anyMatch(child -> child.owner().isPresent()
+                && ChildGroups.restarts(RollingUpdate.wanted(group, child),
+                        ChildGroups.spec(c.spec(), ChildGroups.nodeOf(child))));
         if (restarts && !c.allowDisruption()) {
             throw Refused.because(WOULD_DISRUPT, "the change would restart the copies of group '" + c.group()
                     + "', one after the other; allow disruption or take it offline first");
@@ -84,7 +85,7 @@ public final class ChildCommands {
     /// Clears the children too, and so resumes an update that a failure has halted.
     public static void clear(Turn turn, Command.ClearFailures c) {
         FailurePolicy.clear(turn, c);
-        for (var child : Children.of(turn.state(), turn.group(c.group()))) {
+        for (var child : ChildGroups.of(turn.state(), turn.group(c.group()))) {
             if (c.resource().map(child.resources()::containsKey).orElse(true)) {
                 FailurePolicy.clear(turn, new Command.ClearFailures(child.name(), c.resource(), c.why()));
             }

@@ -1,7 +1,7 @@
 package io.fci.core.rules;
 
 import io.fci.core.placement.LocalRequirements;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
@@ -24,7 +24,7 @@ final class ChildDrain {
     /// @return whether the child is stopping, or will be without an operator
     static boolean advance(Turn turn, Group child, boolean force, Consumer<Message> stays) {
         var state = turn.state();
-        var node = Children.nodeOf(child);
+        var node = ChildGroups.nodeOf(child);
         var parent = turn.group(child.name().root());
         if (!LocalRequirements.dependants(state, child).isEmpty()) {
             // The drain reports those groups.
@@ -32,7 +32,7 @@ final class ChildDrain {
         }
         if (!force && parent.owner().isPresent() && parent.replication().copy(node).isMember()) {
             int needed = CopyStates.minCopies(state, parent);
-            long others = Children.of(state, parent).stream().filter(other -> mayBeInSync(state, parent, other))
+            long others = ChildGroups.of(state, parent).stream().filter(other -> mayBeInSync(state, parent, other))
                     .count();
             if (others < needed) {
                 stays.accept(MessageCode.COPY_NEEDED.of(parent.name(), needed));
@@ -48,7 +48,7 @@ final class ChildDrain {
     }
 
     private static boolean mayBeInSync(State state, Group parent, Group child) {
-        var node = Children.nodeOf(child);
+        var node = ChildGroups.nodeOf(child);
         return child.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run).isPresent()
                 && GroupStates.of(child) != GroupState.FAILED && !CopyStates.isDraining(state, node)
                 && !parent.replication().copy(node).isKept();

@@ -1,8 +1,8 @@
 package io.fci.core.rules;
 
 import io.fci.core.command.Command;
-import io.fci.core.placement.Rollout;
-import io.fci.core.state.Children;
+import io.fci.core.placement.RollingUpdate;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupName;
@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Keeps the [Children] of a group in line with it, and lets the parent and its dependants follow them. These rules run
+/// Keeps the [ChildGroups] of a group in line with it, and lets the parent and its dependants follow them. These rules run
 /// after any command, so none of them may refuse it.
 public final class ChildRules {
     /// Far more than any chain of required groups needs. A replica must never hang, and the next command goes on.
@@ -77,7 +77,7 @@ public final class ChildRules {
         derive(turn, turn.group(name));
         rollOut(turn, name);
         var parent = turn.group(name);
-        if (parent.versions().modRevision() < turn.revision() && Children.of(turn.state(), parent).stream()
+        if (parent.versions().modRevision() < turn.revision() && ChildGroups.of(turn.state(), parent).stream()
                 .anyMatch(child -> child.versions().modRevision() == turn.revision())) {
             // Watchers see the children only as part of their parent.
             turn.put(parent);
@@ -95,22 +95,22 @@ public final class ChildRules {
         if (!parent.spec().hasChildren()) {
             return;
         }
-        var nodes = Children.wantedNodes(turn.state(), parent);
+        var nodes = ChildGroups.wantedNodes(turn.state(), parent);
         for (var node : nodes) {
-            if (Children.on(turn.state(), parent, node).isEmpty()) {
+            if (ChildGroups.on(turn.state(), parent, node).isEmpty()) {
                 turn.put(GroupRules.fresh(turn, new Command.CreateGroup(parent.name().on(node),
-                        Children.spec(parent.spec(), node), Sorted.empty(), Desired.OFFLINE)));
+                        ChildGroups.spec(parent.spec(), node), Sorted.empty(), Desired.OFFLINE)));
             }
         }
         boolean online = parent.desired() == Desired.ONLINE || parent.owner().isPresent();
-        for (var child : Children.of(turn.state(), parent)) {
-            boolean wanted = nodes.contains(Children.nodeOf(child));
+        for (var child : ChildGroups.of(turn.state(), parent)) {
+            boolean wanted = nodes.contains(ChildGroups.nodeOf(child));
             if (!wanted && child.owner().isEmpty()) {
                 remove(turn, child);
             } else if (wanted && online && child.desired() == Desired.OFFLINE) {
                 start(turn, child);
             } else if (!online || (!wanted
-                    && parent.owner().filter(owner -> owner.node().equals(Children.nodeOf(child))).isEmpty())) {
+                    && parent.owner().filter(owner -> owner.node().equals(ChildGroups.nodeOf(child))).isEmpty())) {
                 GroupRules.takeOffline(turn, new Command.TakeOffline(child.name(), OptionalLong.empty()));
             }
         }
@@ -123,7 +123,7 @@ public final class ChildRules {
         if (child.owner().isPresent()) {
             Operations.fail(turn, wanted, MessageCode.BROUGHT_ONLINE.of(child.name()));
             turn.put(GroupRules.redirect(wanted, new Ownership.Next.Assign(Optional.empty(), Optional.empty())));
-        } else if (Children.isExpected(turn.state(), child)) {
+        } else if (ChildGroups.isExpected(turn.state(), child)) {
             var begun = Operations.begin(turn, wanted, Operation.Kind.ONLINE, Operation.Cause.INITIAL_PLACEMENT,
                     MessageCode.BROUGHT_ONLINE.of(child.name()), OptionalLong.empty());
             Assignment.place(turn, begun, Assignment.home(turn, begun));
@@ -135,26 +135,26 @@ public final class ChildRules {
     private static void rollOut(Turn turn, GroupName name) {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             var parent = turn.group(name);
-            var step = Rollout.next(turn.state(), parent).filter(next -> next.due() <= turn.now());
+            var step = RollingUpdate.next(turn.state(), parent).filter(next -> next.due() <= turn.now());
             if (step.isEmpty()) {
                 return;
             }
             var child = step.get().child();
             step.get().move().ifPresentOrElse(
                     dependant -> Moves.leave(turn, dependant, dependant.owner().orElseThrow(),
-                            Rollout.target(turn.state(), dependant), Operation.Kind.MOVE,
+                            RollingUpdate.target(turn.state(), dependant), Operation.Kind.MOVE,
                             Operation.Cause.CONFIG_CHANGED,
-                            MessageCode.COPY_TO_BE_UPDATED.of(name, Children.nodeOf(child))),
+                            MessageCode.COPY_TO_BE_UPDATED.of(name, ChildGroups.nodeOf(child))),
                     () -> GroupRules.redefine(turn, child, new Command.UpdateGroup(child.name(),
-                            Rollout.wanted(parent, child), child.labels(), OptionalLong.empty(), true, false)));
+                            RollingUpdate.wanted(parent, child), child.labels(), OptionalLong.empty(), true, false)));
         }
     }
 
     /// The caller of an update can wait until all nodes have it.
     static void updated(Turn turn, Group parent) {
         if (parent.spec().everyNode() && parent.desired() == Desired.ONLINE
-                && Children.of(turn.state(), parent).stream()
-                        .anyMatch(child -> Children.restarts(child.spec(), Rollout.wanted(parent, child)))) {
+                && ChildGroups.of(turn.state(), parent).stream()
+                        .anyMatch(child -> ChildGroups.restarts(child.spec(), RollingUpdate.wanted(parent, child)))) {
             turn.put(Operations.begin(turn, parent, Operation.Kind.RESTART, Operation.Cause.CONFIG_CHANGED,
                     GroupRules.changed(parent), OptionalLong.empty()));
         }
@@ -178,25 +178,25 @@ public final class ChildRules {
 
     private static void finishStart(Turn turn, Group parent) {
         var state = turn.state();
-        var expected = Children.of(state, parent).stream()
-                .filter(child -> child.desired() == Desired.ONLINE && Children.isExpected(state, child)).toList();
-        var counted = expected.stream().filter(child -> Rollout.counts(state, child)).toList();
+        var expected = ChildGroups.of(state, parent).stream()
+                .filter(child -> child.desired() == Desired.ONLINE && ChildGroups.isExpected(state, child)).toList();
+        var counted = expected.stream().filter(child -> RollingUpdate.counts(state, child)).toList();
         var failed = (counted.isEmpty() ? expected : counted).stream()
-                .filter(child -> !Rollout.isOutdated(parent, child)
+                .filter(child -> !RollingUpdate.isOutdated(parent, child)
                         && List.of(GroupState.FAILED, GroupState.BLOCKED).contains(GroupStates.of(child)))
                 .findFirst();
         if (failed.isPresent() || expected.isEmpty()) {
-            Operations.fail(turn, parent, failed.map(child -> MessageCode.COPY_FAILED_ON.of(Children.nodeOf(child),
+            Operations.fail(turn, parent, failed.map(child -> MessageCode.COPY_FAILED_ON.of(ChildGroups.nodeOf(child),
                     CopyStates.failure(child).orElse(Message.none()))).orElse(MessageCode.NO_NODE_FOR_COPY.of()));
         } else if (!counted.isEmpty() && counted.stream().allMatch(child -> GroupStates.of(child) == GroupState.ONLINE
-                && (!Rollout.isOutdated(parent, child)
-                        || state.nodes().get(Children.nodeOf(child)).pauseState().paused().isPresent()))) {
+                && (!RollingUpdate.isOutdated(parent, child)
+                        || state.nodes().get(ChildGroups.nodeOf(child)).pauseState().paused().isPresent()))) {
             Operations.succeed(turn, parent);
         }
     }
 
     static boolean anyRuns(State state, Group parent) {
-        return Children.of(state, parent).stream().anyMatch(child -> child.owner().isPresent());
+        return ChildGroups.of(state, parent).stream().anyMatch(child -> child.owner().isPresent());
     }
 
     /// The name stays taken until the children have stopped.
@@ -210,7 +210,7 @@ public final class ChildRules {
     }
 
     static void removeChildren(Turn turn, Group parent) {
-        Children.of(turn.state(), parent).forEach(child -> remove(turn, child));
+        ChildGroups.of(turn.state(), parent).forEach(child -> remove(turn, child));
     }
 
     static void remove(Turn turn, Group child) {

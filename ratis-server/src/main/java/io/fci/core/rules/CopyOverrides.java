@@ -7,7 +7,7 @@ import io.fci.core.command.Command;
 import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Event;
@@ -51,7 +51,8 @@ final class CopyOverrides {
                         "node", node.value()));
         var next = group.replication().withVersion(turn.revision());
         for (var other : Stream
-                .concat(Children.of(state, group).stream().map(Children::nodeOf), next.members().keySet().stream())
+                .concat(ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf),
+                        next.members().keySet().stream())
                 .toList()) {
             next = next.with(other, next.copy(other).as(Copy.Membership.KEPT, "").withDiscard(Optional.empty()));
         }

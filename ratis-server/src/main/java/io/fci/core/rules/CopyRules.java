@@ -6,7 +6,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.Copy.Membership;
 import io.fci.core.state.CopyReport;
@@ -38,7 +38,7 @@ public final class CopyRules {
     public static void apply(Turn turn, Command.OfCopies command) {
         var group = GroupRules.find(turn, command.group(),
                 command instanceof Command.AcceptDataLoss c ? c.generation() : OptionalLong.empty());
-        if (group.spec().role().isEmpty() || Children.on(turn.state(), group, command.node()).isEmpty()) {
+        if (group.spec().role().isEmpty() || ChildGroups.on(turn.state(), group, command.node()).isEmpty()) {
             throw Refused.because(INVALID_FIELD, "group '" + group.name() + "' has no replicated data on node '"
                     + command.node() + "'", "field", "node");
         }
@@ -252,7 +252,7 @@ public final class CopyRules {
         state.groups().parents()
                 .filter(group -> group.spec().role().isPresent() && !CopyStates.policy(group).asynchronous()
                         && group.replication().inSync().stream()
-                                .filter(node -> Children.on(state, group, node).isPresent()).toList()
+                                .filter(node -> ChildGroups.on(state, group, node).isPresent()).toList()
                                 .equals(List.of(removed)))
                 .findFirst().ifPresent(group -> {
                     throw Refused.because(WOULD_DISRUPT,
@@ -267,7 +267,7 @@ public final class CopyRules {
     static void forgetRemoved(Turn turn, Group group) {
         var next = group.replication();
         for (var node : next.copies().keySet()) {
-            if (Children.on(turn.state(), group, node).isEmpty() && !next.copy(node).isMember()
+            if (ChildGroups.on(turn.state(), group, node).isEmpty() && !next.copy(node).isMember()
                     && !(next.copy(node).isKept() && turn.state().node(node).isPresent())) {
                 next = next.with(node, Copy.NONE);
             }

@@ -2,7 +2,7 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding.Rule;
-import io.fci.core.placement.Offers;
+import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
@@ -53,11 +53,11 @@ final class DeferredStarts {
 
     private static void resumeForOffers(Turn turn, Group group, DeferredStart start) {
         var state = turn.state();
-        var winner = Offers.winner(state, group);
+        var winner = PrimaryChoice.winner(state, group);
         boolean late = turn.now() >= StartOrder.deadline(state, group).orElseThrow();
         if (StartOrder.firstNotOnline(state, group.spec()).isPresent()) {
             Assignment.place(turn, group, winner);
-        } else if (winner.isPresent() && (late || Offers.areComplete(state, group))) {
+        } else if (winner.isPresent() && (late || PrimaryChoice.areComplete(state, group))) {
             start.target().filter(target -> !winner.get().equals(target))
                     .ifPresent(missed -> passOver(turn, group, missed, winner.get()));
             Assignment.assign(turn, group, Assignment.fresh(turn, group), winner.get());

@@ -7,7 +7,7 @@ import static io.fci.core.command.Refusal.Reason.WOULD_LOSE_QUORUM;
 
 import io.fci.core.command.Command;
 import io.fci.core.explain.Waits;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
@@ -56,7 +56,7 @@ public final class RemovalRules {
         }
         EnrolmentRules.revokeKey(turn, node);
         turn.put(turn.state().membership().withoutTokens(token -> token.node().equals(node.name())));
-        turn.state().groups().parents().flatMap(parent -> Children.on(turn.state(), parent, node.name()).stream())
+        turn.state().groups().parents().flatMap(parent -> ChildGroups.on(turn.state(), parent, node.name()).stream())
                 .toList()
                 .forEach(child -> ChildRules.remove(turn, child));
         turn.remove(node.name());

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///        persons only
 /// @param takeover what has to be known of an owner that is out of reach before another node may run the group
 /// @param suspendLimitMillis overrides [ClusterSetting#SUSPEND_LIMIT]
-/// @param everyNode the group itself runs nowhere, and each possible node runs one of its [Children]
+/// @param everyNode the group itself runs nowhere, and each possible node runs one of its [ChildGroups]
 public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNodes, FailoverPolicy failover,
         List<ResourceSpec> resources, String description, Takeover takeover, Failback failback, Apart apart,
         int priority, List<GroupRequirement> requires, OptionalLong suspendLimitMillis, boolean everyNode) {

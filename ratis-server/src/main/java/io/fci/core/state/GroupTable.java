@@ -27,7 +27,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         REQUIRED_GROUP, UNMET_REQUIREMENTS, ROUTING_CLAIM,
         /// By claim; the empty key lists every group that has one.
         RESERVATION,
-        /// The empty key lists the groups that have [Children]; a node's name, the children that it owns.
+        /// The empty key lists the groups that have [ChildGroups]; a node's name, the children that it owns.
         PARENT,
         /// One key; the longest limit comes first.
         SUSPEND_LIMIT
@@ -136,7 +136,7 @@ public final class GroupTable extends IndexedMap<GroupName, Group> {
         return countOwnedBy(node) - ranks(By.PARENT, node.value()).size();
     }
 
-    /// The groups that have [Children].
+    /// The groups that have [ChildGroups].
     public Stream<Group> parents() {
         return find(By.PARENT, "");
     }

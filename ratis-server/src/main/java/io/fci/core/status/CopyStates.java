@@ -1,6 +1,6 @@
 package io.fci.core.status;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -26,12 +26,12 @@ public final class CopyStates {
         var policy = policy(group);
         return policy.asynchronous()
                 ? 1
-                : policy.minCopies().orElse(Children.wantedNodes(state, group).size() < 3 ? 1 : 2);
+                : policy.minCopies().orElse(ChildGroups.wantedNodes(state, group).size() < 3 ? 1 : 2);
     }
 
     /// Empty unless the copy runs, and the report is about its present start.
     public static Optional<CopyReport> report(State state, Group group, NodeName node) {
-        return Children.on(state, group, node)
+        return ChildGroups.on(state, group, node)
                 .flatMap(child -> group.replication().copy(node).report()
                         .filter(report -> child.owner()
                                 .filter(owner -> owner.epoch() == report.epoch()

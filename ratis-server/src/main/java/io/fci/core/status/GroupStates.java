@@ -1,6 +1,6 @@
 package io.fci.core.status;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
@@ -75,7 +75,7 @@ public final class GroupStates {
 
     /// A service on every node is available as long as one node runs it.
     private static GroupState ofChildren(State state, Group parent) {
-        var children = Children.of(state, parent);
+        var children = ChildGroups.of(state, parent);
         if (parent.desired() == Group.Desired.OFFLINE) {
             return children.stream().anyMatch(child -> child.owner().isPresent())
                     ? GroupState.STOPPING : GroupState.OFFLINE;

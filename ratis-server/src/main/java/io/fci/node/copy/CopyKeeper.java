@@ -11,7 +11,7 @@ import io.fci.core.replication.CopyGoals;
 import io.fci.core.replication.CopyGoals.RoleStep;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.replication.CopySupervisor;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -228,7 +228,7 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     }
 
     private void detectFailures(State state, Group group, RoleStep step) {
-        var child = Children.on(state, group, context.self()).filter(CopyKeeper::runs);
+        var child = ChildGroups.on(state, group, context.self()).filter(CopyKeeper::runs);
         var orders = Orders.of(state, context.self(), name.on(context.self()));
         boolean maintained = child
                 .filter(each -> orders.maintains(new EpochKey(each.name(), each.owner().orElseThrow().epoch()),

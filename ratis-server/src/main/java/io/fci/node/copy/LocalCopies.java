@@ -3,7 +3,7 @@ package io.fci.node.copy;
 import io.fci.consensus.Journal;
 import io.fci.copy.wire.CopyWire;
 import io.fci.core.replication.CopyLag;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -61,7 +61,7 @@ public final class LocalCopies implements CopyControl, AutoCloseable {
 
     private boolean hasCopy(State state, GroupName name) {
         return state.group(name).filter(group -> group.spec().role().isPresent())
-                .flatMap(group -> Children.on(state, group, context.self())).isPresent();
+                .flatMap(group -> ChildGroups.on(state, group, context.self())).isPresent();
     }
 
     private CopyKeeper keeper(GroupName name) {

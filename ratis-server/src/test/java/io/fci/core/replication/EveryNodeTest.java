@@ -7,7 +7,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.health.ObservedHealth;
 import io.fci.core.health.ProblemCode;
 import io.fci.core.placement.RequirementResults;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.ResourceKind;
@@ -35,7 +35,7 @@ class EveryNodeTest {
     }
 
     private List<String> programs() {
-        return Children.of(cluster.state, cluster.state.group(PROXY).orElseThrow()).stream()
+        return ChildGroups.of(cluster.state, cluster.state.group(PROXY).orElseThrow()).stream()
                 .map(child -> ((ResourceKind.Process) child.spec().resources().getFirst().kind()).command().getFirst())
                 .toList();
     }

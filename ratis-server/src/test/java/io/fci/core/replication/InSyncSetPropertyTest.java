@@ -8,9 +8,9 @@ import io.fci.consensus.codec.StateCodec;
 import io.fci.core.command.Command;
 import io.fci.core.explain.Explain;
 import io.fci.core.health.ObservedHealth;
-import io.fci.core.placement.Rollout;
+import io.fci.core.placement.RollingUpdate;
 import io.fci.core.replication.ToyCopy.Flaw;
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement.OnlineGroup;
 import io.fci.core.state.GroupRequirement.Where;
@@ -197,8 +197,8 @@ class InSyncSetPropertyTest {
             cluster.runUntil("everything is online and up to date",
                     () -> cluster.isComplete(ToyCluster.DB) && cluster.isComplete(PROXY)
                             && cluster.state.groups().parents()
-                                    .allMatch(parent -> Children.of(cluster.state, parent).stream()
-                                            .noneMatch(child -> Rollout.isOutdated(parent, child)))
+                                    .allMatch(parent -> ChildGroups.of(cluster.state, parent).stream()
+                                            .noneMatch(child -> RollingUpdate.isOutdated(parent, child)))
                             && cluster.state.groups().withoutChildren()
                                     .allMatch(group -> GroupStates.of(cluster.state, group) == GroupState.ONLINE));
         }

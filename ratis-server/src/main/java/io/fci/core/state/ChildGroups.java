@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /// The pinned groups that FCI derives from a group that runs on every node or has replicated data: one for each node.
-public final class Children {
+public final class ChildGroups {
 
     /// A server that an operator has repaired should be back soon, and a failover should not make a later restart slow.
     private static final int COPY_RESTARTS = 5;
     private static final long COPY_PERIOD_MILLIS = 60_000;
     private static final long COPY_RETRY_MILLIS = 30_000;
 
-    private Children() {}
+    private ChildGroups() {}
 
     /// By node name.
     public static List<Group> of(State state, Group parent) {
@@ -47,7 +47,7 @@ public final class Children {
 
     public static GroupSpec spec(GroupSpec parent, NodeName node) {
         var resources = parent.role().map(role -> List.of(copy(role)))
-                .orElseGet(() -> parent.resources().stream().map(Children::pinned).toList());
+                .orElseGet(() -> parent.resources().stream().map(ChildGroups::pinned).toList());
         return new GroupSpec(List.of(node), List.of(), parent.failover(), resources, "", Takeover.LEASE, Failback.NEVER,
                 GroupSpec.Apart.NONE, parent.priority(), parent.everyNode() ? parent.requires() : List.of(),
                 parent.suspendLimitMillis());

@@ -12,14 +12,14 @@ import java.util.Optional;
 
 /// Chooses the next primary among the eligible copies. Any of them is safe. The one with the most data is preferred,
 /// because a standby that is ahead of the primary has to be rewound.
-public final class Offers {
+public final class PrimaryChoice {
     private static final long OFFER_WAIT_MILLIS = 2_000;
     /// A former primary that still runs answers stale reads, so it gets the time that a demotion may take.
     private static final long DEMOTION_WAIT_MILLIS = 10_000;
     /// After this the group is reported as blocked. It still starts when a copy is ready.
     private static final long START_WAIT_MILLIS = 60_000;
 
-    private Offers() {}
+    private PrimaryChoice() {}
 
     /// In the order of placement.
     ///

@@ -6,13 +6,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /// Slow work on a thread of its own, which a driver's steps poll.
-public final class Job<T> {
+public final class BackgroundJob<T> {
     private final FutureTask<T> task;
     private final Thread thread;
 
     /// @param work ends soon after an interrupt
     /// @param wake is run when it has ended
-    public Job(Callable<T> work, Runnable wake) {
+    public BackgroundJob(Callable<T> work, Runnable wake) {
         task = new FutureTask<>(work);
         thread = Thread.ofPlatform().daemon().start(() -> {
             task.run();

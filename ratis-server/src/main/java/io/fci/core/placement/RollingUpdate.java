@@ -1,6 +1,6 @@
 package io.fci.core.placement;
 
-import io.fci.core.state.Children;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.Optional;
 
 /// Plans how a changed definition reaches the children of a group: node by node, and no further than the first failure.
-public final class Rollout {
+public final class RollingUpdate {
     /// A process without a health check is online as soon as it runs, even if it is about to exit.
     private static final long STABLE_MILLIS = 3_000;
     private static final long NEVER = Long.MAX_VALUE;
 
-    private Rollout() {}
+    private RollingUpdate() {}
 
     /// @param due cluster time
     /// @param move a group that leaves the child's node first; empty: the child is updated
     public record Step(long due, Group child, Optional<Group> move) {}
 
     public static GroupSpec wanted(Group parent, Group child) {
-        return Children.spec(parent.spec(), Children.nodeOf(child));
+        return ChildGroups.spec(parent.spec(), ChildGroups.nodeOf(child));
     }
 
     public static boolean isOutdated(Group parent, Group child) {
@@ -37,14 +37,14 @@ public final class Rollout {
 
     /// Empty if all children are up to date, or if the next step waits for something other than time.
     public static Optional<Step> next(State state, Group parent) {
-        var children = Children.of(state, parent);
+        var children = ChildGroups.of(state, parent);
         // A paused node starts nothing, and a reservation shows that an earlier change is not finished.
         var outdated = children.stream().filter(child -> isOutdated(parent, child) && child.reservations().isEmpty()
                 && (child.owner().isEmpty()
-                        || state.nodes().get(Children.nodeOf(child)).pauseState().paused().isEmpty()))
+                        || state.nodes().get(ChildGroups.nodeOf(child)).pauseState().paused().isEmpty()))
                 .toList();
         var harmless = outdated.stream().filter(child -> child.desired() == Group.Desired.OFFLINE
-                || !Children.restarts(child.spec(), wanted(parent, child))).findFirst();
+                || !ChildGroups.restarts(child.spec(), wanted(parent, child))).findFirst();
         if (outdated.isEmpty() || harmless.isPresent()) {
             return harmless.map(child -> new Step(0, child, Optional.empty()));
         }
@@ -57,22 +57,23 @@ public final class Rollout {
                 : outdated.stream().min(Comparator.comparing((Group child) -> !counts(state, child))
                         .thenComparing(child -> GroupStates.of(child) == GroupState.ONLINE)
                         .thenComparing(
-                                child -> LocalRequirements.dependants(state, child).stream().anyMatch(Rollout::stays)))
+                                child -> LocalRequirements.dependants(state, child).stream()
+                                        .anyMatch(RollingUpdate::stays)))
                         .flatMap(child -> step(state, child, due));
     }
 
     /// A child that has never run on its node proves nothing about the new definition.
     public static boolean counts(State state, Group child) {
-        return child.desired() == Group.Desired.ONLINE && Children.isExpected(state, child)
+        return child.desired() == Group.Desired.ONLINE && ChildGroups.isExpected(state, child)
                 && (child.lastOwner().isPresent() || child.deferredStart().isPresent());
     }
 
     private static long stableAt(State state, Group parent, Group child) {
-        var copy = parent.replication().copy(Children.nodeOf(child));
+        var copy = parent.replication().copy(ChildGroups.nodeOf(child));
         boolean catchingUp = parent.owner().isPresent() && !copy.isKept() && !copy.isInSync()
-                && !CopyStates.isCurrentStandby(state, parent, Children.nodeOf(child));
-        boolean restarting = parent.owner().filter(owner -> !owner.node().equals(Children.nodeOf(child))).isPresent()
-                && !CopyStates.isIn(state, parent, Children.nodeOf(child), CopyReport.Phase.STANDBY);
+                && !CopyStates.isCurrentStandby(state, parent, ChildGroups.nodeOf(child));
+        boolean restarting = parent.owner().filter(owner -> !owner.node().equals(ChildGroups.nodeOf(child))).isPresent()
+                && !CopyStates.isIn(state, parent, ChildGroups.nodeOf(child), CopyReport.Phase.STANDBY);
         return GroupStates.of(state, child) != GroupState.ONLINE || catchingUp || restarting
                 ? NEVER
                 : child.resources().values().stream().mapToLong(ResourceState::since).max().orElse(0) + STABLE_MILLIS;
@@ -80,7 +81,7 @@ public final class Rollout {
 
     private static Optional<Step> step(State state, Group child, long due) {
         var dependants = LocalRequirements.dependants(state, child);
-        return dependants.stream().allMatch(Rollout::stays)
+        return dependants.stream().allMatch(RollingUpdate::stays)
                 ? Optional.of(new Step(due, child,
                         dependants.stream().filter(group -> target(state, group).isPresent()).findFirst()))
                 : Optional.empty();

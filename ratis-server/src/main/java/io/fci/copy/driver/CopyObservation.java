@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /// The parts of a [CopyStatus], as a driver updates them. Belongs to the driver's thread.
-public final class Observation {
+public final class CopyObservation {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     public String run = randomId();
