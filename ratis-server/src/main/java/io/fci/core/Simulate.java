@@ -8,8 +8,8 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.Majority;
-import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.replication.ObedientCopies;
@@ -18,6 +18,7 @@ import io.fci.core.state.Dependencies;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
@@ -80,6 +81,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
         }
         incidents.stream().filter(incident -> !(incident instanceof Incident.NodeReturned)).forEach(run::happens);
         run.settle();
+        incidents.forEach(run::checkDrain);
         var after = run.state;
         if (incidents.stream().anyMatch(Incident.NodeReturned.class::isInstance)) {
             run.goBack();
@@ -131,6 +133,14 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                         false, false, Drain.DEFAULT_PARALLEL));
                 case Incident.NodeReturned(var node) -> returned(node);
                 case Incident.ResourceFailed(var group, var resource) -> failed(group, resource);
+            }
+        }
+
+        void checkDrain(Incident incident) {
+            if (incident instanceof Incident.NodeDrained(var name)) {
+                state.node(name).flatMap(node -> node.pauseState().paused()).flatMap(paused -> paused.drain())
+                        .flatMap(Drain::failure)
+                        .ifPresent(why -> refused.add(Wording.of(MessageCode.DRAIN_FAILED.of(name, why))));
             }
         }
 

@@ -143,6 +143,8 @@ class CopyRulesTest {
         assertThat(cluster.owner(DB.on(A))).isEmpty();
         assertThat(cluster.db().replication().inSync()).containsExactly(B, C);
         var standby = cluster.owner(DB).orElseThrow().equals(B) ? C : B;
+        assertThat(Simulate.of(cluster.state, List.of(new Simulate.Incident.NodeDrained(standby))).refused())
+                .singleElement().asString().contains(standby + " is not drained", DB.value());
         cluster.drain(standby);
         assertThat(cluster.commits()).isTrue();
         assertThat(cluster.owner(DB.on(standby))).isPresent();
