@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -258,6 +259,41 @@ class DatabaseIncidentsIT {
             lab.plan.others(promoted).forEach(DatabaseIncidentsIT::restoreReplication);
             lab.start(promoted);
             assertThat(db.sql(db.awaitComplete().owner(), timeline)).isGreaterThan(taken);
+        });
+    }
+
+    /// As if both had fetched the history of a primary that was lost before it sent them any WAL.
+    @Test
+    void standbysThatHaveOnlyHeardOfATimelineLeaveItOutAndKeepTheirData() {
+        incident(() -> {
+            int timeline = Integer
+                    .parseInt(db.sql(primary, "select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"), 16);
+            var history = db.data + "/pg_wal/%08X.history";
+            var ids = Stream.of(first, second).map(db::dataId).toList();
+            for (var node : List.of(first, second)) {
+                db.sh(node, "{ cat %s; printf '%d\\tFF/0\\tunreached\\n'; } | install -o postgres -m 600 /dev/stdin %s"
+                        .formatted(history.formatted(timeline), timeline, history.formatted(timeline + 1)));
+            }
+            db.sql(primary, "select pg_terminate_backend(pid) from pg_stat_replication");
+            List.of(first, second).forEach(node -> eventually(node + " takes the timeline as its target",
+                    GroupCopies.LIMIT, () -> lab.fci("logs", "db", "--node", node).out(),
+                    log -> log.contains("new target timeline is " + (timeline + 1))));
+            db.signalServer(primary, "KILL");
+            awaitOwnerOtherThan(primary);
+            var owner = db.awaitComplete().owner();
+            assertThat(db.sh(owner, "cat $(ls " + db.data + "/pg_wal/*.history | tail -n 1)")).doesNotContain("FF/0");
+            assertThat(Stream.of(first, second).map(db::dataId)).as("neither is rebuilt").isEqualTo(ids);
+        });
+    }
+
+    @Test
+    void aRebuildLeavesAFileSystemBelowTheDataDirectoryAlone() {
+        incident(() -> {
+            var point = "'" + db.data + "/my backups'";
+            db.sh(first, "mkdir " + point + "; mount -t tmpfs tmpfs " + point + "; echo mine > " + point + "/file");
+            lab.fci("rebuild", "db", first).orFail();
+            db.await("the mount is named", copies -> copies.json().toString().contains("my backups is a mount point"));
+            assertThat(db.sh(first, "cat " + point + "/file; umount " + point)).isEqualTo("mine");
         });
     }
 

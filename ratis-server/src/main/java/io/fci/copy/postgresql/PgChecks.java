@@ -23,6 +23,7 @@ public final class PgChecks {
     public static LayoutFacts beforeCreation(PgLayout layout, boolean source)
             throws CopyFailure, IOException, InterruptedException {
         beforeStart(layout);
+        PgData.requireNoMount(layout.data());
         var settings = new TreeMap<String, String>();
         settings.put("version of PostgreSQL", Integer.toString(layout.version()));
         if (source) {
@@ -77,8 +78,7 @@ public final class PgChecks {
                         + ", and the programs in " + layout.bin() + " are not");
         refuseIf(Files.isSymbolicLink(layout.wal()), layout.wal()
                 + " is a symbolic link, which a clone would not have; move the WAL into the data directory");
-        refuseIf(!Files.getAttribute(layout.wal(), "unix:dev").equals(Files.getAttribute(data, "unix:dev")),
-                layout.wal() + " is a mount point, which a clone cannot replace");
+        PgData.requireNoMount(data);
         refuseIf(!PgData.list(data.resolve("pg_tblspc")).isEmpty(),
                 "the database has tablespaces, which FCI cannot clone");
         refuseIf(Files.exists(data.resolve("backup_label")) || Files.exists(data.resolve("recovery.signal"))

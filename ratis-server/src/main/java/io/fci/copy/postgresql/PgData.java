@@ -1,8 +1,12 @@
 package io.fci.copy.postgresql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.DurableFile;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -82,6 +86,7 @@ final class PgData {
 
     /// Erases what an interrupted rebuild has left.
     void clearWork() throws IOException {
+        requireNoMount(layout.home());
         deleteTree(work());
         deleteTree(discarded());
     }
@@ -95,6 +100,7 @@ final class PgData {
         if (!mayErase()) {
             throw new IOException(data + " is no longer this group's copy");
         }
+        requireNoMount(data);
         move(data, work());
     }
 
@@ -105,6 +111,7 @@ final class PgData {
                 Files.getPosixFilePermissions(work().resolve("PG_VERSION")).contains(PosixFilePermission.GROUP_READ)
                         ? "rwxr-x---"
                         : "rwx------"));
+        requireNoMount(data);
         if (mayErase()) {
             move(data, discarded());
         } else if (!list(data).isEmpty()) {
@@ -117,6 +124,24 @@ final class PgData {
         }
         move(work(), data);
         clearWork();
+    }
+
+    /// A file system that is mounted there would move with the directory, and be erased with it.
+    static void requireNoMount(Path directory) throws IOException {
+        if (Files.notExists(directory)) {
+            return;
+        }
+        var prefix = directory.toRealPath() + "/";
+        // Not Files.lines: an unrelated mount point need not be valid UTF-8.
+        try (var table = new BufferedReader(
+                new InputStreamReader(Files.newInputStream(Path.of("/proc/self/mountinfo")), UTF_8))) {
+            // The kernel writes spaces and backslashes as octal escapes.
+            var point = table.lines().map(line -> line.split(" ", -1)[4].translateEscapes())
+                    .filter(each -> each.startsWith(prefix)).findFirst();
+            if (point.isPresent()) {
+                throw new IOException(point.get() + " is a mount point, which a clone cannot replace; unmount it");
+            }
+        }
     }
 
     private static void move(Path from, Path to) throws IOException {

@@ -54,6 +54,7 @@ final class PgPromotion implements PgStage {
         if (row.getFirst().equals("t")) {
             return now - requestedAt < URGENT_FOR_MILLIS ? CopyDriver.URGENT_MILLIS : CopyDriver.BUSY_MILLIS;
         }
+        driver.timelines.correctHistory(lead.term());
         var fork = driver.timelines.fork(lead.term());
         if (fork.isEmpty() || Long.parseLong(
                 session.row("select pg_walfile_name(pg_current_wal_lsn())").getFirst().substring(0, 8),
@@ -67,7 +68,7 @@ final class PgPromotion implements PgStage {
 
     private void request(long now) throws IOException, InterruptedException {
         var server = driver.server();
-        driver.timelines.completeForkSegment(false);
+        driver.timelines.completeForkSegments(false);
         driver.timelines.skipTo(lead.term());
         if (!connectable) {
             driver.layout.run(PgLayout.TOOL_TIMEOUT, "pg_ctl", "promote", "--no-wait", "-D",

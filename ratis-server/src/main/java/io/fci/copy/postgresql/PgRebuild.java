@@ -1,8 +1,8 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyReport;
@@ -94,6 +94,7 @@ final class PgRebuild implements PgStage {
         if (!facts[1].equals("0") && !rewinds) {
             throw new IOException("the primary has tablespaces, which FCI cannot clone");
         }
+        PgData.requireNoMount(layout.data());
         driver.data().clearWork();
         if (rewinds) {
             rewind(layout);

@@ -1,8 +1,8 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
@@ -156,16 +156,24 @@ final class PgStandby implements PgStage {
         if (history.isEmpty()) {
             return CopyDriver.BUSY_MILLIS;
         }
-        boolean contained = history.get().stream()
-                .anyMatch(end -> end.term() == timeline && row.replayed() <= end.offset())
-                && (newest == primary.term() || history.get().stream().anyMatch(end -> end.term() == newest));
-        return contained ? connect(primary, now) : PgRebuild.afterShutdown(driver, primary, now);
+        if (history.get().stream().noneMatch(end -> end.term() == timeline && row.replayed() <= end.offset())) {
+            return PgRebuild.afterShutdown(driver, primary, now);
+        }
+        if (newest == primary.term() || history.get().stream().anyMatch(end -> end.term() == newest)) {
+            return connect(primary, now);
+        }
+        // Its data is right, but only a restart takes the server's recovery target back.
+        seen.enter(CopyReport.Phase.STARTING);
+        return driver.shutDown(RESTART_MILLIS, now, (_, _) -> {
+            driver.timelines.abandonAfter(timeline);
+            return driver.enter(driver::open);
+        });
     }
 
     private long connect(CopyGoal.Follow primary, long now) throws IOException, InterruptedException {
         leave();
         var access = driver.access(primary);
-        driver.timelines.completeForkSegment(false);
+        driver.timelines.completeForkSegments(false);
         upstream = Optional.of(primary);
         identified = Optional.empty();
         seen.offer = Optional.empty();

@@ -3,28 +3,24 @@ package io.fci.copy.postgresql;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The history files of a copy. Its timeline is the group's term, so that no two promotions take the same number; empty
 /// files make the server skip the numbers in between.
 record PgTimelines(Path wal) {
     private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
-
-    private static final int CHUNK_BYTES = 64 << 10;
 
     private static String hex(long number) {
         return HexFormat.of().withUpperCase().toHexDigits((int) number);
@@ -94,60 +90,63 @@ record PgTimelines(Path wal) {
             Files.delete(file(number));
         }
         skipTo(target);
-        completeForkSegment(true);
+        correctHistory(target);
+        completeForkSegments(true);
     }
 
-    /// A standby that changes its timeline streams the segment of the fork again, from its beginning and into a new
-    /// file. The server prefers that file to the old one, so if the stream breaks off, it loses WAL that it has
-    /// acknowledged.
+    /// A promotion names its recovery target as the parent, even if the replay ended before that timeline began. The
+    /// history then gives an older timeline too late an end, and copies that have diverged would follow it.
     ///
-    /// @param crashed the file may have holes, and not only end early
-    void completeForkSegment(boolean crashed) throws IOException {
-        long child = newest();
-        var fork = fork(child);
-        long size = PgData.list(wal).stream().filter(file -> SEGMENT.matcher(file.getFileName().toString()).matches())
-                .mapToLong(file -> file.toFile().length()).max().orElse(0);
-        if (fork.isEmpty() || size == 0) {
-            return;
+    /// @param timeline no other server may have fetched its history yet, unless that was corrected before
+    void correctHistory(long timeline) throws IOException {
+        var ends = ancestors(DurableFile.read(file(timeline)));
+        int last = ends.size() - 1;
+        while (last > 0 && ends.get(last - 1).offset() > ends.getLast().offset()) {
+            last--;
         }
-        long offset = fork.get().offset();
-        var name = hex(offset >>> 32) + hex((offset & 0xFFFFFFFFL) / size);
-        try (var old = FileChannel.open(wal.resolve(hex(fork.get().term()) + name));
-                var next = FileChannel.open(wal.resolve(hex(child) + name), StandardOpenOption.READ,
-                        StandardOpenOption.WRITE)) {
-            long end = offset % size;
-            if (isPartOf(next, old, crashed ? 0 : Math.max(0, end - CHUNK_BYTES), end)) {
-                for (long done = 0; done < end;) {
-                    done += old.transferTo(done, end - done, next.position(done));
-                }
-                next.force(true);
-            }
-        } catch (NoSuchFileException e) {
-            // The standby has not begun that segment, or is long past it.
+        if (last < ends.size() - 1) {
+            var parent = Long.toString(ends.get(last).term());
+            long offset = ends.getLast().offset();
+            DurableFile.write(file(timeline), DurableFile.read(file(timeline)).lines()
+                    .takeWhile(line -> !line.strip().split("\\s", 2)[0].equals(parent))
+                    .map(line -> line + "\n").collect(Collectors.joining())
+                    + "%s\t%X/%X\tno recovery target specified\n".formatted(parent, offset >>> 32, (int) offset));
         }
     }
 
-    /// Whether the files differ in the range, but only where the first has zeros.
-    private static boolean isPartOf(FileChannel part, FileChannel whole, long from, long end) throws IOException {
-        boolean differs = false;
-        for (long at = from; at < end && whole.size() >= end; at += CHUNK_BYTES) {
-            var ours = read(part, at, end);
-            var theirs = read(whole, at, end);
-            for (int i = Arrays.mismatch(ours, theirs); i >= 0 && i < ours.length; i++) {
-                if (ours[i] != 0 && ours[i] != theirs[i]) {
-                    return false;
-                }
-                differs = true;
+    /// Makes the next start forget the later timelines. The server must be stopped, and its replay must have ended on
+    /// this timeline, so that their files hold no record of their own.
+    void abandonAfter(long timeline) throws IOException {
+        for (var segment : segments()) {
+            if (Long.parseLong(segment.getFileName().toString().substring(0, 8), 16) > timeline) {
+                DurableFile.delete(segment);
             }
         }
-        return differs;
     }
 
-    private static byte[] read(FileChannel file, long at, long end) throws IOException {
-        var buffer = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - at));
-        for (int count = 0; count >= 0 && buffer.hasRemaining();) {
-            count = file.read(buffer, at + buffer.position());
+    private List<Path> segments() throws IOException {
+        return PgData.list(wal).stream().filter(file -> SEGMENT.matcher(file.getFileName().toString()).matches())
+                .toList();
+    }
+
+    /// See [PgForkSegment].
+    ///
+    /// @param crashed the files may have holes, and not only end early
+    void completeForkSegments(boolean crashed) throws IOException {
+        long newest = newest();
+        var ends = ancestors(DurableFile.read(file(newest)));
+        var present = Set.copyOf(segments());
+        long size = present.stream().mapToLong(file -> file.toFile().length()).max().orElse(0);
+        for (int i = 0; i < ends.size() && size > 0; i++) {
+            long offset = ends.get(i).offset();
+            var name = hex(offset >>> 32) + hex((offset & 0xFFFFFFFFL) / size);
+            var next = wal.resolve(hex(i + 1 < ends.size() ? ends.get(i + 1).term() : newest) + name);
+            // A timeline that ends where it begins may have no file.
+            var old = ends.subList(0, i + 1).reversed().stream().takeWhile(end -> end.offset() == offset)
+                    .map(end -> wal.resolve(hex(end.term()) + name)).filter(present::contains).findFirst();
+            if (old.isPresent() && present.contains(next)) {
+                new PgForkSegment(old.get(), next, offset % size).complete(crashed);
+            }
         }
-        return buffer.array();
     }
 }

@@ -2,9 +2,9 @@ package io.fci.copy.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.LocalConnection;
-import io.fci.copy.driver.CopyObservation;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
@@ -96,14 +96,8 @@ final class RedisVerbs implements DriverVerbs {
 
     @Override
     public void rebuild(CopyGoal.Follow primary) throws IOException, InterruptedException {
-        if (status().dataId().isEmpty() && info().keySet().stream().anyMatch(name -> name.matches("db[0-9]+"))) {
-            call(SAVE_TIMEOUT, "SAVE");
-            var dump = Path.of(setting("dir"), setting("dbfilename"));
-            var aside = Path.of(dump + ".before-fci");
-            for (int number = 2; Files.exists(aside); number++) {
-                aside = Path.of(dump + ".before-fci." + number);
-            }
-            DurableFile.sync(Files.createLink(aside, dump).getParent());
+        if (status().dataId().isEmpty()) {
+            setDataAside();
         }
         DurableFile.delete(idFile());
         // A new history makes it ask for all the data. No address leads here meanwhile.
@@ -114,6 +108,21 @@ final class RedisVerbs implements DriverVerbs {
             Thread.sleep(POLL_MILLIS);
         }
         adopt();
+    }
+
+    /// Also a dump that the server has not loaded, as with `appendonly`: the synchronisation replaces that file.
+    private void setDataAside() throws IOException {
+        if (info().keySet().stream().anyMatch(name -> name.matches("db[0-9]+"))) {
+            call(SAVE_TIMEOUT, "SAVE");
+        }
+        var dump = Path.of(setting("dir"), setting("dbfilename"));
+        var aside = Path.of(dump + ".before-fci");
+        for (int number = 2; Files.exists(aside); number++) {
+            aside = Path.of(dump + ".before-fci." + number);
+        }
+        if (Files.exists(dump)) {
+            DurableFile.sync(Files.createLink(aside, dump).getParent());
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.fci.copy.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,54 @@ class PgFilesTest {
         fork(3);
         new PgTimelines(parent).prepareStart();
         assertThat(next).hasSameBinaryContentAs(old);
+    }
+
+    /// Timeline 1 ends at the first offset in the segment, timeline 2 at the second, and so on.
+    private Path history(int... ends) throws IOException {
+        var text = new StringBuilder();
+        for (int i = 0; i < ends.length; i++) {
+            text.append("%d\t0/%X\tno reason\n\n".formatted(i + 1, 3 * SEGMENT_BYTES + ends[i]));
+        }
+        return Files.writeString(parent.resolve(PgTimelines.fileName(ends.length + 1)), text);
+    }
+
+    @Test
+    void aForkIsCompletedAcrossATimelineWithoutWal() throws IOException {
+        var old = segment(1, FORK, 1);
+        var next = segment(3, 8_192, 1);
+        history(FORK, FORK);
+        new PgTimelines(parent).prepareStart();
+        assertThat(next).hasSameBinaryContentAs(old);
+    }
+
+    @Test
+    void anOlderForkOfTheHistoryIsCompletedToo() throws IOException {
+        var old = segment(1, FORK, 1);
+        var next = segment(2, 8_192, 1);
+        history(FORK, 2 * FORK);
+        new PgTimelines(parent).completeForkSegments(false);
+        assertThat(next).hasSameBinaryContentAs(old);
+    }
+
+    @Test
+    void aHistoryNamesNoTimelineThatTheReplayDidNotReach() throws IOException {
+        var file = history(100, 2 * FORK, 3 * FORK, FORK);
+        segment(5, FORK, 1);
+        new PgTimelines(parent).prepareStart();
+        assertThat(PgTimelines.ancestors(Files.readString(file))).containsExactly(
+                new CopyPosition(1, 3 * SEGMENT_BYTES + 100), new CopyPosition(2, 3 * SEGMENT_BYTES + FORK));
+    }
+
+    @Test
+    void anAbandonedTimelineIsNoRecoveryTarget() throws IOException {
+        var timelines = new PgTimelines(parent);
+        var old = segment(1, FORK, 1);
+        segment(2, 8_192, 1);
+        fork(2);
+        timelines.abandonAfter(1);
+        timelines.prepareStart();
+        assertThat(timelines.newest()).isEqualTo(1);
+        assertThat(old).exists();
     }
 
     @Test
