@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Keeps the [ChildGroups] of a group in line with it, and lets the parent and its dependants follow them. These rules run
-/// after any command, so none of them may refuse it.
+/// Keeps the [ChildGroups] of a group in line with it, and lets the parent and its dependants follow them. These rules
+/// run after any command, so none of them may refuse it.
 public final class ChildRules {
     /// Far more than any chain of required groups needs. A replica must never hang, and the next command goes on.
     private static final int MAX_ROUNDS = 1_000;
