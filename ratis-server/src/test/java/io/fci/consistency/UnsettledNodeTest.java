@@ -93,6 +93,7 @@ class UnsettledNodeTest {
             var client = cluster.client(FaultyCluster.others(node), FaultyCluster.TIMEOUT, FaultyCluster.TIMEOUT, 1)
                     .fci();
             create(client, "early");
+            createReplicated(client);
             unsettle(cluster, node, condition);
             // A stalled node has applied the entry at which it stalls.
             create(client, "stall");
@@ -135,6 +136,15 @@ class UnsettledNodeTest {
         group.getSpecBuilder().setDesiredState(GroupSpec.DesiredState.DESIRED_STATE_OFFLINE).addResourcesBuilder()
                 .setId("app").getProcessBuilder().addCommand("/bin/app");
         return client.groups().create(group.build()).revision();
+    }
+
+    private static void createReplicated(FciClient client) {
+        var group = Group.newBuilder().setName("replicated");
+        var spec = group.getSpecBuilder().setDesiredState(GroupSpec.DesiredState.DESIRED_STATE_OFFLINE);
+        spec.getReplicationBuilder().setDataFrom("n1");
+        spec.addResourcesBuilder().setId("db").getReplicatedBuilder().addDriver("/bin/driver").getProcessBuilder()
+                .addCommand("/bin/db");
+        client.groups().create(group.build());
     }
 
     private static boolean isRight(Row row, Reply reply, Reply settled, long acknowledged) {
