@@ -38,8 +38,9 @@ class EverydayServicesIT {
         try (var packages = Files.newDirectoryStream(ROOT.resolve("target"), "fci-*.rpm")) {
             Files.copy(packages.iterator().next(), DebianMachines.PACKAGES.resolve("fci.rpm"));
         }
-        machines.installFromDebian(List.of("dnsmasq", "postfix", "rpm"), HOSTS);
-        HOSTS.forEach(host -> machines.on(host, "systemctl disable --now dnsmasq postfix").orFail());
+        machines.installFromDebian(List.of("dnsmasq", "isc-dhcp-server", "postfix", "rpm"), HOSTS);
+        HOSTS.forEach(host -> machines.on(host, "systemctl disable --now dnsmasq isc-dhcp-server postfix")
+                .orFail());
         machines.on("n2", RPM + "-i /packages/fci.rpm").orFail();
         List.of("n1", "n3").forEach(node -> machines.on(node, "dpkg --force-unsafe-io -i /packages/fci.deb").orFail());
         machines.on("n1", "fci init --address 10.77.0.11 --profile relaxed --dns-port off").orFail();
@@ -76,6 +77,23 @@ class EverydayServicesIT {
         eventually("the crash is recorded", LIMIT, () -> machines.on("n1", "fci history --steps mail").out(),
                 history -> history.contains("failed on n2"));
         awaitAnswer("220 n2", greeting);
+    }
+
+    /// The first command only registers the service with systemd. The second starts it outside its group.
+    @Test
+    void anInitScriptThatIsRestartedByHandStaysOnOneNode() {
+        HOSTS.forEach(host -> machines.on(host, "echo 'subnet 10.77.0.0 netmask 255.255.255.0 {}'"
+                + " > /etc/dhcp/dhcpd.conf; echo INTERFACESv4=eth0 > /etc/default/isc-dhcp-server").orFail());
+        create("dhcp --process '/etc/init.d/isc-dhcp-server start' --forking --pid-file /run/dhcpd.pid"
+                + " --env SYSTEMCTL_SKIP_REDIRECT=1");
+        move("dhcp", "n1");
+
+        machines.on("n1", "service isc-dhcp-server restart; service isc-dhcp-server restart").orFail();
+
+        eventually("the copy outside the group blocks it", LIMIT, () -> machines.on("n1", "fci explain dhcp").out(),
+                explanation -> explanation.contains("blocked") && explanation.contains("/run/dhcpd.pid"));
+        assertThat(HOSTS).filteredOn(host -> machines.on(host, "pgrep -x dhcpd").code() == 0).containsExactly("n1");
+        machines.on("n1", "service isc-dhcp-server stop; fci delete dhcp --force").orFail();
     }
 
     @Test
