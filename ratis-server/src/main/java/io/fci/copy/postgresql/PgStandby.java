@@ -14,11 +14,13 @@ import java.util.Optional;
 /// A standby: sealed, or following a primary. It connects only to a primary whose history contains its own, because it
 /// would otherwise acknowledge positions that it has reached on another timeline.
 final class PgStandby implements PgStage {
+    /// The server evaluates the columns in order. A position is final only if it is read after the receiver was seen
+    /// gone and the replay idle.
     private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS
-            + ", coalesce(pg_last_wal_replay_lsn() - '0/0', 0),"
-            + " coalesce(pg_last_wal_receive_lsn() - '0/0', 0), (select max(pid) from pg_stat_get_activity(null)"
-            + " where backend_type = 'walreceiver'),"
-            + " " + PgStartup.REPLAY_IS_IDLE + ", pg_get_wal_replay_pause_state() = 'paused', pg_is_in_recovery()";
+            + ", (select max(pid) from pg_stat_get_activity(null) where backend_type = 'walreceiver'), "
+            + PgStartup.REPLAY_IS_IDLE + ", coalesce(pg_last_wal_replay_lsn() - '0/0', 0),"
+            + " coalesce(pg_last_wal_receive_lsn() - '0/0', 0), pg_get_wal_replay_pause_state() = 'paused',"
+            + " pg_is_in_recovery()";
     /// After this a query is taken to hold up the replay.
     private static final long BLOCKED_MILLIS = 200;
     private static final long DIAGNOSIS_MILLIS = 2_000;
@@ -93,8 +95,8 @@ final class PgStandby implements PgStage {
         if (columns.get(8).equals("f")) {
             throw new CopyFailure("somebody has promoted this standby outside FCI");
         }
-        var next = new Row(Long.parseLong(columns.get(3)), Long.parseLong(columns.get(4)), columns.get(5),
-                columns.get(6).equals("t"), columns.get(7).equals("t"));
+        var next = new Row(Long.parseLong(columns.get(5)), Long.parseLong(columns.get(6)), columns.get(3),
+                columns.get(4).equals("t"), columns.get(7).equals("t"));
         replayedAt = next.replayed() != row.replayed() ? now : replayedAt;
         streamedAt = next.received() > furthest ? now : streamedAt;
         furthest = Math.max(furthest, next.received());
