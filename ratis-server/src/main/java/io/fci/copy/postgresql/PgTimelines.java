@@ -95,13 +95,14 @@ record PgTimelines(Path wal) {
     }
 
     /// A promotion names its recovery target as the parent, even if the replay ended before that timeline began. The
-    /// history then gives an older timeline too late an end, and copies that have diverged would follow it.
+    /// history then gives an older timeline too late an end, and copies that have diverged would follow it. A parent
+    /// that ends where it begins goes too: WAL senders would look for its segment, which this copy may not have.
     ///
     /// @param timeline no other server may have fetched its history yet, unless that was corrected before
     void correctHistory(long timeline) throws IOException {
         var ends = ancestors(DurableFile.read(file(timeline)));
         int last = ends.size() - 1;
-        while (last > 0 && ends.get(last - 1).offset() > ends.getLast().offset()) {
+        while (last > 0 && ends.get(last - 1).offset() >= ends.getLast().offset()) {
             last--;
         }
         if (last < ends.size() - 1) {

@@ -119,6 +119,14 @@ class PgFilesTest {
     }
 
     @Test
+    void aHistoryNamesNoTimelineWithoutWal() throws IOException {
+        var file = history(100, FORK, FORK);
+        new PgTimelines(parent).correctHistory(4);
+        assertThat(PgTimelines.ancestors(Files.readString(file))).containsExactly(
+                new CopyPosition(1, 3 * SEGMENT_BYTES + 100), new CopyPosition(2, 3 * SEGMENT_BYTES + FORK));
+    }
+
+    @Test
     void anAbandonedTimelineIsNoRecoveryTarget() throws IOException {
         var timelines = new PgTimelines(parent);
         var old = segment(1, FORK, 1);
