@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.acceptance.Lab;
 import io.fci.acceptance.Plan;
 import io.fci.acceptance.Tool;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -126,6 +127,36 @@ class OtherCopiesIT {
         eventually("n2 has it again", GroupCopies.LIMIT, () -> redis(lab.plan.address("n2"), "get", "key"),
                 "before the crash"::equals);
         lab.fci("delete", "cache", "--force").orFail();
+    }
+
+    /// With `appendonly`, Redis does not load a dump, and a synchronisation replaces it.
+    @Test
+    void aDumpThatRedisHasNotLoadedIsSetAside() {
+        lab.plan.nodes().forEach(node -> lab.onNode(node, "install", "-do", "nobody", "/tmp/earlier").orFail());
+        // n2 also has a key in its append-only file. Both dumps belong to root.
+        lab.onNode("n2", "runuser", "-u", "nobody", "--", "sh", "-c",
+                "printf '*3\\r\\n$3\\r\\nSET\\r\\n$1\\r\\nk\\r\\n$4\\r\\nmine\\r\\n' > /tmp/earlier/appendonly.aof")
+                .orFail();
+        var standbys = List.of("n2", "n3");
+        standbys.forEach(node -> lab.onNode(node, "sh", "-c", "echo earlier data > /tmp/earlier/dump.rdb").orFail());
+        apply("earlier.yaml", """
+                name: earlier
+                spec:
+                  replication: {data_from: n1, allow_data_loss: true}
+                  resources:
+                    - id: redis
+                      replicated:
+                        driver: [redis]
+                        process:
+                          command: [/usr/bin/redis-server, --dir, /tmp/earlier, --appendonly, "yes",
+                            --protected-mode, "no", --repl-diskless-sync-delay, "0"]
+                          user: nobody
+                """);
+        awaitComplete("earlier");
+        standbys.forEach(node -> assertThat(lab.onNode(node, "cat", "/tmp/earlier/dump.rdb.before-fci").orFail().out())
+                .isEqualToIgnoringNewLines("earlier data"));
+        lab.onNode("n2", "grep", "-q", "mine", "/tmp/earlier/dump.rdb.before-fci.2").orFail();
+        lab.fci("delete", "earlier", "--force").orFail();
     }
 
     @Test

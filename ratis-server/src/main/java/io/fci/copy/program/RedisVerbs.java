@@ -110,19 +110,26 @@ final class RedisVerbs implements DriverVerbs {
         adopt();
     }
 
-    /// Also a dump that the server has not loaded, as with `appendonly`: the synchronisation replaces that file.
+    /// Also a dump that the server has not loaded, as with `appendonly`: `SAVE` and the synchronisation replace it.
     private void setDataAside() throws IOException {
-        if (info().keySet().stream().anyMatch(name -> name.matches("db[0-9]+"))) {
-            call(SAVE_TIMEOUT, "SAVE");
-        }
+        var info = info();
+        boolean hasKeys = info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"));
         var dump = Path.of(setting("dir"), setting("dbfilename"));
+        if (Files.exists(dump) && (!hasKeys || !"0".equals(info.get("aof_enabled")))) {
+            DurableFile.sync(Files.move(dump, freeNameBeside(dump)).getParent());
+        }
+        if (hasKeys) {
+            call(SAVE_TIMEOUT, "SAVE");
+            DurableFile.sync(Files.createLink(freeNameBeside(dump), dump).getParent());
+        }
+    }
+
+    private static Path freeNameBeside(Path dump) {
         var aside = Path.of(dump + ".before-fci");
         for (int number = 2; Files.exists(aside); number++) {
             aside = Path.of(dump + ".before-fci." + number);
         }
-        if (Files.exists(dump)) {
-            DurableFile.sync(Files.createLink(aside, dump).getParent());
-        }
+        return aside;
     }
 
     @Override
