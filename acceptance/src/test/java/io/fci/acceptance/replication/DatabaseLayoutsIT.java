@@ -53,6 +53,7 @@ class DatabaseLayoutsIT {
                 "rm " + data + "/pg_wal; mv " + data + ".wal " + data + "/pg_wal", "symbolic link");
         assertRefused("n1", "echo 14 > " + data + "/PG_VERSION", "echo " + db.version + " > " + data + "/PG_VERSION",
                 "of version 14");
+        assertRefused("n2", "mount --bind " + data + " " + data, "umount " + data, "is a mount point");
         assertRefused("n2", "echo auto > " + etc + "start.conf", "echo manual > " + etc + "start.conf",
                 "write 'manual'");
         assertRefused("n2", "echo 'port = 5433' > " + etc + "conf.d/port.conf", "rm " + etc + "conf.d/port.conf",

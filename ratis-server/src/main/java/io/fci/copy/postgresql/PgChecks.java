@@ -92,7 +92,7 @@ public final class PgChecks {
         requireOwnConfiguration(layout);
     }
 
-    private static void requireOwnConfiguration(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
+    static void requireOwnConfiguration(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
         if (layout.config().startsWith(layout.data())) {
             return;
         }

@@ -126,7 +126,8 @@ final class PgData {
         clearWork();
     }
 
-    /// A file system that is mounted there would move with the directory, and be erased with it.
+    /// A file system that is mounted below the directory would move with it, and be erased with it. One that is mounted
+    /// on it prevents every rename.
     static void requireNoMount(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return;
@@ -137,7 +138,7 @@ final class PgData {
                 new InputStreamReader(Files.newInputStream(Path.of("/proc/self/mountinfo")), UTF_8))) {
             // The kernel writes spaces and backslashes as octal escapes.
             var point = table.lines().map(line -> line.split(" ", -1)[4].translateEscapes())
-                    .filter(each -> each.startsWith(prefix)).findFirst();
+                    .filter(each -> (each + "/").startsWith(prefix)).findFirst();
             if (point.isPresent()) {
                 throw new IOException(point.get() + " is a mount point, which a clone cannot replace; unmount it");
             }

@@ -2,8 +2,8 @@ package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.CopyObservation;
+import io.fci.copy.driver.DurableFile;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
@@ -96,6 +96,10 @@ public final class PgDriver implements CopyDriver {
         seen.dataId = data().id().orElse("");
         if (goal.task() instanceof CopyGoal.Follow primary
                 && (seen.dataId.isEmpty() || seen.dataId.equals(goal.discard()))) {
+            if (!data().mayErase()) {
+                // This node may have been down when the group was created.
+                PgChecks.requireOwnConfiguration(layout);
+            }
             return enter(new PgRebuild(this, primary, false));
         }
         seen.enter(seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STARTING);
