@@ -443,7 +443,9 @@ public final class Monitor implements AutoCloseable {
                 if (residents.beginStop(stop.step())) {
                     firstStops.add(stop.number());
                 }
-                begin(stop.number(), stop.step(), () -> stop(agent, stop));
+                work.begin(stop.number(), stop.step().owned(), Optional.of(() -> copies
+                        .prepareStop(Residents.claim(stop.step()), Duration.ofMillis(stop.allowedMillis()))),
+                        () -> stop(agent, stop));
             }
             case Deed.Check(var number, var step, var asks) -> {
                 var agent = residents.agent(step);
@@ -527,7 +529,6 @@ public final class Monitor implements AutoCloseable {
         var claim = Residents.claim(stop.step());
         var name = stop.step().resource().name();
         try {
-            copies.prepareStop(claim, Duration.ofMillis(stop.allowedMillis()));
             agent.stop();
             agent.forced().ifPresent(how -> {
                 var sentence = name + " of " + claim.group() + " " + how;

@@ -8,6 +8,7 @@ import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,11 @@ final class Work {
         Result run() throws AgentFailed, HandsRefused, InterruptedException;
     }
 
+    /// Precedes a step, and does not count towards its duration.
+    interface Preparation {
+        void run() throws InterruptedException;
+    }
+
     /// A step is over; to be handed back to [#over] on the monitor's thread.
     record Ended(long number, Result result, long elapsedMillis) {}
 
@@ -37,12 +43,22 @@ final class Work {
 
     /// @param what it is about, for people
     void begin(long number, Object what, Doing doing) {
-        long began = clock.monotonicNanos();
+        begin(number, what, Optional.empty(), doing);
+    }
+
+    void begin(long number, Object what, Optional<Preparation> preparation, Doing doing) {
+        var began = new AtomicLong(clock.monotonicNanos());
         long mark = clock.pausedNanos();
         var thread = Thread.ofVirtual().name("step " + what).unstarted(() -> {
-            var result = result(what, doing);
+            var result = result(what, () -> {
+                if (preparation.isPresent()) {
+                    preparation.get().run();
+                    began.set(clock.monotonicNanos());
+                }
+                return doing.run();
+            });
             ends.accept(new Ended(number, result.isFailure() && clock.pausedSince(mark) ? discarded(result) : result,
-                    (clock.monotonicNanos() - began) / 1_000_000));
+                    (clock.monotonicNanos() - began.get()) / 1_000_000));
         });
         threads.put(number, thread);
         thread.start();

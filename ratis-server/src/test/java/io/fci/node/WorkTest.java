@@ -9,6 +9,7 @@ import io.fci.time.PausableClock;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,15 @@ class WorkTest {
         });
         clock.advance(30);
         goOn.countDown();
+        assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30));
+    }
+
+    @Test
+    void aPreparationDoesNotCountTowardsTheDuration() throws Exception {
+        work.begin(7, "orders", Optional.of(() -> clock.advance(5_000)), () -> {
+            clock.advance(30);
+            return Result.done();
+        });
         assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30));
     }
 

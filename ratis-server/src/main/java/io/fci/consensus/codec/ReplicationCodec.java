@@ -67,6 +67,7 @@ final class ReplicationCodec {
                 c.members().forEach((node, id) -> set.addMembersBuilder().setKey(node.value()).setValue(id));
             }
             case Command.ConfirmCopy c -> out.setConfirm(c.version());
+            case Command.PrimaryPrepared c -> out.setPrepared(c.epoch());
             case Command.AcceptDataLoss c -> c.generation().ifPresent(out.getAcceptDataLossBuilder()::setGeneration);
             case Command.RebuildCopy _ -> out.setRebuild(CopiesProto.ChangeCopies.Rebuild.getDefaultInstance());
         }
@@ -95,6 +96,7 @@ final class ReplicationCodec {
                         set.getReconfirm());
             });
             case CONFIRM -> new Command.ConfirmCopy(group, node, at.natural("confirm", in.getConfirm()));
+            case PREPARED -> new Command.PrimaryPrepared(group, node, at.natural("prepared", in.getPrepared()));
             case ACCEPT_DATA_LOSS -> at.required("accept_data_loss", true, in.getAcceptDataLoss(), (accept, place) -> {
                 place.known(accept);
                 return new Command.AcceptDataLoss(group, node,

@@ -578,6 +578,9 @@ public sealed interface Command {
     /// The owner has seen that the copy on the node has all that was written before commits began to wait for it.
     record ConfirmCopy(GroupName group, NodeName node, long version) implements OfCopies {}
 
+    /// The primary has served clients while it prepared its stop, and the owner now begins to stop the group.
+    record PrimaryPrepared(GroupName group, NodeName node, long epoch) implements OfCopies {}
+
     /// An operator starts the group from a copy that may lack commits.
     record AcceptDataLoss(GroupName group, NodeName node, OptionalLong generation) implements OfCopies {}
 

@@ -46,6 +46,7 @@ public final class CopyRules {
             case Command.ReportCopy c -> report(turn, group, c);
             case Command.SetCopies c -> set(turn, group, c);
             case Command.ConfirmCopy c -> confirm(turn, group, c);
+            case Command.PrimaryPrepared c -> prepared(turn, group, c);
             case Command.AcceptDataLoss c -> CopyOverrides.acceptDataLoss(turn, group, c.node());
             case Command.RebuildCopy c -> CopyOverrides.rebuild(turn, group, c.node());
         }
@@ -175,6 +176,20 @@ public final class CopyRules {
                     .withReplication(group.replication().with(c.node(), copy.as(Membership.IN_SYNC, copy.dataId()))));
             event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_IN_SYNC);
         }
+    }
+
+    /// A checkpoint can take many seconds, which are no outage. An outage that began before the operation continues.
+    private static void prepared(Turn turn, Group group, Command.PrimaryPrepared c) {
+        if (group.owner().filter(owner -> owner.node().equals(c.node()) && owner.epoch() == c.epoch()).isEmpty()) {
+            throw Refused.because(STALE, "the owner of group " + group.name() + " has changed");
+        }
+        Operations.running(turn, group)
+                .filter(each -> each.outage().from().equals(OptionalLong.of(each.course().started().clusterTime())))
+                .ifPresent(operation -> {
+                    turn.put(operation.withOutageFrom(turn.now()));
+                    event(turn, Severity.INFO, EventCode.PRIMARY_PREPARED, group, c.node(),
+                            MessageCode.PRIMARY_PREPARED, turn.now() - operation.course().started().clusterTime());
+                });
     }
 
     /// @param more the arguments of the message that follow the group and the node

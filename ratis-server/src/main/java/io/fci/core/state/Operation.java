@@ -155,6 +155,11 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
         return with(new Course(how, steps(), course.started(), wall, new Outage(outage().from(), outageMillis)));
     }
 
+    public Operation withOutageFrom(long clusterTime) {
+        return with(new Course(progress(), steps(), course.started(), course.endedWall(),
+                new Outage(OptionalLong.of(clusterTime), outage().millis())));
+    }
+
     /// The service went on, whatever failed.
     public Operation withoutOutage() {
         return with(new Course(progress(), steps(), course.started(), course.endedWall(),

@@ -78,6 +78,8 @@ public final class Wording {
             case COPY_JOINING -> "commits of {0} now wait for the copy on {1}";
             case COPY_IN_SYNC -> "the copy of {0} on {1} is in sync";
             case COPY_DROPPED -> "the copy of {0} on {1} was dropped because {2}";
+            case PRIMARY_PREPARED ->
+                "the primary of {0} on {1} is ready to stop after {2} ms, and has served until now";
             case COPY_PROMOTED -> "the copy of {0} on {1} is the primary of term {2}";
             case COPY_REWINDING -> "the copy of {0} on {1} has changes that the primary lacks, and is rewound";
             case COPY_CLONING -> "the copy of {0} on {1} is cloned from the primary";

@@ -2,8 +2,6 @@ package io.fci.node.copy;
 
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
-import io.fci.core.command.Outcome;
-import io.fci.core.command.Proposal;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.replication.CopyGoal;
@@ -15,7 +13,6 @@ import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Ownership;
 import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.State;
@@ -41,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CopyKeeper.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final long RETRY_MILLIS = 50;
+    private static final long RETRY_MILLIS = SerialProposer.RETRY_MILLIS;
     private static final long MAX_PREPARATION_MILLIS = 30_000;
     /// A copy connects within this time if it runs at all.
     private static final long CONNECT_MILLIS = 1_000;
@@ -51,46 +48,20 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     private final CopyListener listener;
     private final BackgroundTask task;
     private final Replication.Secret secret = newSecret();
-    private final Proposer reports = new Proposer();
-    private final Proposer changes = new Proposer();
+    private final SerialProposer reports;
+    private final SerialProposer changes;
+    private final SerialProposer preparations;
+    private final RoleProgress role;
     private CopySupervisor supervisor;
     private boolean connected;
     private long pausedNanos;
     private Optional<CopyGoal> sent = Optional.empty();
     private Optional<Ending> process = Optional.empty();
-    private Optional<Ending> role = Optional.empty();
-    private long roleEpoch;
-    private RoleStep roleStep = RoleStep.STOPPED;
-    private long leavingSince;
-    /// The latest epoch of the role whose process has been replaced.
-    private long exitedEpoch;
 
     /// @param current whether the state is recent enough to act on
     record Context(NodeName self, Journal journal, Hands hands, Path sockets, PausableClock clock,
             BooleanSupplier current,
             Consumer<Throwable> fatal) {}
-
-    /// Has at most one proposal under way.
-    private final class Proposer {
-        private volatile long freeAt = Long.MIN_VALUE;
-
-        boolean isFree() {
-            return now() >= freeAt;
-        }
-
-        void propose(Command command) {
-            freeAt = Long.MAX_VALUE;
-            context.journal().propose(Proposal.of(command)).whenComplete((outcome, _) -> {
-                boolean accepted = outcome instanceof Outcome.Accepted;
-                freeAt = accepted ? Long.MIN_VALUE : now() + RETRY_MILLIS;
-                task.wake();
-            });
-        }
-
-        boolean awaitsRetry() {
-            return freeAt != Long.MAX_VALUE && !isFree();
-        }
-    }
 
     CopyKeeper(Context context, GroupName name) {
         this.context = context;
@@ -98,6 +69,10 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         this.supervisor = new CopySupervisor(context.self(), now());
         this.listener = new CopyListener(context.sockets(), name, this::users, this, context.fatal());
         this.task = new BackgroundTask("copy " + name, context.fatal());
+        this.reports = new SerialProposer(context.journal(), this::now, task::wake);
+        this.changes = new SerialProposer(context.journal(), this::now, task::wake);
+        this.preparations = new SerialProposer(context.journal(), this::now, task::wake);
+        this.role = new RoleProgress(context.self());
     }
 
     CopyKeeper start() {
@@ -143,10 +118,7 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
 
     /// @return the socket to which the process connects
     synchronized Path supervise(Ending ending) {
-        process.flatMap(Ending::how).ifPresent(why -> {
-            exitedEpoch = roleEpoch;
-            role.ifPresent(former -> former.end(why));
-        });
+        process.flatMap(Ending::how).ifPresent(role::processReplaced);
         process = Optional.of(ending);
         if (!connected) {
             supervisor = new CopySupervisor(context.self(), now());
@@ -197,7 +169,7 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         }
         var group = found.get();
         notePause();
-        var step = stepOf(group);
+        var step = role.stepOf(group);
         if (mayReport) {
             supervisor.report(state, group, secret, now()).ifPresent(report -> {
                 supervisor.reported(now());
@@ -207,28 +179,15 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         if (mayChange && connected && step != RoleStep.STOPPED) {
             supervisor.changeOfSet(state, group, now()).ifPresent(changes::propose);
         }
-        detectFailures(state, group, step);
+        detectFailures(state, group);
         var goal = Optional.of(CopyGoals.of(state, group, context.self(), step))
                 .filter(each -> status().isPresent() && !sent.equals(Optional.of(each)));
         sent = goal.isPresent() ? goal : sent;
         return goal;
     }
 
-    /// The promotion needs no agent, so it does not wait for the probes that the group's other resources need.
-    private RoleStep stepOf(Group group) {
-        return owns(group, roleEpoch) ? roleStep : runs(group) ? RoleStep.STARTED : RoleStep.STOPPED;
-    }
-
-    private boolean owns(Group group, long epoch) {
-        return group.owner().filter(owner -> owner.node().equals(context.self()) && owner.epoch() == epoch).isPresent();
-    }
-
-    private static boolean runs(Group group) {
-        return group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run).isPresent();
-    }
-
-    private void detectFailures(State state, Group group, RoleStep step) {
-        var child = ChildGroups.on(state, group, context.self()).filter(CopyKeeper::runs);
+    private void detectFailures(State state, Group group) {
+        var child = ChildGroups.on(state, group, context.self()).filter(RoleProgress::runs);
         var orders = Orders.of(state, context.self(), name.on(context.self()));
         boolean maintained = child
                 .filter(each -> orders.maintains(new EpochKey(each.name(), each.owner().orElseThrow().epoch()),
@@ -237,24 +196,17 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         if (child.isPresent() && !maintained && group.holds().maintained().isEmpty()) {
             supervisor.hang(group, now()).ifPresent(why -> process.ifPresent(ending -> ending.end(why)));
         }
-        if (step == RoleStep.STARTED && owns(group, roleEpoch) && runs(group)) {
+        if (role.shouldServe(group)) {
             process.flatMap(Ending::how).filter(_ -> !supervisor.isDemoted(group))
                     .or(() -> supervisor.roleFailure(state, group))
                     .or(() -> Optional.of("its copy has stopped").filter(_ -> child.isEmpty()))
-                    .ifPresent(why -> role.ifPresent(ending -> ending.end(why)));
+                    .ifPresent(role::fail);
         }
     }
 
     /// @param ending is ended if the role fails
     synchronized void beginRole(long epoch, Ending ending) {
-        if (epoch != roleEpoch) {
-            roleEpoch = epoch;
-            roleStep = RoleStep.STARTED;
-        }
-        role = Optional.of(ending);
-        if (roleStep == RoleStep.STOPPED) {
-            ending.end("it has been demoted, and needs a new epoch");
-        }
+        role.begin(epoch, ending);
         task.wake();
     }
 
@@ -267,21 +219,23 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     }
 
     synchronized void prepareStop(long epoch, Duration limit) throws InterruptedException {
-        if (group().filter(group -> owns(group, epoch) && !runs(group)).isEmpty() || epoch != roleEpoch
-                || role.flatMap(Ending::how).isPresent()) {
+        if (group().filter(group -> role.mayPrepare(group, epoch)).isEmpty()) {
             return;
         }
-        if (roleStep == RoleStep.STARTED) {
-            roleStep = RoleStep.LEAVING;
-            leavingSince = now();
-            task.wake();
-        }
-        long deadline = leavingSince + Math.min(limit.toMillis(), MAX_PREPARATION_MILLIS);
-        while (roleStep == RoleStep.LEAVING && now() < deadline && status().filter(status -> status.trouble().isEmpty())
-                .flatMap(CopyStatus::primary).filter(primary -> primary.acknowledged() && !primary.prepared())
-                .isPresent()) {
+        long deadline = role.leave(now()) + Math.min(limit.toMillis(), MAX_PREPARATION_MILLIS);
+        task.wake();
+        while (role.isLeaving() && now() < deadline && servingPrimary().filter(each -> !each.prepared()).isPresent()) {
             wait(INTERVAL.toMillis());
         }
+        if (role.isLeaving() && role.finishPreparation() && servingPrimary().isPresent()) {
+            // If this is lost, the recorded outage includes the preparation.
+            preparations.propose(new Command.PrimaryPrepared(name, context.self(), epoch));
+        }
+    }
+
+    private Optional<CopyStatus.Primary> servingPrimary() {
+        return status().filter(status -> status.trouble().isEmpty())
+                .flatMap(CopyStatus::primary).filter(CopyStatus.Primary::acknowledged);
     }
 
     /// Returns when the copy is demoted or killed.
@@ -300,12 +254,11 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     }
 
     private synchronized boolean awaitDemotion(long epoch) throws InterruptedException {
-        roleEpoch = epoch;
-        roleStep = RoleStep.STOPPED;
+        role.stop(epoch);
         task.wake();
         long began = now();
-        while (epoch != exitedEpoch
-                && group().filter(group -> owns(group, epoch) && !supervisor.isDemoted(group)).isPresent()) {
+        while (!role.hasExited(epoch)
+                && group().filter(group -> role.owns(group, epoch) && !supervisor.isDemoted(group)).isPresent()) {
             if (process.flatMap(Ending::how).isPresent()
                     || now() - began >= (connected ? CopySupervisor.FAILURE_MILLIS : CONNECT_MILLIS)) {
                 process.ifPresent(ending -> ending.end("it could not be demoted"));

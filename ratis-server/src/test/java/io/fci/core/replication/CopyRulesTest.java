@@ -137,6 +137,21 @@ class CopyRulesTest {
     }
 
     @Test
+    void theOutageOfAMoveBeginsAfterThePrimaryHasPreparedItsStop() {
+        var prepared = new Command.PrimaryPrepared(DB, A, cluster.db().owner().orElseThrow().epoch());
+        cluster.move(B);
+        long move = cluster.db().operation().orElseThrow();
+        cluster.pass(20_000);
+        cluster.apply(prepared);
+        long stopped = cluster.now;
+        cluster.pass(100);
+        cluster.apply(prepared);
+        cluster.awaitComplete();
+        assertThat(cluster.state.operation(move).orElseThrow().outage().from()).hasValue(stopped);
+        assertThat(cluster.apply(prepared)).isInstanceOf(Outcome.Refused.class);
+    }
+
+    @Test
     void aDrainDropsTheCopyBeforeItStopsAndKeepsOneThatCommitsNeed() {
         cluster.drain(A);
         cluster.runFor(5_000);
