@@ -145,8 +145,16 @@ public final class ChildRules {
                             RollingUpdate.target(turn.state(), dependant), Operation.Kind.MOVE,
                             Operation.Cause.CONFIG_CHANGED,
                             MessageCode.COPY_TO_BE_UPDATED.of(name, ChildGroups.nodeOf(child))),
-                    () -> GroupRules.redefine(turn, child, new Command.UpdateGroup(child.name(),
-                            RollingUpdate.wanted(parent, child), child.labels(), OptionalLong.empty(), true, false)));
+                    () -> redefine(turn, parent, child));
+        }
+    }
+
+    private static void redefine(Turn turn, Group parent, Group child) {
+        GroupRules.redefine(turn, child, new Command.UpdateGroup(child.name(), RollingUpdate.wanted(parent, child),
+                child.labels(), OptionalLong.empty(), true, false));
+        // A child has no standby, so no probe result would ever release a start that the update holds.
+        if (turn.group(child.name()).probes().holdsAny()) {
+            ProbeRules.resume(turn, turn.group(child.name()));
         }
     }
 

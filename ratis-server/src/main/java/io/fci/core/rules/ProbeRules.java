@@ -270,7 +270,7 @@ public final class ProbeRules {
                 && !group.kept().contains(name);
     }
 
-    private static void resume(Turn turn, Group group) {
+    static void resume(Turn turn, Group group) {
         if (group.ownership() instanceof Ownership.Unowned) {
             WaitingGroups.place(turn, group);
             return;

@@ -69,6 +69,18 @@ class EveryNodeTest {
     }
 
     @Test
+    void theCorrectionOfAFailedCopyWaitsForNoProbe() {
+        cluster.state.nodes().values().forEach(
+                node -> cluster.apply(new Command.ReportProbes(node.name(), node.life().last(), Optional.empty())));
+        cluster.hosts.values().forEach(host -> host.broken.add("/bin/v1"));
+        cluster.runFor(5_000);
+        cluster.update(PROXY, ToyCluster.process("/bin/v2").withEveryNode(true));
+        assertThat(programs()).contains("/bin/v2");
+        assertThat(ChildGroups.of(cluster.state, cluster.state.group(PROXY).orElseThrow()))
+                .noneMatch(child -> child.probes().holdsAny());
+    }
+
+    @Test
     void aDrainMovesTheDependantBeforeItStopsTheCopy() {
         requireFrontToHaveACopy();
         var node = cluster.owner(FRONT).orElseThrow();
