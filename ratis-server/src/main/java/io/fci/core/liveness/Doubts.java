@@ -307,15 +307,15 @@ public final class Doubts {
                     isCommon(state, subject, dead.reason(), silences.now())));
         }
         var acceptors = new TreeMap<NodeName, Long>();
-        long silent = Long.MAX_VALUE;
+        var counted = new ArrayList<Said>();
         for (var said : heard.attested.values()) {
             if (Silences.counts(state, subject, said)) {
                 acceptors.put(said.acceptor(), said.a());
-                silent = Math.min(silent, said.silentMillis());
+                counted.add(said);
             }
         }
         return acceptors.size() >= state.majority() && state.node(subject.node()).filter(Node::isUp).isPresent()
-                ? Optional.of(new Evidence.Attests(acceptors, silent))
+                ? Optional.of(new Evidence.Attests(acceptors, silences.sinceLastHeard(counted)))
                 : Optional.empty();
     }
 }

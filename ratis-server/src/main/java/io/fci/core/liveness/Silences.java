@@ -6,6 +6,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -70,6 +71,18 @@ record Silences(State state, SortedMap<Subject, Heard> subjects, long now) {
                 .allMatch(node -> silent.containsKey(node.name()) || isBeginning(node)
                         || longMillis(new Subject(node.name(), node.life().last())).isPresent());
         return all ? silent.values().stream().mapToLong(this::age).min().orElse(0) : 0;
+    }
+
+    /// A voter that has booted and never heard the node counts from its own start, which says nothing about the outage.
+    long sinceLastHeard(List<Said> attestations) {
+        return attestations.stream().filter(said -> !hasNeverHeard(said)).mapToLong(Said::silentMillis).min()
+                .orElseGet(() -> attestations.stream().mapToLong(Said::silentMillis).min().orElseThrow());
+    }
+
+    /// An acceptor starts to count when it applies its own `GuardUp`, a little after the log has it.
+    private boolean hasNeverHeard(Said said) {
+        long upMillis = state.clusterTime() - state.nodes().get(said.acceptor()).lease().since().clusterTime();
+        return said.silentMillis() >= BEGINNING_MILLIS && said.silentMillis() + LONG_MILLIS >= upMillis;
     }
 
     /// What acceptors said lately of not hearing the node.

@@ -5,10 +5,15 @@ import static io.fci.core.liveness.ThreeNodeLog.N2;
 import static io.fci.core.liveness.ThreeNodeLog.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.Cluster;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Proposal;
 import io.fci.core.liveness.Doubts.Deed;
 import io.fci.core.state.NodeName;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// n1 leads, and the acceptors report on n3.
@@ -39,6 +44,19 @@ class LossDetectionTest {
         detector.attest(log.state(), subject, report(N2, MINUTE));
 
         assertThat(silent(N2, MINUTE)).isEmpty();
+    }
+
+    @Test
+    void aVoterThatHasBootedDoesNotShortenTheSilence() {
+        var boot = new Command.GuardUp(N2, "new guard", log.incarnation(N2), "lan", List.of(), List.of());
+        long later = log.state().clusterTime() + 60_000;
+        var state = Cluster.apply(log.state(), new Entry(later, later, List.of(Proposal.of(boot)))).state();
+        var silences = new Silences(state, new TreeMap<>(), 0);
+        var old = new Doubts.Said(N1, 1, 37_000, 0);
+
+        assertThat(silences.sinceLastHeard(List.of(old, new Doubts.Said(N2, 1, 11_000, 0)))).isEqualTo(37_000);
+        assertThat(silences.sinceLastHeard(List.of(old, new Doubts.Said(N2, 1, 500, 0)))).as("it has heard the node")
+                .isEqualTo(500);
     }
 
     private List<Deed> silent(NodeName acceptor, long now) {
