@@ -83,6 +83,11 @@ class DatabaseLayoutsIT {
             assertThat(lab.fci("status").out()).contains("COPIES", "primary");
             assertThat(lab.onClient("curl", "-s", "http://" + lab.plan.address(reader) + ":7403/metrics").out())
                     .contains("fci_copy_flush_lag_bytes{", "fci_copy_state{");
+            var rules = "/etc/postgresql/" + db.version + "/main/pg_hba.conf";
+            db.sh("n3", "echo 'host all all samenet misspelt' >> " + rules);
+            db.await("the error is shown", copies -> copies.json().toString().contains("pg_hba.conf has an error"));
+            db.sh("n3", "sed -i /misspelt/d " + rules);
+
             var id = db.dataId("n1");
             var request = UUID.randomUUID().toString();
             lab.fci("rebuild", "db", "n1", "--request-id", request).orFail();

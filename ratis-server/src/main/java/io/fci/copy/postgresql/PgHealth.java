@@ -1,7 +1,7 @@
 package io.fci.copy.postgresql;
 
-import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.BackgroundJob;
+import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
@@ -98,6 +98,10 @@ final class PgHealth {
                 server.signal("HUP");
             }
             configuration = digest(session);
+            // Only a rule that cannot be parsed has no type. The error itself may quote a password.
+            if (!session.query("select 1 from pg_hba_file_rules where type is null").isEmpty()) {
+                notes.add("its pg_hba.conf has an error, so the server keeps its old rules and could not restart");
+            }
             if (lead.isPresent()) {
                 role.ensure(session);
                 PgSlots.maintain(session, lead.get());
