@@ -41,7 +41,9 @@ public final class ClearCommand implements Callable<Integer> {
             if (handle.isEmpty()) {
                 terminal.line(options.dryRun()
                         ? "The request is valid. Nothing was changed."
-                        : terminal.mark(true) + done + "; nothing had to start.");
+                        : terminal.mark(true) + done + (client.groups().get(group).getStatus().getCopiesCount() > 0
+                                ? "; copies that had failed start again."
+                                : "; nothing had to start."));
                 return ExitCode.OK.number();
             }
             var ended = options.follow(client, handle.get(), terminal);

@@ -22,8 +22,10 @@ public final class ExplainWriter {
         explain.nextIn().ifPresent(millis -> message.setNextActionIn(Durations.of(millis)));
         for (var candidate : explain.candidates()) {
             message.addCandidates(write(candidate));
-            candidate.verdict().findings().stream()
-                    .filter(finding -> finding.blocks() && !finding.remedy().isEmpty())
+            var obstacles = candidate.verdict().findings().stream().filter(Finding::blocks).toList();
+            // No command gives a node the commits that it lacks.
+            boolean lacksData = obstacles.stream().anyMatch(each -> each.rule() == Finding.Rule.NO_COMPLETE_COPY);
+            obstacles.stream().filter(finding -> !lacksData && !finding.remedy().isEmpty())
                     .forEach(finding -> message.addSuggestions(Suggestion.newBuilder()
                             .setText("lets it run on " + candidate.verdict().node())
                             .setCommand(finding.remedy())));

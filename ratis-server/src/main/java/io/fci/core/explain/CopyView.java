@@ -68,8 +68,14 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .filter(_ -> differs(state, group, report)),
                 Optional.of("runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
-                copy.isInSync() && !CopyStates.policy(group).asynchronous(),
+                copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
+    }
+
+    /// The set keeps a member whose data is gone while it cannot do without it.
+    private static boolean hasOtherData(Copy copy) {
+        return copy.report().filter(report -> report.phase() != CopyReport.Phase.STARTING
+                && report.phase() != CopyReport.Phase.STOPPED && !report.dataId().equals(copy.dataId())).isPresent();
     }
 
     private static Condition ofProcess(State state, Group child) {

@@ -2,6 +2,7 @@ package io.fci.core.rules;
 
 import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
 import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
+import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
 import io.fci.core.placement.CopyEligibility;
@@ -17,6 +18,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -82,11 +84,25 @@ final class CopyOverrides {
         }
         var next = (copy.isKept() ? copy.as(Copy.Membership.NONE, "") : copy).withDiscard(dataId);
         if (!next.equals(copy)) {
+            requireOtherStandbys(turn.state(), group, node);
             turn.put(group.withReplication(group.replication().with(node, next)));
             CopyRules.event(turn, Event.Severity.WARNING, EventCode.COPY_REBUILDING, group, node,
                     MessageCode.COPY_REBUILD_ORDERED);
             // A copy whose server cannot start is the usual reason for this request.
             FailurePolicy.clear(turn, new Command.ClearFailures(group.name().on(node), Optional.empty()));
+        }
+    }
+
+    /// Commits would wait for the whole clone. If the copy does not run, they are waiting already.
+    private static void requireOtherStandbys(State state, Group group, NodeName node) {
+        var standbys = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
+                .filter(each -> CopyStates.isCurrentStandby(state, group, each)).toList();
+        int needed = CopyStates.minCopies(state, group);
+        // The primary takes the place of the rebuilt copy in this count.
+        if (standbys.contains(node) && standbys.size() < needed) {
+            throw Refused.because(WOULD_DISRUPT, "commits of group '" + group.name() + "' need " + needed
+                    + " copies, and would wait until the one on " + node
+                    + " is cloned; first bring another standby in sync, or lower min_copies", "node", node.value());
         }
     }
 }

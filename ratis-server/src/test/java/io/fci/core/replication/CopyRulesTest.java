@@ -168,6 +168,28 @@ class CopyRulesTest {
     }
 
     @Test
+    void aStandbyThatCommitsNeedIsNotRebuilt() {
+        cluster.crash(C);
+        assertThat(cluster.commits()).isTrue();
+        assertThat(refusal(cluster.apply(new Command.RebuildCopy(DB, B)))).contains("need 2 copies");
+        cluster.boot(C);
+        cluster.awaitComplete();
+        assertThat(cluster.apply(new Command.RebuildCopy(DB, B))).isInstanceOf(Outcome.Accepted.class);
+    }
+
+    @Test
+    void aWipedMemberIsNotShownAsComplete() {
+        cluster.crash(C);
+        assertThat(cluster.commits()).isTrue();
+        cluster.crash(B);
+        cluster.crash(A);
+        cluster.hosts.get(B).copy.wipe();
+        cluster.boot(B);
+        cluster.runFor(5_000);
+        assertThat(CopyView.of(cluster.state, cluster.db())).map(CopyView::inSync).containsExactly(true, false, false);
+    }
+
+    @Test
     void anUpdateMayNotDropTheLastCompleteCopy() {
         leaveOnlyAStaleCopy();
         assertThat(refusal(cluster.update(DB, ToyCluster.database(List.of(C), OptionalInt.empty(), false, 0))))
