@@ -70,8 +70,13 @@ class DatabaseLayoutsIT {
     void dataInTheWayIsKeptAndAReadAddressFollowsAStandby() {
         db.explaining(() -> {
             db.sh("n2", "echo precious > " + db.data + "/mine");
-            lab.fci("create", "db", "--ip", db.address + "/24", "--postgres", db.version + "/main", "--data-from", "n1",
-                    "--read-ip", lab.plan.host(52) + "/24").orFail();
+            var create = new String[]{"create", "db", "--ip", db.address + "/24", "--postgres", db.version + "/main",
+                    "--data-from", "n1", "--read-ip", lab.plan.host(52) + "/24"};
+            lab.fci(create).orFail();
+            assertThat(lab.fci(create).err()).contains("'db'").doesNotContain("db-read");
+            // That is what an interrupted command leaves.
+            lab.fci("delete", "db-read", "--force").orFail();
+            lab.fci(create).orFail();
             db.startWriting();
             db.awaitComplete();
             assertThat(db.sh("n2", "cat " + db.data + ".before-fci/mine")).isEqualTo("precious");

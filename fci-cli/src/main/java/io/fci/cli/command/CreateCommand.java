@@ -20,12 +20,17 @@ import io.fci.cli.output.SpecWarnings;
 import io.fci.cli.output.Terminal;
 import io.fci.cli.output.Words;
 import io.fci.client.FailoverInstance;
+import io.fci.client.FciClient;
 import io.fci.v1.Group;
+import io.fci.v1.GroupSpec;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -94,23 +99,48 @@ public final class CreateCommand implements Callable<Integer> {
         var wanted = group();
         var reader = replication.readGroup(wanted);
         try (var client = options.open()) {
-            // A mistake in it should not leave the database without it. Its requirement cannot be checked yet.
-            reader.ifPresent(group -> client.groups().create(group.toBuilder().setSpec(group.getSpec().toBuilder()
-                    .setPlacement(group.getSpec().getPlacement().toBuilder().clearRequires())).build(),
-                    r -> r.setRequestId(readerRequestId()).setValidateOnly(true)));
-            var committed = client.groups()
-                    .create(GroupSecrets.restored(wanted, client.groups()::get),
-                            r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
-            SpecWarnings.print(terminal, wanted.getName(), committed.group().getStatus().getSpecWarningsList());
-            reader.filter(_ -> !options.dryRun())
-                    .ifPresent(group -> client.groups().create(group, r -> r.setRequestId(readerRequestId())));
-            committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
-            var group = options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed);
-            show(group);
-            return committed.operation().isPresent() && options.waits() && group.hasStatus()
-                    ? ShortLived.exit(group, terminal)
-                    : ExitCode.OK.number();
+            if (reader.isPresent() && options.requestId().isEmpty()) {
+                var existing = client.groups().list().stream()
+                        .collect(Collectors.toMap(group -> ShortNames.of(group.getName()), Group::getSpec));
+                var database = existing.get(wanted.getName());
+                if (database != null) {
+                    // An interrupted command can leave the database without the group of its read address.
+                    boolean unfinished = !existing.containsKey(reader.get().getName())
+                            && identity(database).equals(identity(wanted.getSpec()));
+                    if (unfinished) {
+                        terminal.note(wanted.getName() + " exists already; only its read address is missing.");
+                    }
+                    return create(client, unfinished ? reader.get() : wanted, Optional.empty());
+                }
+            }
+            return create(client, wanted, reader);
         }
+    }
+
+    /// The server fills in defaults, so whole definitions never compare equal.
+    private static Set<String> identity(GroupSpec spec) {
+        return spec.getResourcesList().stream()
+                .map(each -> each.getIpAddress().getAddress() + each.getPostgresql().getCluster())
+                .collect(Collectors.toSet());
+    }
+
+    private int create(FciClient client, Group wanted, Optional<Group> reader) {
+        // A mistake in the reader should not leave the database without it. Its requirement cannot be checked yet.
+        reader.ifPresent(group -> client.groups().create(group.toBuilder().setSpec(group.getSpec().toBuilder()
+                .setPlacement(group.getSpec().getPlacement().toBuilder().clearRequires())).build(),
+                r -> r.setRequestId(readerRequestId()).setValidateOnly(true)));
+        var committed = client.groups()
+                .create(GroupSecrets.restored(wanted, client.groups()::get),
+                        r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+        SpecWarnings.print(terminal, wanted.getName(), committed.group().getStatus().getSpecWarningsList());
+        reader.filter(_ -> !options.dryRun())
+                .ifPresent(group -> client.groups().create(group, r -> r.setRequestId(readerRequestId())));
+        committed.operation().ifPresent(handle -> options.follow(client, handle, terminal));
+        var group = options.dryRun() ? committed.group() : WrittenGroup.latest(client.groups(), committed);
+        show(group);
+        return committed.operation().isPresent() && options.waits() && group.hasStatus()
+                ? ShortLived.exit(group, terminal)
+                : ExitCode.OK.number();
     }
 
     private String readerRequestId() {
