@@ -16,7 +16,7 @@ import { RequirementsCard } from "../parts/requirements.js";
 import { ResourceTable } from "../parts/resources.js";
 import { Waterfall } from "../parts/waterfall.js";
 import { href } from "../router.js";
-import { groupAddresses } from "./groups.js";
+import { Hosts, groupAddresses } from "./groups.js";
 
 /** @typedef {import("../app.js").ViewProps & {group: Api.Group}} Props */
 
@@ -134,7 +134,7 @@ export function GroupView(props) {
     <${ProblemNotes} problems=${problems} />
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
     <section class="card" id="summary"><${Facts} facts=${{
-      Owner: html`<${ObjectLink} name=${status.owner} />`,
+      Owner: html`<${Hosts} group=${group} />`,
       Standby: status.state !== "STATE_OFFLINE" && html`<${NameList} names=${status.standbyNodes} />`,
       Address: groupAddresses(group).join(", "),
       "DNS name": status.instance?.networkName,

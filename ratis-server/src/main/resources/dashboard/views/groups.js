@@ -10,6 +10,18 @@ export function groupAddresses({ addresses, spec }) {
   return addresses ?? (spec.resources ?? []).flatMap(({ ipAddress, ipv6TunnelAddress }) => (ipAddress ?? ipv6TunnelAddress)?.address?.split("/")[0] ?? []);
 }
 
+/** @param {Api.Group} group @returns {string[]} its owner, or the nodes on which a group on every node is online */
+export function groupHosts({ status: { owner, copies = [] } }) {
+  if (owner) return [owner];
+  return copies.filter(({ role, state }) => !role && state === "STATE_ONLINE").map(({ node }) => node);
+}
+
+/** @param {{group: Api.Group}} props */
+export function Hosts({ group }) {
+  const hosts = groupHosts(group);
+  return hosts.length > 1 ? html`<${NameList} names=${hosts} />` : html`<${ObjectLink} name=${hosts[0]} />`;
+}
+
 /** @param {Api.Group} group */
 function searchText(group) {
   const labels = Object.entries(group.labels ?? {}).map(([key, value]) => `${key}=${value}`);
@@ -21,7 +33,7 @@ function select(groups, query) {
   const words = (query.get("q") ?? "").toLowerCase().split(/\s+/).filter(Boolean);
   const [state, node] = [query.get("state"), query.get("node")];
   return groups.filter((group) => (!state || group.status.state === state)
-    && (!node || (shortName(group.status.owner) || "-") === node)
+    && (!node || (node === "-" ? !groupHosts(group).length : groupHosts(group).map(shortName).includes(node)))
     && words.every((word) => searchText(group).includes(word)));
 }
 
@@ -33,11 +45,11 @@ export function GroupTable({ groups, query, empty }) {
     <thead><tr><th>Group</th><th>State</th><th>Owner</th><th class="wide">Standby</th><th class="wide">Address</th><th class="wide">Last change</th></tr></thead>
     <tbody>
       ${shown.map((group) => {
-        const { state, owner, standbyNodes, maintenance, lastChange: change } = group.status;
+        const { state, standbyNodes, maintenance, lastChange: change } = group.status;
         return html`<tr key=${group.name}>
           <td><${ObjectLink} name=${group.name} /> ${maintenance && html`<span class="tag warn">maintenance</span>`}<small class="clipped">${group.spec.description}</small></td>
           <td><${StateBadge} state=${state} /></td>
-          <td><${ObjectLink} name=${owner} /></td>
+          <td><${Hosts} group=${group} /></td>
           <td class="wide">${state !== "STATE_OFFLINE" && html`<${NameList} names=${standbyNodes} />`}</td>
           <td class="wide">${groupAddresses(group)[0]}</td>
           <td class="wide muted">${change && html`<${ChangeSummary} change=${change} state=${state} />`}</td>

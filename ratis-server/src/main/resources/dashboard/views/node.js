@@ -8,7 +8,7 @@ import { Age, Card, Facts, Note, StateBadge } from "../parts/basics.js";
 import { EventList } from "../parts/events.js";
 import { ProblemNotes } from "../parts/problems.js";
 import { href } from "../router.js";
-import { GroupTable } from "./groups.js";
+import { GroupTable, groupHosts } from "./groups.js";
 import { NodeTags, drainText } from "./overview.js";
 
 const MAX_EVENTS = 8;
@@ -41,7 +41,7 @@ export function NodeView({ node, cluster, query }) {
       "Fencing devices": status.fencingDevices?.map(({ id }) => id).join(", ") ?? "none",
     }} /></section>
     <${Card} title="Groups">
-      <${GroupTable} groups=${cluster.groups.filter((group) => group.status.owner === node.name)} query=${query} empty="${name} owns no groups." />
+      <${GroupTable} groups=${cluster.groups.filter((group) => groupHosts(group).includes(node.name))} query=${query} empty="${name} owns no groups." />
     <//>
     <${Card} title="Recent events" aside=${html`<a href=${href("timeline", { object: node.name })}>Timeline</a>`}>
       <${EventList} events=${cluster.events.filter((event) => eventObject(event) === node.name).slice(0, MAX_EVENTS)} />

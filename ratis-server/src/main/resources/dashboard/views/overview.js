@@ -9,7 +9,7 @@ import { EventList } from "../parts/events.js";
 import { ProblemList } from "../parts/problems.js";
 import { href } from "../router.js";
 import { useMemo } from "../vendor/hooks.js";
-import { groupAddresses } from "./groups.js";
+import { groupAddresses, groupHosts } from "./groups.js";
 
 /** @typedef {import("../app.js").ViewProps} ViewProps */
 
@@ -23,9 +23,8 @@ function byOwner(groups) {
   /** @type {Map<string, Api.Group[]>} */
   const owned = new Map();
   for (const group of TONES.flatMap((tone) => byTone.get(tone) ?? [])) {
-    const { owner, copies = [] } = group.status;
-    const hosts = copies.filter(({ role, state }) => !role && state === "STATE_ONLINE").map(({ node }) => node);
-    for (const node of hosts.length ? hosts : [owner ?? ""]) {
+    const hosts = groupHosts(group);
+    for (const node of hosts.length ? hosts : [""]) {
       if (!owned.get(node)?.push(group)) owned.set(node, [group]);
     }
   }
