@@ -81,8 +81,15 @@ record Silences(State state, SortedMap<Subject, Heard> subjects, long now) {
 
     /// An acceptor starts to count when it applies its own `GuardUp`, a little after the log has it.
     private boolean hasNeverHeard(Said said) {
-        long upMillis = state.clusterTime() - state.nodes().get(said.acceptor()).lease().since().clusterTime();
-        return said.silentMillis() >= BEGINNING_MILLIS && said.silentMillis() + LONG_MILLIS >= upMillis;
+        var node = state.nodes().get(said.acceptor());
+        long upMillis = state.clusterTime() - node.lease().since().clusterTime();
+        return hasNewGuard(node) && said.silentMillis() >= BEGINNING_MILLIS
+                && said.silentMillis() + LONG_MILLIS >= upMillis;
+    }
+
+    /// A guard that rejoins under a later incarnation remembers the heartbeats that it has received.
+    private static boolean hasNewGuard(Node node) {
+        return node.guard().filter(guard -> guard.incarnation() == node.life().last()).isPresent();
     }
 
     /// What acceptors said lately of not hearing the node.
@@ -100,8 +107,7 @@ record Silences(State state, SortedMap<Subject, Heard> subjects, long now) {
     }
 
     private boolean isBeginning(Node node) {
-        return node.guard().filter(guard -> guard.incarnation() == node.life().last()).isPresent()
-                && state.clusterTime() - node.lease().since().clusterTime() < BEGINNING_MILLIS;
+        return hasNewGuard(node) && state.clusterTime() - node.lease().since().clusterTime() < BEGINNING_MILLIS;
     }
 
     private boolean isFresh(Said said) {

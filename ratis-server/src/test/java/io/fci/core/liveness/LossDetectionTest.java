@@ -50,7 +50,10 @@ class LossDetectionTest {
     void aVoterThatHasBootedDoesNotShortenTheSilence() {
         var boot = new Command.GuardUp(N2, "new guard", log.incarnation(N2), "lan", List.of(), List.of());
         long later = log.state().clusterTime() + 60_000;
+        var rejoin = new Command.GuardUp(N1, log.state().nodes().get(N1).guard().orElseThrow().guardUuid(),
+                log.incarnation(N1), "lan", List.of(), List.of());
         var state = Cluster.apply(log.state(), new Entry(later, later, List.of(Proposal.of(boot)))).state();
+        state = Cluster.apply(state, new Entry(later, later, List.of(Proposal.of(rejoin)))).state();
         var silences = new Silences(state, new TreeMap<>(), 0);
         var old = new Doubts.Said(N1, 1, 37_000, 0);
 
