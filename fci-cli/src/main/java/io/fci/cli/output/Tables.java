@@ -197,7 +197,8 @@ public final class Tables {
             return "";
         }
         var change = status.getLastChange();
-        return change.getMessage() + (change.hasOutage() ? ", outage " + DurationText.exact(change.getOutage()) : "");
+        return change.getMessage() + (change.getState() == Operation.State.STATE_FAILED ? "; the operation failed" : "")
+                + (change.hasOutage() ? ", outage " + DurationText.exact(change.getOutage()) : "");
     }
 
     /// A group is in its state since the last of its resources got into its own.

@@ -146,7 +146,8 @@ final class NodeProblems {
                             + " is lost, everything stops, because the cluster loses quorum",
                     missing.isEmpty()
                             ? "add a third voter; a witness is enough"
-                            : "bring " + Majority.list(missing.stream().map(Node::name).toList(), "or") + " back");
+                            : (missing.stream().anyMatch(Node::isUp) ? "repair %s" : "bring %s back")
+                                    .formatted(Majority.list(missing.stream().map(Node::name).toList(), "or")));
         }
     }
 
