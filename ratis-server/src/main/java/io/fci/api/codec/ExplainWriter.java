@@ -23,8 +23,9 @@ public final class ExplainWriter {
         for (var candidate : explain.candidates()) {
             message.addCandidates(write(candidate));
             var obstacles = candidate.verdict().findings().stream().filter(Finding::blocks).toList();
-            // No command gives a node the commits that it lacks.
-            boolean lacksData = obstacles.stream().anyMatch(each -> each.rule() == Finding.Rule.NO_COMPLETE_COPY);
+            // Only a primary can give a node the commits that it lacks.
+            boolean lacksData = group.owner().isEmpty()
+                    && obstacles.stream().anyMatch(each -> each.rule() == Finding.Rule.NO_COMPLETE_COPY);
             obstacles.stream().filter(finding -> !lacksData && !finding.remedy().isEmpty())
                     .forEach(finding -> message.addSuggestions(Suggestion.newBuilder()
                             .setText("lets it run on " + candidate.verdict().node())

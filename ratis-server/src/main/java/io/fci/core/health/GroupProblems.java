@@ -53,7 +53,8 @@ final class GroupProblems {
         var commitsWait = CopySummary.waitingCommits(state, group);
         if (commitsWait.isPresent()) {
             found.add(ProblemCode.COMMITS_WAIT, Problem.UNKNOWN, "is stalled: " + commitsWait.get(),
-                    "bring a copy back, or lower replication.min_copies");
+                    ChildGroups.of(state, group).stream().flatMap(child -> found.resumption(child).stream())
+                            .findFirst().orElse("bring a copy back") + ", or lower replication.min_copies");
         } else {
             found.availability(expectStandby && requirement.isEmpty() && !group.spec().hasChildren());
             found.copies(expectStandby);
@@ -128,19 +129,12 @@ final class GroupProblems {
                 : ProbeResults.hold(state, group);
         boolean held = group.owner().isEmpty() || (wait.isPresent() && ProbeResults.pending(state, group).isEmpty());
         boolean planned = group.desired() == Group.Desired.OFFLINE
-                || (!held && operation.filter(each -> isPlanned(each.cause())).isPresent());
+                || (!held && operation.filter(each -> each.cause().isPlanned()).isPresent());
         add(planned ? ProblemCode.GROUP_CHANGING : ProblemCode.GROUP_DOWN, downSince(),
                 "is " + verb + group.owner().map(owner -> " on " + owner.node()).orElse("")
                         + operation.map(each -> " (" + Wording.of(each.message()) + ")").orElse("")
                         + wait.map(why -> "; " + Wording.of(why)).orElse(""),
                 "if this lasts, " + explain());
-    }
-
-    private static boolean isPlanned(Operation.Cause cause) {
-        return switch (cause) {
-            case REQUESTED, INITIAL_PLACEMENT, CONFIG_CHANGED, NODE_DRAINED, FAILBACK -> true;
-            case RESOURCE_FAILED, NODE_LOST, REQUIREMENT_FAILED -> false;
-        };
     }
 
     private void impaired(GroupFailure failure) {
@@ -247,7 +241,15 @@ final class GroupProblems {
             case KEPT -> "salvage what you need on " + copy.node() + "; then 'fci rebuild " + name + " " + copy.node()
                     + "' erases it";
             case NODE_DOWN -> "bring " + copy.node() + " back";
-            default -> "if this lasts, run 'fci logs " + name.on(copy.node()) + "'";
+            default -> ChildGroups.on(state, group, copy.node()).flatMap(this::resumption)
+                    .orElse("if this lasts, run 'fci logs " + name.on(copy.node()) + "'");
         };
+    }
+
+    /// A paused node starts no copy, not even one for which commits wait.
+    private Optional<String> resumption(Group child) {
+        return state.node(ChildGroups.nodeOf(child))
+                .filter(node -> node.isUp() && !ChildGroups.isExpected(state, child))
+                .map(node -> "run 'fci resume " + node.name() + "'");
     }
 }

@@ -161,13 +161,23 @@ public final class CopySupervisor {
         }
         // Another primary helps only if the other copies could commit without this one.
         var others = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
-                .filter(node -> !node.equals(self) && CopyStates.isIn(state, group, node, Phase.STANDBY)).toList();
+                .filter(node -> !node.equals(self) && mayFollowAnother(state, group, node)).toList();
         return Optional
                 .of("its commits have waited for " + Times.period(FAILURE_MILLIS)
-                        + ", although its standbys are running")
+                        + ", although the other copies are running")
                 .filter(_ -> planner.stalledMillis() >= Math.max(FAILURE_MILLIS,
                         2 * CopyStates.policy(group).standbyTimeoutMillis())
                         && others.size() >= CopyStates.minCopies(state, group)
                         && others.stream().anyMatch(node -> CopyStates.isCurrentStandby(state, group, node)));
+    }
+
+    /// A rebuild has a note only while its attempts fail, perhaps because it cannot reach this primary. One that makes
+    /// progress does not count, since a failover would restart it.
+    private static boolean mayFollowAnother(State state, Group group, NodeName node) {
+        return CopyStates.report(state, group, node).filter(report -> switch (report.phase()) {
+            case STANDBY -> true;
+            case REWINDING, CLONING -> !report.details().note().isEmpty();
+            case EMPTY, STARTING, PRIMARY, STOPPED -> false;
+        }).isPresent();
     }
 }

@@ -96,7 +96,9 @@ final class CopyOverrides {
     /// Commits would wait for the whole clone. If the copy does not run, they are waiting already.
     private static void requireOtherStandbys(State state, Group group, NodeName node) {
         var standbys = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
-                .filter(each -> CopyStates.isCurrentStandby(state, group, each)).toList();
+                .filter(each -> CopyStates.isCurrentStandby(state, group, each)
+                        && group.replication().copy(each).discard().isEmpty())
+                .toList();
         int needed = CopyStates.minCopies(state, group);
         // The primary takes the place of the rebuilt copy in this count.
         if (standbys.contains(node) && standbys.size() < needed) {

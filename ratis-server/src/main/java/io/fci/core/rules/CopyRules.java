@@ -178,12 +178,13 @@ public final class CopyRules {
         }
     }
 
-    /// A checkpoint can take many seconds, which are no outage. An outage that began before the operation continues.
+    /// A checkpoint can take many seconds, which are no outage. An outage that began earlier, or with a failure,
+    /// continues.
     private static void prepared(Turn turn, Group group, Command.PrimaryPrepared c) {
         if (group.owner().filter(owner -> owner.node().equals(c.node()) && owner.epoch() == c.epoch()).isEmpty()) {
             throw Refused.because(STALE, "the owner of group " + group.name() + " has changed");
         }
-        Operations.running(turn, group)
+        Operations.running(turn, group).filter(each -> each.cause().isPlanned())
                 .filter(each -> each.outage().from().equals(OptionalLong.of(each.course().started().clusterTime())))
                 .ifPresent(operation -> {
                     turn.put(operation.withOutageFrom(turn.now()));

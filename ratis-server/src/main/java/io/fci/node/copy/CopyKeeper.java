@@ -219,7 +219,7 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     }
 
     synchronized void prepareStop(long epoch, Duration limit) throws InterruptedException {
-        if (group().filter(group -> role.mayPrepare(group, epoch)).isEmpty()) {
+        if (group().filter(group -> role.mayPrepare(context.journal().state(), group, epoch)).isEmpty()) {
             return;
         }
         long deadline = role.leave(now()) + Math.min(limit.toMillis(), MAX_PREPARATION_MILLIS);

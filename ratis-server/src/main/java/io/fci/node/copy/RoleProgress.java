@@ -4,6 +4,7 @@ import io.fci.core.replication.CopyGoals.RoleStep;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.State;
 import io.fci.resource.Ending;
 import java.util.Optional;
 
@@ -64,9 +65,12 @@ final class RoleProgress {
         return asked == exitedEpoch;
     }
 
-    /// Whether the role of that epoch works, and its group is about to stop.
-    boolean mayPrepare(Group group, long asked) {
-        return asked == epoch && owns(group, epoch) && !runs(group) && ending.flatMap(Ending::how).isEmpty();
+    /// Whether the role of that epoch works, and its group is about to stop as planned. After a failure, a preparation
+    /// would only prolong the outage.
+    boolean mayPrepare(State state, Group group, long asked) {
+        return asked == epoch && owns(group, epoch) && !runs(group) && ending.flatMap(Ending::how).isEmpty()
+                && group.operation().stream().mapToObj(state::operation).flatMap(Optional::stream)
+                        .allMatch(operation -> operation.cause().isPlanned());
     }
 
     /// @return when the preparation began, since each resource of the group waits for the same one

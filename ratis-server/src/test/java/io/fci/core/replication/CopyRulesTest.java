@@ -6,6 +6,7 @@ import static io.fci.core.replication.ToyCluster.C;
 import static io.fci.core.replication.ToyCluster.DB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.api.codec.ExplainWriter;
 import io.fci.core.Simulate;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
@@ -152,6 +153,50 @@ class CopyRulesTest {
     }
 
     @Test
+    void theOutageOfAFailoverIncludesAnyPreparation() {
+        var owner = cluster.db().owner().orElseThrow();
+        var role = cluster.db().spec().role().orElseThrow().name();
+        cluster.apply(new Command.ReportResource(A, cluster.state.nodes().get(A).life().last(), DB, owner.epoch(), role,
+                cluster.db().resource(role).attempt(), new Command.Report.Failed("it has exited"), 1));
+        long failed = cluster.now;
+        cluster.pass(2_000);
+        cluster.apply(new Command.PrimaryPrepared(DB, A, owner.epoch()));
+        assertThat(cluster.state.operation(cluster.db().operation().orElseThrow()).orElseThrow().outage().from())
+                .hasValue(failed);
+    }
+
+    @Test
+    void waitingCommitsNameThePausedNodeThatWouldReleaseThem() {
+        cluster.drain(C);
+        cluster.runFor(5_000);
+        cluster.crash(B);
+        assertThat(cluster.commits()).isFalse();
+        assertThat(ObservedHealth.of(cluster.state).problems())
+                .filteredOn(each -> each.code() == ProblemCode.COMMITS_WAIT)
+                .singleElement().satisfies(problem -> assertThat(problem.remedy()).contains("'fci resume c'"));
+        assertThat(ExplainWriter.write(cluster.state, cluster.db(), cluster.now).getSuggestionsList())
+                .anyMatch(suggestion -> suggestion.getCommand().equals("fci resume c"));
+    }
+
+    @Test
+    void aPrimaryThatNoCopyCanReachIsReplacedAlthoughOneCopyNeedsARebuild() {
+        cluster.hosts.get(A).copy.write();
+        cluster.crash(A);
+        cluster.runUntil("another copy is promoted", () -> cluster.owner(DB).isPresent());
+        var unreachable = cluster.hosts.get(cluster.owner(DB).orElseThrow());
+        unreachable.copy.refusesConnections = true;
+        cluster.runFor(1_000);
+        cluster.hosts.get(A).copy.rewindFails = true;
+        cluster.boot(A);
+        cluster.runUntil("the third copy takes over",
+                () -> cluster.owner(DB).filter(owner -> !owner.equals(unreachable.name)).isPresent());
+        cluster.hosts.get(A).copy.rewindFails = false;
+        cluster.awaitComplete();
+        assertThat(cluster.commits()).isTrue();
+        assertThat(cluster.hasLostAWrite()).isFalse();
+    }
+
+    @Test
     void aDrainDropsTheCopyBeforeItStopsAndKeepsOneThatCommitsNeed() {
         cluster.drain(A);
         cluster.runFor(5_000);
@@ -175,6 +220,7 @@ class CopyRulesTest {
         cluster.boot(C);
         cluster.awaitComplete();
         assertThat(cluster.apply(new Command.RebuildCopy(DB, B))).isInstanceOf(Outcome.Accepted.class);
+        assertThat(refusal(cluster.apply(new Command.RebuildCopy(DB, C)))).contains("need 2 copies");
     }
 
     @Test

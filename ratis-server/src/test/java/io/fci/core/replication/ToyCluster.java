@@ -151,7 +151,7 @@ final class ToyCluster {
     Function<String, Optional<ToyCopy>> reachableFrom(ToyHost from, boolean always) {
         return address -> hosts.values().stream().filter(host -> always || !(host.cutOff || from.cutOff))
                 .filter(host -> state.nodes().get(host.name).addresses().raft().startsWith(address + ":"))
-                .map(host -> host.copy).findFirst();
+                .map(host -> host.copy).filter(copy -> !copy.refusesConnections).findFirst();
     }
 
     void pass(long millis) {

@@ -33,6 +33,9 @@ final class ToyCopy {
     final List<Long> writes = new ArrayList<>();
     String dataId = "";
     boolean running;
+    boolean refusesConnections;
+    /// It reports a rewind whose attempts fail.
+    boolean rewindFails;
     private final Flaw flaw;
     private final LongSupplier unique;
     private final SortedMap<String, Long> flushed = new TreeMap<>();
@@ -163,6 +166,10 @@ final class ToyCopy {
         flushed.forEach((id, offset) -> followers.put(id, new CopyStatus.Follower(offset, offset)));
         boolean sealed = phase == Phase.STANDBY && (upstream.isEmpty()
                 || flaw == Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED);
+        if (rewindFails) {
+            return new CopyStatus(run, Phase.REWINDING, dataId, position, Optional.empty(), "",
+                    new CopyReport.Details(0, 0, false, "", "connection refused"), Optional.empty());
+        }
         return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term))
                 .filter(_ -> sealed), "",
                 new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", ""),
