@@ -15,7 +15,7 @@ import java.util.Objects;
 ///
 ///     fci-copy postgresql DATA BIN CONFIG WAL_LIMIT
 ///     fci-copy program COUNT DRIVER... COMMAND...
-///     fci-copy check IS_SOURCE postgresql DATA BIN CONFIG WAL_LIMIT
+///     fci-copy check IS_SOURCE IS_RUNNING postgresql DATA BIN CONFIG WAL_LIMIT
 public final class CopyCommand {
     private static final int USAGE = 2;
 
@@ -24,8 +24,9 @@ public final class CopyCommand {
     public static void main(String[] arguments) throws InterruptedException {
         var words = List.of(arguments);
         var socket = System.getenv(CopyWire.SOCKET_VARIABLE);
-        if (words.size() == 7 && words.getFirst().equals("check")) {
-            System.exit(check(Boolean.parseBoolean(words.get(1)), words.subList(3, words.size())));
+        if (words.size() == 8 && words.getFirst().equals("check")) {
+            System.exit(check(Boolean.parseBoolean(words.get(1)), Boolean.parseBoolean(words.get(2)),
+                    words.subList(4, words.size())));
         } else if (socket == null || words.size() < 3) {
             System.err.println("fci-copy is run by the FCI daemon; see docs/replication.md");
             System.exit(USAGE);
@@ -34,9 +35,9 @@ public final class CopyCommand {
         }
     }
 
-    private static int check(boolean source, List<String> arguments) throws InterruptedException {
+    private static int check(boolean source, boolean running, List<String> arguments) throws InterruptedException {
         try {
-            System.out.println(CopyWire.encode(PgChecks.beforeCreation(PgLayout.of(arguments), source)));
+            System.out.println(CopyWire.encode(PgChecks.beforeCreation(PgLayout.of(arguments), source, running)));
             return 0;
         } catch (CopyFailure e) {
             System.out.println(e.getMessage());

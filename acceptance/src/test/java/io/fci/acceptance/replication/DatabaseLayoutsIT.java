@@ -108,6 +108,21 @@ class DatabaseLayoutsIT {
 
     @Test
     @Order(3)
+    void aRunningGroupTakesANewDefinitionOneCopyAtATime() {
+        db.explaining(() -> {
+            var missing = db.definition(db.cluster() + ", bin_directory: /opt/none", "data_from: n1");
+            assertThat(lab.fci("update", "-f", missing, "--allow-disruption").err()).contains("is not installed");
+            lab.fci("update", "-f", db.definition(db.cluster() + ", wal_limit: 2G", "data_from: n1"),
+                    "--allow-disruption").orFail();
+            db.await("every copy is updated", copies -> !copies.json().toString().contains("previous definition"));
+            db.awaitComplete();
+            lab.plan.nodes().forEach(node -> db.awaitSql(node, "current_setting('max_slot_wal_keep_size') = '2GB'"));
+            db.assertNoRowIsLost();
+        });
+    }
+
+    @Test
+    @Order(4)
     void aDeletedGroupKeepsItsDataForTheNextOne() {
         db.explaining(() -> {
             lab.fci("delete", "db-read", "--force").orFail();
@@ -121,7 +136,7 @@ class DatabaseLayoutsIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void aClusterOfInitdbFailsOverIsRewoundAndMoves() {
         var bin = System.getProperty("fci.postgres", "/usr/lib/postgresql/" + db.version) + "/bin";
         db.data = PostgresLab.HOME + "/plain/data";

@@ -59,6 +59,11 @@ final class PostgresLab implements AutoCloseable {
 
     /// @param postgresql and `replication` are fields in YAML's flow style
     Answer create(String postgresql, String replication) {
+        return lab.fci("create", "-f", definition(postgresql, replication));
+    }
+
+    /// @return the path of a file that defines the group
+    String definition(String postgresql, String replication) {
         var file = lab.file("db.yaml");
         write(file, """
                 name: db
@@ -68,7 +73,7 @@ final class PostgresLab implements AutoCloseable {
                     - {id: pg, postgresql: {%s}}
                     - {id: ip, depends_on: [{any_of: [pg]}], ip_address: {address: %s/24}}
                 """.formatted(replication, postgresql, address));
-        return lab.fci("create", "-f", file.toString());
+        return file.toString();
     }
 
     static void write(Path file, String text) {

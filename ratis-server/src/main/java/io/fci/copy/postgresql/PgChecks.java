@@ -20,9 +20,17 @@ public final class PgChecks {
 
     private PgChecks() {}
 
-    public static LayoutFacts beforeCreation(PgLayout layout, boolean source)
+    /// @param running the group's own copy runs there, under an earlier definition
+    public static LayoutFacts beforeCreation(PgLayout layout, boolean source, boolean running)
             throws CopyFailure, IOException, InterruptedException {
-        beforeStart(layout);
+        if (running) {
+            requireUsable(layout);
+            if (PgData.runningServer(layout.data()).isPresent()) {
+                requireSameVersion(layout);
+            }
+        } else {
+            beforeStart(layout);
+        }
         PgData.requireNoMount(layout.data());
         var settings = new TreeMap<String, String>();
         settings.put("version of PostgreSQL", Integer.toString(layout.version()));
@@ -38,6 +46,13 @@ public final class PgChecks {
     }
 
     static void beforeStart(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
+        requireUsable(layout);
+        var outside = PgData.runningServer(layout.data());
+        refuseIf(outside.isPresent(), "PostgreSQL is running in " + layout.data() + " outside FCI (process "
+                + outside.orElse(0L) + "); stop it");
+    }
+
+    private static void requireUsable(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
         var data = layout.data();
         refuseIf(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0),
                 "PostgreSQL does not run as root; give another user");
@@ -59,9 +74,6 @@ public final class PgChecks {
                 "the path " + data + " is too long for a socket beside it, or has a comma");
         refuseIf(!layout.config().startsWith(data) && !Files.isReadable(layout.config()),
                 layout.config() + " is missing; create the cluster on every node, or copy its configuration");
-        var outside = PgData.runningServer(data);
-        refuseIf(outside.isPresent(),
-                "PostgreSQL is running in " + data + " outside FCI (process " + outside.orElse(0L) + "); stop it");
         int version = layout.version();
         refuseIf(version < MIN_VERSION,
                 "PostgreSQL " + version + " is not supported; use version " + MIN_VERSION + " or later");
@@ -72,10 +84,7 @@ public final class PgChecks {
         refuseIf(Files.exists(data) && !Files.isReadable(data), PgServer.USER + " cannot read " + data);
         refuseIf(!Files.exists(data.resolve("global/pg_control")),
                 "there is no database in " + data + " to adopt; FCI never creates one");
-        var version = DurableFile.read(data.resolve("PG_VERSION")).strip();
-        refuseIf(!version.equals(Integer.toString(layout.version())),
-                "the data in " + data + " is of version " + version
-                        + ", and the programs in " + layout.bin() + " are not");
+        requireSameVersion(layout);
         refuseIf(Files.isSymbolicLink(layout.wal()), layout.wal()
                 + " is a symbolic link, which a clone would not have; move the WAL into the data directory");
         PgData.requireNoMount(data);
@@ -90,6 +99,12 @@ public final class PgChecks {
                 "the database last ran with wal_level = minimal; set it to replica, then start and stop the server"
                         + " once");
         requireOwnConfiguration(layout);
+    }
+
+    private static void requireSameVersion(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
+        var version = DurableFile.read(layout.data().resolve("PG_VERSION")).strip();
+        refuseIf(!version.equals(Integer.toString(layout.version())), "the data in " + layout.data() + " is of version "
+                + version + ", and the programs in " + layout.bin() + " are not");
     }
 
     static void requireOwnConfiguration(PgLayout layout) throws CopyFailure, IOException, InterruptedException {

@@ -64,7 +64,8 @@ public final class CopiesService extends NodeCopiesGrpc.NodeCopiesImplBase {
 
     private InspectLayoutReply inspect(InspectLayoutRequest request) throws HandsRefused, IOException {
         var program = Path.of(System.getProperty("fci.home", "/"), "bin", Replicated.PROGRAM).normalize().toString();
-        var command = Stream.concat(Stream.of(program, "check", Boolean.toString(request.getSource())),
+        var command = Stream.concat(Stream.of(program, "check", Boolean.toString(request.getSource()),
+                Boolean.toString(request.getRunning())),
                 request.getArgumentsList().stream()).toList();
         var reply = InspectLayoutReply.newBuilder();
         var lack = guard.lackOfUser(request.getUser());

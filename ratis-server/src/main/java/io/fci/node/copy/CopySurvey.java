@@ -2,6 +2,7 @@ package io.fci.node.copy;
 
 import io.fci.core.Cluster;
 import io.fci.core.replication.CopyLag;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -70,7 +71,10 @@ public final class CopySurvey implements AutoCloseable {
                 var request = InspectLayoutRequest.newBuilder().setClusterId(clusterId).setGroup(name.value())
                         .addAllArguments(copy.command().subList(1, copy.command().size()))
                         .setUser(copy.user().orElseThrow())
-                        .setSource(source.equals(Optional.of(node.name()))).build();
+                        .setSource(source.equals(Optional.of(node.name())))
+                        .setRunning(stored.flatMap(group -> ChildGroups.on(state, group, node.name()))
+                                .flatMap(Group::owner).isPresent())
+                        .build();
                 asked.put(node.name(), CompletableFuture.supplyAsync(
                         () -> ask(node, LAYOUT_TIMEOUT_MILLIS, stub -> stub.inspectLayout(request)),
                         Thread::startVirtualThread));
