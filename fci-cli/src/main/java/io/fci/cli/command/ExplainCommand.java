@@ -83,7 +83,7 @@ public final class ExplainCommand implements Callable<Integer> {
         var words = candidate.getVerdictsList().stream().map(Explanation.Verdict::getMessage)
                 .collect(Collectors.joining("; "));
         if (candidate.getRank() == 0) {
-            return words;
+            return words.isEmpty() && candidate.getChosen() ? "runs it" : words;
         }
         return "failover candidate " + candidate.getRank() + (words.isEmpty() ? "" : "; " + words);
     }

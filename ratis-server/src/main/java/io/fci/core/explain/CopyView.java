@@ -63,7 +63,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
                         .isEmpty() && group.lastOwner().equals(Optional.of(node))),
                 Optional.of("it may have the commits that were given up")
-                        .filter(_ -> copy.isKept()),
+                        .filter(_ -> copy.isKept() && !CopyStates.isIn(state, group, node, CopyReport.Phase.EMPTY)),
                 Optional.of("its configuration files differ from the primary's")
                         .filter(_ -> differs(state, group, report)),
                 Optional.of("runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)));
@@ -72,9 +72,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
 
-    /// The set keeps a member whose data is gone while it cannot do without it.
+    /// The set keeps a member whose data is gone, or being replaced, while it cannot do without it.
     private static boolean hasOtherData(Copy copy) {
-        return copy.report().filter(report -> report.phase() != CopyReport.Phase.STARTING
+        return copy.discard().isPresent() || copy.report().filter(report -> report.phase() != CopyReport.Phase.STARTING
                 && report.phase() != CopyReport.Phase.STOPPED && !report.dataId().equals(copy.dataId())).isPresent();
     }
 

@@ -93,6 +93,14 @@ public final class CopyEligibility {
                 .toList();
         return Optional.of(MessageCode.NO_COMPLETE_COPY.of(MessageCode.CLAUSES.join(clauses), needed.isEmpty()
                 ? MessageCode.NEEDS_OVERRIDE.of(group.name())
-                : MessageCode.NEEDS_COPY_OR_OVERRIDE.of(MessageCode.ONE_OF.join(needed), group.name())));
+                : hasStandbyWithData(state, group)
+                        ? MessageCode.NEEDS_COPY_OR_OVERRIDE.of(MessageCode.ONE_OF.join(needed), group.name())
+                        : MessageCode.NEEDS_COPY.of(MessageCode.ONE_OF.join(needed))));
+    }
+
+    /// Only such a copy can be promoted with a loss of data.
+    private static boolean hasStandbyWithData(State state, Group group) {
+        return state.nodes().keySet().stream().flatMap(node -> CopyStates.report(state, group, node).stream())
+                .anyMatch(report -> report.phase() == CopyReport.Phase.STANDBY && !report.dataId().isEmpty());
     }
 }

@@ -66,6 +66,8 @@ public final class SetChoice {
     private void drop(NodeName node) {
         var replication = group.replication();
         long remaining = members.keySet().stream().filter(other -> !other.equals(node))
+                // A copy that is to be rebuilt will soon acknowledge nothing.
+                .filter(other -> replication.copy(other).discard().isEmpty())
                 .filter(other -> replication.copy(other).isInSync() || !replication.copy(node).isInSync()).count();
         if (remaining >= CopyStates.minCopies(state, group)) {
             members.remove(node);

@@ -66,6 +66,7 @@ public final class Wording {
             case HAS_FAILED_COPY -> "has a copy that is not running: {0}";
             case NO_COMPLETE_COPY -> "no copy with every commit is available: {0}. {1}";
             case AND_IN_SYNC -> "{0} is in sync, but {1}";
+            case NEEDS_COPY -> "Bring back the copy on {0}";
             case NEEDS_COPY_OR_OVERRIDE -> "Bring back the copy on {0}, or give up later commits with 'fci"
                     + " online {1} --node NODE --accept-data-loss'";
             case NEEDS_OVERRIDE -> "Choose the newest copy with 'fci online {0} --node NODE --accept-data-loss'";

@@ -224,6 +224,33 @@ class CopyRulesTest {
     }
 
     @Test
+    void aDrainAndARebuildDoNotTakeBothStandbys() {
+        cluster.drain(B);
+        assertThat(refusal(cluster.apply(new Command.RebuildCopy(DB, C)))).contains("need 2 copies");
+    }
+
+    @Test
+    void aStandbyStaysWhileTheOtherIsRebuilt() {
+        cluster.apply(new Command.RebuildCopy(DB, C));
+        assertThat(CopyView.of(cluster.state, cluster.db())).map(CopyView::inSync).containsExactly(true, true, false);
+        cluster.drain(B);
+        cluster.runUntil("the drained copy stops", () -> {
+            assertThat(CopyView.of(cluster.state, cluster.db())).filteredOn(CopyView::inSync).hasSizeGreaterThan(1);
+            return cluster.owner(DB.on(B)).isEmpty();
+        });
+        assertThat(cluster.commits()).isTrue();
+    }
+
+    @Test
+    void theOverrideIsNotAdvisedWithoutACopyToPromote() {
+        List.of(C, B, A).forEach(cluster::crash);
+        cluster.hosts.get(C).copy.wipe();
+        cluster.boot(C);
+        cluster.runFor(70_000);
+        assertThat(explanation()).contains("Bring back the copy on").doesNotContain("--accept-data-loss");
+    }
+
+    @Test
     void aWipedMemberIsNotShownAsComplete() {
         cluster.crash(C);
         assertThat(cluster.commits()).isTrue();
