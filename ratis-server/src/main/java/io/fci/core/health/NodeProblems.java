@@ -19,6 +19,7 @@ import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -63,6 +64,10 @@ final class NodeProblems {
             add(ProblemCode.NODE_FENCING, name, node.isUp() ? fencing.get().sinceWall() : since,
                     "is being fenced: " + Waits.progress(node, fencing.get()),
                     "if this lasts, check its devices with 'fci node fencing " + name + "'");
+        } else if (!node.isUp() && withheldLease(node).isPresent()) {
+            add(ProblemCode.NODE_DOWN, name, since,
+                    "has started again, but takes no lease: " + withheldLease(node).get(),
+                    "if this lasts, " + start);
         } else if (node.life() instanceof Life.Down down) {
             add(ProblemCode.NODE_DOWN, name, since, "is down: " + Wording.of(down.why()), node.isFormerMember()
                     ? "keep it off until you replace or remove it; see 'fci help token'"
@@ -78,7 +83,17 @@ final class NodeProblems {
                         + "; its groups run unmonitored until another node can take them",
                 log));
         node.quiet().filter(_ -> node.isUp() && node.unattended().isEmpty()).ifPresent(why -> add(
-                ProblemCode.NODE_SILENT, name, since(new Report(name, why)), "takes no groups: " + why, log));
+                ProblemCode.NODE_SILENT, name, since(new Report(name, why)), "takes no groups: " + why,
+                "check that the machine is on and reachable, and " + log));
+    }
+
+    /// The reason that a lost node has reported since its loss, such as the wait after a cold start.
+    private Optional<String> withheldLease(Node node) {
+        return NodeWarning.of(state, node).stream()
+                .filter(warning -> node.life() instanceof Life.Down
+                        && warning.kind() == NodeWarning.Kind.LEASE_WITHHELD)
+                .map(NodeWarning::text)
+                .filter(text -> since(new Report(node.name(), text)) > node.lease().since().wall()).findFirst();
     }
 
     private void administration(Node node) {

@@ -2,11 +2,14 @@ package io.fci.core.liveness;
 
 import io.fci.core.liveness.Doubts.Said;
 import io.fci.core.liveness.Doubts.Subject;
+import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -76,7 +79,18 @@ record Silences(State state, SortedMap<Subject, Heard> subjects, long now) {
     /// A voter that has booted and never heard the node counts from its own start, which says nothing about the outage.
     long sinceLastHeard(List<Said> attestations) {
         return attestations.stream().filter(said -> !hasNeverHeard(said)).mapToLong(Said::silentMillis).min()
-                .orElseGet(() -> attestations.stream().mapToLong(Said::silentMillis).min().orElseThrow());
+                .orElseGet(() -> Math.max(attestations.stream().mapToLong(Said::silentMillis).min().orElseThrow(),
+                        attestations.stream().flatMap(said -> sinceUnnoticedCrash(said.acceptor()).stream())
+                                .min(Long::compare).orElse(0L)));
+    }
+
+    /// A quorum would have declared the voter lost. So there was none from then on, and no node kept its lease.
+    private Optional<Long> sinceUnnoticedCrash(NodeName voter) {
+        var node = state.nodes().get(voter);
+        return state.events().reversed().values().stream()
+                .filter(event -> event.revision() == node.life().last() && event.is(EventCode.NODE_UP)).findFirst()
+                .map(event -> event.facts().get(Event.UNNOTICED_MILLIS))
+                .map(millis -> Long.parseLong(millis) + state.clusterTime() - node.lease().since().clusterTime());
     }
 
     /// An acceptor starts to count when it applies its own `GuardUp`, a little after the log has it.

@@ -10,6 +10,7 @@ import io.fci.core.command.MembershipProblem;
 import io.fci.core.explain.Waits;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.rules.TakeoverRules.Loss;
+import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
@@ -69,13 +70,17 @@ public final class NodeRules {
                 .map(Teardown::reason).filter(LossReason::isExpiry);
         expiry.ifPresent(reason -> InterruptionEvents.leaseEnded(turn, c.node(), reason));
         c.teardown().ifPresent(teardown -> toreDown(turn, node, teardown));
-        turn.event(crashedUnnoticed(turn, node, c) ? Severity.WARNING : Severity.INFO, EventCode.NODE_UP,
+        var facts = new ArrayList<>(List.of("incarnation", Long.toString(turn.revision())));
+        if (restartedUnnoticed(turn, node, c) && c.endedMillis() > 0) {
+            facts.addAll(List.of(Event.UNNOTICED_MILLIS, Long.toString(c.endedMillis())));
+        }
+        boolean lostGroups = restartedUnnoticed(turn, node, c) && turn.state().groups().countOwnedBy(c.node()) > 0;
+        turn.event(lostGroups ? Severity.WARNING : Severity.INFO, EventCode.NODE_UP,
                 "nodes/" + c.node(), Optional.of(c.node()),
                 MessageCode.NODE_UP.of(c.node(), turn.revision(), node.isUp()
                         ? MessageCode.PREVIOUS_INCARNATION_ENDED.of(node.life().last())
                         : Message.none()),
-                OptionalLong.empty(), "incarnation",
-                Long.toString(turn.revision()));
+                OptionalLong.empty(), facts.toArray(String[]::new));
         ProbeRules.joined(turn, c.node());
         // Its next life is proof that the last one is over, and that life is no longer the one to be fenced.
         FencingRules.over(turn, c.node(), new Progress.Failed(MessageCode.REJOINED_BEFORE_FENCING.of(c.node(),
@@ -88,10 +93,9 @@ public final class NodeRules {
     }
 
     /// Without a quorum nobody could declare the node lost, so no other event reports the outage of its groups.
-    private static boolean crashedUnnoticed(Turn turn, Node before, Command.GuardUp c) {
+    private static boolean restartedUnnoticed(Turn turn, Node before, Command.GuardUp c) {
         return Feature.INCIDENTS.isIn(turn.state()) && before.isUp()
-                && before.guard().filter(known -> known.guardUuid().equals(c.guardUuid())).isEmpty()
-                && turn.state().groups().countOwnedBy(before.name()) > 0;
+                && before.guard().filter(known -> known.guardUuid().equals(c.guardUuid())).isEmpty();
     }
 
     /// The former machine may hang with a disk mounted. Groups that need more than an expired lease wait as after any

@@ -15,6 +15,9 @@ import java.util.SortedMap;
 public record Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
         Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts,
         OptionalLong incident) {
+    /// The fact of a `NODE_UP` that says for how long the node was off without being declared lost.
+    public static final String UNNOTICED_MILLIS = "unnoticed_ms";
+
     public Event {
         facts = Sorted.copyOf(facts);
     }

@@ -62,6 +62,20 @@ class LossDetectionTest {
                 .isEqualTo(500);
     }
 
+    @Test
+    void afterAPowerLossOfAllNodesTheSilenceBeginsWithTheLossOfTheQuorum() {
+        long later = log.state().clusterTime() + 60_000;
+        var state = log.state();
+        for (var node : List.of(N1, N2)) {
+            var boot = new Command.GuardUp(node, "new guard of " + node, log.incarnation(node), "lan", List.of(),
+                    List.of(), false, Optional.empty(), node.equals(N1) ? 57_000 : 58_000);
+            state = Cluster.apply(state, new Entry(later, later, List.of(Proposal.of(boot)))).state();
+        }
+        assertThat(new Silences(state, new TreeMap<>(), 0)
+                .sinceLastHeard(List.of(new Doubts.Said(N1, 1, 11_000, 0), new Doubts.Said(N2, 1, 11_000, 0))))
+                .isEqualTo(57_000);
+    }
+
     private List<Deed> silent(NodeName acceptor, long now) {
         return detector.silent(log.state(), new Doubts.Leadership(Optional.of(N1), true, 1), subject,
                 report(acceptor, now));
