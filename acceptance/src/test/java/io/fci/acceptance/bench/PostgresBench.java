@@ -34,12 +34,14 @@ final class PostgresBench implements Runnable {
     private final Results results = new Results();
     private final List<String> systems;
     private final List<String> loads;
+    private final List<String> parts;
     private final int runs;
     private final Path rows = Testbed.DIRECTORY.resolveSibling("rows");
 
     PostgresBench(Options options) {
         systems = options.someOf("--only", "fci", "patroni");
         loads = options.someOf("--load", "idle", "pgbench");
+        parts = options.someOf("--measure", "faults", "commits");
         runs = options.number("--runs", 10);
     }
 
@@ -86,6 +88,15 @@ final class PostgresBench implements Runnable {
     private void measure(String subject, DatabaseCluster cluster) {
         cluster.settle();
         Machine.run(pgbench("--initialize", "--scale=5", "--quiet"));
+        if (parts.contains("faults")) {
+            measureFaults(subject, cluster);
+        }
+        if (parts.contains("commits")) {
+            measureCommits(subject, cluster);
+        }
+    }
+
+    private void measureFaults(String subject, DatabaseCluster cluster) {
         Machine.write(rows, "");
         try (var writer = Tool.start(List.of(LEDGER, "write", DatabaseCluster.ADDRESS, rows.toString()))) {
             for (var load : loads) {
@@ -104,6 +115,9 @@ final class PostgresBench implements Runnable {
         var checked = Machine.attempt(List.of(LEDGER, "check", DatabaseCluster.ADDRESS, rows.toString())).out();
         results.add("acknowledged rows lost", subject,
                 Long.parseLong(checked.replaceAll("(?s).*; ([0-9]+) of .*", "$1")));
+    }
+
+    private void measureCommits(String subject, DatabaseCluster cluster) {
         for (int run = 0; run < runs; run++) {
             cluster.settle();
             var printed = Machine.run(pgbench("--no-vacuum", "--client=4", "--time=3")).out();
