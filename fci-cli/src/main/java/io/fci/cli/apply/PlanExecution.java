@@ -79,11 +79,13 @@ final class PlanExecution {
                         && change.operation().getKind() != Operation.Kind.KIND_ONLINE)
                         .forEach(change -> await(change.name()));
             }
-            for (var step : steps) {
-                var failure = execute(step);
+            for (int index = 0; index < steps.size();) {
+                var batch = CreationBatch.at(steps, index);
+                var failure = batch.isEmpty() ? execute(steps.get(index)) : create(batch);
                 if (failure.isPresent()) {
                     return failure;
                 }
+                index += Math.max(1, batch.size());
             }
             var failure = settle();
             if (failure.isEmpty()) {
@@ -153,13 +155,25 @@ final class PlanExecution {
         if (!step.takesFrom().isEmpty()) {
             awaitFreeAddresses(change.after());
         }
-        var written = write(change).or(() -> earlier.filter(_ -> !change.stops()));
+        committed(change, write(change).or(() -> earlier.filter(_ -> !change.stops())));
+        return Optional.empty();
+    }
+
+    private Optional<ApplyPlan.Problem> create(List<PlannedChange> batch) {
+        awaitAllBut(MAX_RUNNING);
+        var results = CreationBatch.create(batch, this::write);
+        results.stream().filter(result -> result.failure().isEmpty())
+                .forEach(result -> committed(result.change(), result.operation()));
+        return results.stream().flatMap(result -> result.failure().stream()
+                .map(e -> new ApplyPlan.Problem(result.change().name(), ExitCode.of(e), e.getMessage()))).findFirst();
+    }
+
+    private void committed(PlannedChange change, Optional<OperationHandle> written) {
         remaining.remove(change.name());
         written.ifPresent(operation -> track(change.name(), change.after(), operation));
         resumePostponed();
         released.remove(change.name());
         printer.committed(change.name());
-        return Optional.empty();
     }
 
     private void stopAhead(PlannedChange holder) {

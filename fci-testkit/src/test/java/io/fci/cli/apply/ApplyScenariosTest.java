@@ -7,6 +7,8 @@ import com.google.protobuf.FieldMask;
 import io.fci.api.access.Redaction;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output.Format;
+import io.fci.cli.output.ShortNames;
+import io.fci.client.FailoverInstance;
 import io.fci.core.state.Access.Role;
 import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
@@ -76,6 +78,25 @@ class ApplyScenariosTest {
         assertThat(fci.changesNothing(group("a", 1) + group("b", 2, "priority: 5000")
                 + group("c", 3, "placement: {possible_nodes: [n9]}"), true, ExitCode.USAGE))
                 .contains("groups.yaml:8", "5000", "n9");
+    }
+
+    @Test
+    void aLargeRunReportsExactlyTheGroupsThatItCreatedBeforeAFailure() {
+        var yaml = IntStream.range(10, 50).mapToObj(i -> group("g" + i, i)).collect(Collectors.joining())
+                + group("h", 1, requires("g49"));
+        var planned = fci.applier(yaml, Format.TABLE);
+        fci.groups.create(FailoverInstance.named("rival").address("2001:db8::30/64").offline().toGroup());
+
+        assertThat(planned.apply(ApplyFixture.settings(false))).isEqualTo(ExitCode.CONFLICT);
+        var created = fci.groups.list("managed").stream().map(group -> ShortNames.of(group.getName()) + " applied");
+        assertThat(fci.output().lines().filter(line -> line.endsWith(" applied")))
+                .containsExactlyElementsOf(created.toList()).contains("g29 applied", "g31 applied")
+                .doesNotContain("g30 applied", "g49 applied");
+
+        fci.groups.delete("rival").ifPresent(deletion -> deletion.await(ApplyFixture.TIMEOUT));
+        assertThat(apply(yaml)).containsSubsequence("g30 applied", "g49 applied", "h applied");
+        assertThat(fci.groups.list()).hasSize(41)
+                .allMatch(group -> group.getStatus().getState() == GroupStatus.State.STATE_ONLINE);
     }
 
     @Test
