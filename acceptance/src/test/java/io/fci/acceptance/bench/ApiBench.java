@@ -4,6 +4,7 @@ import io.fci.v1.Group;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -11,12 +12,15 @@ import java.util.stream.Stream;
 
 /// Committed writes of FCI and of etcd. Each has the machine to itself for its turn, so that neither pays for the other's idling.
 final class ApiBench implements Runnable {
+    private static final String RELEASE = "earlier release";
+
     private final Results results = new Results();
     private final Results profile = new Results();
     private final List<String> systems;
     private final List<Integer> clients;
     private final int connections;
     private final String target;
+    private final Optional<String> release;
     private final int runs;
     private final Duration warmUp;
     private final Duration time;
@@ -26,8 +30,9 @@ final class ApiBench implements Runnable {
         clients = options.numbers("--clients", 1, 64);
         connections = options.number("--connections", 1);
         target = options.oneOf("--to", "leader", "follower");
+        release = options.value("--release");
         runs = options.number("--runs", 2);
-        warmUp = options.seconds("--warm-up", 10);
+        warmUp = options.secondsOrZero("--warm-up", 10);
         time = options.seconds("--seconds", 8);
     }
 
@@ -35,8 +40,10 @@ final class ApiBench implements Runnable {
     public void run() {
         for (int run = 0; run < runs; run++) {
             if (systems.contains("fci")) {
-                Testbed.withFci(3, "lan", this::fci);
+                Testbed.withFci(3, "lan", testbed -> fci("FCI", testbed));
             }
+            release.ifPresent(dist -> Testbed.withFci(3, List.of("--profile", "lan", "--dist", dist),
+                    testbed -> fci(RELEASE, testbed)));
             if (systems.contains("etcd")) {
                 Testbed.withPeer("etcd", this::etcd);
             }
@@ -44,8 +51,8 @@ final class ApiBench implements Runnable {
         System.out.println(results.table(List.of(new Results.Ratio("FCI", "etcd"))));
         var targets = new Targets(results);
         var throughput = "64 clients: writes a second";
-        targets.ratioAtLeast(throughput + ", against etcd", new Results.Cell(throughput, "FCI"),
-                new Results.Cell(throughput, "etcd"), 0.75);
+        targets.ratioAtLeast(throughput + ", against the earlier release", new Results.Cell(throughput, "FCI"),
+                new Results.Cell(throughput, RELEASE), 1);
         System.out.println(targets.table());
         System.out.println(profile.table(List.of()));
         System.out.printf("""
@@ -55,9 +62,9 @@ final class ApiBench implements Runnable {
                 """, Machine.version("etcd"), time.toSeconds(), warmUp.toSeconds(), target, connections);
     }
 
-    private void fci(Testbed testbed) {
+    private void fci(String system, Testbed testbed) {
         try (var cluster = new FciCluster(testbed)) {
-            turn("FCI", testbed, cluster::leader, node -> new FciStore(cluster.connect(List.of(node))));
+            turn(system, testbed, cluster::leader, node -> new FciStore(cluster.connect(List.of(node))));
         }
     }
 
@@ -76,7 +83,9 @@ final class ApiBench implements Runnable {
         var stores = Stream.generate(() -> connect.apply(node)).limit(connections).toList();
         try {
             groups.forEach(stores.getFirst()::create);
-            clients.forEach(count -> WriteLoad.run(stores, groups.subList(0, count), warmUp.dividedBy(clients.size())));
+            if (warmUp.isPositive()) {
+                clients.forEach(count -> WriteLoad.run(stores, groups.subList(0, count), warmUp.dividedBy(clients.size())));
+            }
             clients.forEach(count -> measure(system, testbed, stores, groups.subList(0, count)));
         } finally {
             stores.forEach(Store::close);
@@ -92,7 +101,7 @@ final class ApiBench implements Runnable {
         var load = WriteLoad.run(stores, groups, time);
         double used = processorMillis(testbed) - before;
         var who = groups.size() == 1 ? "1 client" : groups.size() + " clients";
-        ThreadTimes.of(testbed).since(threads, load.millis().count(), profile, "a write, all nodes, " + who);
+        ThreadTimes.of(testbed).since(threads, load.millis().count(), profile, system + ": a write, all nodes, " + who);
         results.add(who + ": median latency, ms", system, load.millis().median());
         results.add(who + ": p99 latency, ms", system, load.millis().p99());
         results.add(who + ": writes a second", system, load.perSecond());

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// FCI on a testbed, through the Java client.
 final class FciCluster implements AutoCloseable {
@@ -74,8 +75,13 @@ final class FciCluster implements AutoCloseable {
 
     /// The program alone, from its start to its end, without the lab's script around it.
     double statusMillis() {
-        return Shell.run(Map.of("FCI_ENDPOINTS", String.join(",", endpoints(testbed.nodes()))), PATIENCE,
-                List.of(Testbed.DIRECTORY + "/dist/bin/fci", "status")).orFail().took().toNanos() / 1e6;
+        return commandMillis(PATIENCE, "status");
+    }
+
+    double commandMillis(Duration limit, String... arguments) {
+        return Shell.run(Map.of("FCI_ENDPOINTS", String.join(",", endpoints(testbed.nodes()))), limit,
+                Stream.concat(Stream.of(Testbed.DIRECTORY + "/dist/bin/fci"), Stream.of(arguments)).toList()).orFail()
+                .took().toNanos() / 1e6;
     }
 
     private static String bare(String node) {

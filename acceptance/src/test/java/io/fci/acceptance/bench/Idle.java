@@ -9,6 +9,8 @@ import java.util.stream.IntStream;
 /// The cost of nodes that nobody asks anything. It is their mean, since the median would leave out the leader or master.
 record Idle(Duration settle, Duration window) {
     static final String CPU = "idle node: % of a processor";
+    static final String RSS = "idle node: RSS, MB";
+    static final String WAKE_UPS = "quietest idle node: wake-ups per second";
 
     private record Reading(Usage usage, long nanos, double processorMillis, long packets) {
         Reading(Usage usage) {
@@ -27,7 +29,7 @@ record Idle(Duration settle, Duration window) {
         }
         results.add(CPU, subject, perNodeSecond(before, after, Reading::processorMillis) / 10);
         results.add("idle node: PSS, MB", subject, sum(after, node -> node.usage.megabytes("Pss")) / after.size());
-        results.add("idle node: RSS, MB", subject, sum(after, node -> node.usage.megabytes("Rss")) / after.size());
+        results.add(RSS, subject, sum(after, node -> node.usage.megabytes("Rss")) / after.size());
         results.add("idle node: packets sent a second", subject, perNodeSecond(before, after, Reading::packets));
     }
 
@@ -40,13 +42,15 @@ record Idle(Duration settle, Duration window) {
     }
 
     /// Where the processor time and the memory of FCI's nodes go.
-    void profile(Testbed testbed, Results profile, String subject) {
+    void profile(Testbed testbed, Results results, Results profile, String subject) {
         var column = "a second of an idle node, " + subject;
         long begun = System.nanoTime();
         var before = ThreadTimes.of(testbed);
         Machine.pass(window);
         double nodeSeconds = testbed.nodes().size() * (System.nanoTime() - begun) / 1e9;
-        ThreadTimes.of(testbed).since(before, nodeSeconds, profile, column);
+        var after = ThreadTimes.of(testbed);
+        after.since(before, nodeSeconds, profile, column);
+        results.add(WAKE_UPS, subject, after.minTurnsOfANodeSince(before) * testbed.nodes().size() / nodeSeconds);
         var megabytes = new TreeMap<String, Double>();
         for (var node : testbed.nodes()) {
             new Usage(node).programsOfFci().forEach((program, pid) -> Usage.residentMegabytes(pid)

@@ -24,6 +24,10 @@ final class Options {
         return value(name).map(word -> positive(name, word)).orElse(otherwise);
     }
 
+    Duration secondsOrZero(String name, int otherwise) {
+        return value(name).equals(Optional.of("0")) ? Duration.ZERO : seconds(name, otherwise);
+    }
+
     Duration seconds(String name, int otherwise) {
         return Duration.ofSeconds(number(name, otherwise));
     }

@@ -41,7 +41,7 @@ final class PeersBench implements Runnable {
         cases = options.someOf("--case", "start", "idle", "move", "move-address", "killed", "host-lost");
         runs = options.number("--runs", 10);
         moves = options.number("--moves", 5);
-        idle = new Idle(options.seconds("--settle", 30), options.seconds("--seconds", 10));
+        idle = new Idle(options.seconds("--settle", 60), options.seconds("--seconds", 10));
     }
 
     @Override
@@ -77,6 +77,8 @@ final class PeersBench implements Runnable {
         var lost = Outage.measure(HOST_LOST);
         targets.ratioAtMost("FCI fast: host lost, ms, against keepalived", new Cell(lost, "FCI fast"),
                 new Cell(lost, KEEPALIVED), 0.9);
+        targets.ratioAtMost("FCI fast: host lost while the owner leads, ms, against keepalived",
+                new Cell(Outage.measure(LEADER_LOST), "FCI fast"), new Cell(lost, KEEPALIVED), 0.9);
         var lan = new Cell(lost, "FCI lan");
         targets.ratioAtMost("FCI lan: host lost, ms, against the earlier release", lan, new Cell(lost, RELEASE), 1.0);
         targets.ratioAtMost("FCI vm: host lost, ms, against lan", new Cell(lost, "FCI vm"), lan, 1.6);
@@ -89,8 +91,10 @@ final class PeersBench implements Runnable {
             targets.ratioAtMost(fci + ": later move with a process, ms, against keepalived", new Cell(move, fci),
                     new Cell(move, KEEPALIVED), 1.3);
         }
-        targets.ratioAtMost("FCI lan: idle CPU, %, against Pacemaker", new Cell(Idle.CPU, "FCI lan"),
+        targets.ratioAtMost("FCI vm: idle CPU, %, against Pacemaker", new Cell(Idle.CPU, "FCI vm"),
                 new Cell(Idle.CPU, PACEMAKER), 1.5);
+        targets.atMost("FCI vm: " + Idle.WAKE_UPS, new Cell(Idle.WAKE_UPS, "FCI vm"), 200);
+        targets.atMost("FCI vm: " + Idle.RSS, new Cell(Idle.RSS, "FCI vm"), 230);
         return targets;
     }
 
@@ -152,7 +156,7 @@ final class PeersBench implements Runnable {
             contestant.settle();
             idle.measure(testbed, results, subject);
             if (contestant instanceof FciContestant) {
-                idle.profile(testbed, profile, subject);
+                idle.profile(testbed, results, profile, subject);
             }
         }
         if (wanted.contains("host-lost")) {

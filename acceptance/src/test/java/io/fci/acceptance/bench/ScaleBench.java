@@ -2,6 +2,7 @@ package io.fci.acceptance.bench;
 
 import io.fci.acceptance.bench.Results.Cell;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -12,6 +13,10 @@ final class ScaleBench implements Runnable {
     /// Few, so that what grows with the nodes is not hidden.
     private static final int GROUPS_BESIDE_NODES = 10;
 
+    private static final int FEW_APPLIED = 100;
+    private static final int MANY_APPLIED = 1_000;
+    private static final String RELEASE = ", earlier release";
+    private static final String LONE_GROUP = "1 online";
     private static final String SIMULATOR = String.join(":", "ratis-server/target/test-classes",
             "ratis-server/target/classes", "fci-guard/target/classes", "proto/target/classes",
             "ratis-server/target/core-lib/*");
@@ -24,17 +29,19 @@ final class ScaleBench implements Runnable {
     private final int online;
     private final List<Integer> allOnline;
     private final List<Integer> nodes;
+    private final Optional<String> release;
     private final int runs;
     private final ScaleTrial shortTrial;
     private final ScaleTrial settledTrial;
 
     ScaleBench(Options options) {
-        parts = options.someOf("--only", "sim", "groups", "nodes", "online");
+        parts = options.someOf("--only", "sim", "groups", "nodes", "online", "apply");
         simulated = options.numbers("--sim-nodes", 3, 8, 16, 32, 64);
         groups = options.numbers("--groups", 100, 1_000, 10_000);
         online = options.number("--online", 100);
-        allOnline = options.numbers("--all-online", 100, 600, 1_000);
+        allOnline = options.numbers("--all-online", 1, 100, 600, 1_000);
         nodes = options.someOf("--nodes", "3", "5", "7").stream().map(Integer::valueOf).toList();
+        release = options.value("--release");
         runs = options.number("--runs", 1);
         var window = options.seconds("--seconds", 3);
         var cases = options.someOf("--case", "idle", "write", "status", "failover");
@@ -69,8 +76,13 @@ final class ScaleBench implements Runnable {
         }
         if (parts.contains("online")) {
             real(settledTrial, ScaleBench::onlineTargets,
-                    allOnline.stream().map(n -> new ScaleTrial.Size(n + " online", 3, n, n)).toList());
+                    allOnline.stream().flatMap(this::onlineSizes).toList());
             System.out.println("Three real nodes, all groups online. The targets are set for 600 groups.");
+        }
+        if (parts.contains("apply")) {
+            series(results -> List.of(FEW_APPLIED, MANY_APPLIED).forEach(count -> ApplyTrial.run(count, results)),
+                    ScaleBench::applyTargets);
+            System.out.println("Each group is an address and a process. The command waits until all are online.");
         }
     }
 
@@ -78,12 +90,35 @@ final class ScaleBench implements Runnable {
         targets.atMost(size + ": " + ScaleTrial.STATUS, new Cell(ScaleTrial.STATUS, size), 1_000);
     }
 
+    private Stream<ScaleTrial.Size> onlineSizes(int count) {
+        var name = count + " online";
+        return Stream.concat(release.filter(_ -> count > 1).stream()
+                .map(dist -> new ScaleTrial.Size(name + RELEASE, 3, count, count, Optional.of(dist))),
+                Stream.of(new ScaleTrial.Size(name, 3, count, count)));
+    }
+
+    private static void applyTargets(Targets targets, String size) {
+        if (size.equals(ApplyTrial.subject(MANY_APPLIED))) {
+            targets.atMost(size + ": " + ApplyTrial.TOTAL, new Cell(ApplyTrial.TOTAL, size), 20);
+            targets.ratioAtMost(size + ": " + ApplyTrial.PER_GROUP + ", against " + FEW_APPLIED,
+                    new Cell(ApplyTrial.PER_GROUP, size),
+                    new Cell(ApplyTrial.PER_GROUP, ApplyTrial.subject(FEW_APPLIED)), 1);
+        }
+    }
+
     private static void onlineTargets(Targets targets, String size) {
-        targets.ratioAtMost(size + ": host lost, last group back, ms, against the floor",
-                new Cell(ScaleTrial.LAST_GROUP, size), new Cell(ScaleTrial.FLOOR, size), 1.25);
+        if (size.endsWith(RELEASE) || size.equals(LONE_GROUP)) {
+            return;
+        }
+        targets.ratioAtMost(size + ": host lost, last group for its client, ms, against the earlier release",
+                new Cell(ScaleTrial.LAST_ANSWER, size), new Cell(ScaleTrial.LAST_ANSWER, size + RELEASE), 0.6);
+        var urgent = Outage.measure(ScaleTrial.URGENT_GROUP);
+        targets.ratioAtMost(size + ": host lost, highest priority, ms, against a lone group", new Cell(urgent, size),
+                new Cell(urgent, LONE_GROUP), 1.25);
         targets.ratioAtMost(size + ": idle CPU, %, against an empty node", new Cell(Idle.CPU, size),
                 new Cell(ScaleTrial.EMPTY_CPU, size), 2);
-        targets.atMost(size + ": restart of a node, ms", new Cell(ScaleTrial.RESTART, size), 3_000);
+        targets.ratioAtMost(size + ": restart of a node, ms, against the earlier release",
+                new Cell(ScaleTrial.RESTART, size), new Cell(ScaleTrial.RESTART, size + RELEASE), 1);
     }
 
     private void simulate(Results results) {

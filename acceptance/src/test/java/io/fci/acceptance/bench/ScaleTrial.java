@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,6 +19,8 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
     static final String EMPTY_CPU = "empty node: % of a processor";
     static final String STATUS = "`fci status`, ms";
     static final String LAST_GROUP = "host lost, the last of its groups: outage by FCI's record, ms";
+    static final String LAST_ANSWER = "host lost, the last of its groups: outage for its client, ms";
+    static final String URGENT_GROUP = "host lost, the group with the highest priority";
     static final String FLOOR = "host lost: floor, ms";
     static final String RESTART = "start of that node until it answers, ms";
 
@@ -31,11 +34,16 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
     private static final int PROCESSES_PER_GROUP = 3;
 
     /// @param online how many of the groups
-    record Size(String name, int nodes, int groups, int online) {}
+    /// @param release the `dist` directory of an earlier release
+    record Size(String name, int nodes, int groups, int online, Optional<String> release) {
+        Size(String name, int nodes, int groups, int online) {
+            this(name, nodes, groups, online, Optional.empty());
+        }
+    }
 
     String method() {
         return String.join("\n", Outage.METHOD, idle.method(),
-                "Profile lan. A group is an address, a name and three processes. Writes go to the leader.",
+                "Profile lan. A group is an address, a name and three processes, one of them a server. Writes go to the leader.",
                 "The nodes crash in turn. Each restarts and gets its share of the groups back before the next crash.",
                 "Floor: the lease wait of " + LEASE_WAIT_MILLIS + " ms, plus starting as many processes as were lost,"
                         + " with posix_spawn on all CPUs after the cluster has stopped.");
@@ -43,7 +51,9 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
 
     void run(Size size, Results results) {
         var lostGroups = new ArrayList<Integer>();
-        Testbed.withFci(size.nodes, "lan", testbed -> {
+        var options = new ArrayList<>(List.of("--profile", "lan"));
+        size.release.ifPresent(dist -> options.addAll(List.of("--dist", dist)));
+        Testbed.withFci(size.nodes, options, testbed -> {
             try (var cluster = new FciCluster(testbed)) {
                 if (cases.contains("idle")) {
                     results.add(EMPTY_CPU, size.name, idle.cpuPercent(testbed));
@@ -130,8 +140,10 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
         var profile = cluster.client.nodes().get(owner).getStatus().getProfile();
         System.err.println(size.name + ": " + owner + " is to crash, " + cluster.leader() + " leads");
         results.add("host lost: groups on it", size.name, lost.size());
-        Outage.of(cluster.testbed, cluster.testbed::crash).requireOneOwner().addTo(results,
-                "host lost, one of its groups", size.name);
+        var sweep = new GroupSweep(
+                IntStream.range(0, size.online).filter(i -> lost.contains(Workload.name(i))).boxed().toList(), owner);
+        Outage.of(cluster.testbed, cluster.testbed::crash).requireOneOwner().addTo(results, URGENT_GROUP, size.name);
+        results.add(LAST_ANSWER, size.name, sweep.outageMillis());
         results.add(LAST_GROUP, size.name, lost.stream().map(cluster::awaitOnline)
                 .mapToDouble(ScaleTrial::recordedOutageMillis).max().orElseThrow());
         if (!cluster.incarnations().equals(survivors)) {

@@ -63,11 +63,15 @@ final class Service {
         return server;
     }
 
-    /// Empty when the call is refused, reset or not answered.
     private static Optional<Server> call() {
+        return call(ADDRESS, PORT, CALL_MILLIS);
+    }
+
+    /// Empty when the call is refused, reset or not answered.
+    static Optional<Server> call(String address, int port, int millis) {
         try (var socket = new Socket()) {
-            socket.setSoTimeout(CALL_MILLIS);
-            socket.connect(new InetSocketAddress(ADDRESS, PORT), CALL_MILLIS);
+            socket.setSoTimeout(millis);
+            socket.connect(new InetSocketAddress(address, port), millis);
             var answers = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             return Optional.ofNullable(answers.readLine()).map(Server::new);
         } catch (SocketException | SocketTimeoutException unanswered) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +22,14 @@ record ThreadTimes(Map<Path, Account> threads) {
             Map.entry("daemon n[0-9]+[@-].*", "daemon: Ratis, and applying"),
             Map.entry(".*", "daemon: calls, monitor and the rest"));
 
-    record Account(String family, long nanos, long turns) {}
+    record Account(String node, String family, long nanos, long turns) {}
 
     static ThreadTimes of(Testbed testbed) {
         var threads = new HashMap<Path, Account>();
         for (var node : testbed.nodes()) {
             new Usage(node).programsOfFci().forEach((program, pid) -> {
                 try (var tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
-                    tasks.forEach(task -> read(program, task).ifPresent(account -> threads.put(task, account)));
+                    tasks.forEach(task -> read(node, program, task).ifPresent(account -> threads.put(task, account)));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -37,12 +38,12 @@ record ThreadTimes(Map<Path, Account> threads) {
         return new ThreadTimes(threads);
     }
 
-    private static Optional<Account> read(String program, Path task) {
+    private static Optional<Account> read(String node, String program, Path task) {
         try {
             var name = program + " " + Machine.read(task.resolve("comm")).strip();
             var counters = Machine.read(task.resolve("schedstat")).strip().split(" ");
             return FAMILIES.stream().filter(family -> name.matches(family.getKey())).findFirst()
-                    .map(family -> new Account(family.getValue(), Long.parseLong(counters[0]),
+                    .map(family -> new Account(node, family.getValue(), Long.parseLong(counters[0]),
                             Long.parseLong(counters[2])));
         } catch (UncheckedIOException e) {
             if (Files.exists(task)) {
@@ -63,7 +64,7 @@ record ThreadTimes(Map<Path, Account> threads) {
         long turns = 0;
         for (var thread : threads.entrySet()) {
             var now = thread.getValue();
-            var then = before.threads.getOrDefault(thread.getKey(), new Account(now.family, 0, 0));
+            var then = before.threads.getOrDefault(thread.getKey(), new Account(now.node, now.family, 0, 0));
             nanos.merge(now.family, now.nanos - then.nanos, Long::sum);
             turns += now.turns - then.turns;
         }
@@ -71,5 +72,13 @@ record ThreadTimes(Map<Path, Account> threads) {
             profile.add(family.getValue() + ", ms", column, nanos.getOrDefault(family.getValue(), 0L) / 1e6 / units);
         }
         profile.add("times that a thread got a processor", column, turns / units);
+    }
+
+    /// The wake-ups of the quietest node, which is a standby that does not lead.
+    long minTurnsOfANodeSince(ThreadTimes before) {
+        var turns = new HashMap<String, Long>();
+        threads.forEach((task, now) -> turns.merge(now.node,
+                now.turns - Optional.ofNullable(before.threads.get(task)).map(Account::turns).orElse(0L), Long::sum));
+        return Collections.min(turns.values());
     }
 }

@@ -13,10 +13,16 @@ final class Workload {
                 .networkName(name(number) + "." + plan.zone()).process(command);
     }
 
-    /// An address, a name and three processes. The first group carries the [Service].
+    /// An address, a name and three processes, of which the last is a server. The first group carries the [Service],
+    /// and has the highest priority.
     static FailoverInstance ofFiveResources(Plan plan, int number) {
         String[] sleep = {"/bin/sleep", "infinity"};
-        return instance(plan, number, number == 0 ? Service.command() : sleep).process(sleep).process(sleep);
+        return instance(plan, number, sleep).process(sleep).priority(number == 0 ? 1 : 0)
+                .process(Service.command()[0], Service.command()[1], Integer.toString(port(number)));
+    }
+
+    static int port(int number) {
+        return Service.PORT + number;
     }
 
     static String name(int number) {
