@@ -25,6 +25,7 @@ import io.fci.v1.Group;
 import io.fci.v1.GroupSpec;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -108,19 +109,28 @@ public final class CreateCommand implements Callable<Integer> {
                     boolean unfinished = !existing.containsKey(reader.get().getName())
                             && identity(database).equals(identity(wanted.getSpec()));
                     if (unfinished) {
-                        terminal.note(wanted.getName() + " exists already; only its read address is missing.");
+                        return addReader(client, wanted.getName(), reader.get());
                     }
-                    return create(client, unfinished ? reader.get() : wanted, Optional.empty());
+                    return create(client, wanted, Optional.empty());
                 }
             }
             return create(client, wanted, reader);
         }
     }
 
+    private int addReader(FciClient client, String database, Group reader) {
+        terminal.note(database + " exists already; only its read address is missing.");
+        client.groups().create(reader, r -> r.setValidateOnly(options.dryRun()));
+        show(client.groups().get(database));
+        return ExitCode.OK.number();
+    }
+
     /// The server fills in defaults, so whole definitions never compare equal.
-    private static Set<String> identity(GroupSpec spec) {
+    private static Set<Object> identity(GroupSpec spec) {
         return spec.getResourcesList().stream()
-                .map(each -> each.getIpAddress().getAddress() + each.getPostgresql().getCluster())
+                .map(each -> each.hasIpAddress()
+                        ? InetAddress.ofLiteral(each.getIpAddress().getAddress().split("/", 2)[0])
+                        : each.getPostgresql().getCluster())
                 .collect(Collectors.toSet());
     }
 
