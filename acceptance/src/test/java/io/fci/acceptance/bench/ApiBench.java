@@ -84,7 +84,8 @@ final class ApiBench implements Runnable {
         try {
             groups.forEach(stores.getFirst()::create);
             if (warmUp.isPositive()) {
-                clients.forEach(count -> WriteLoad.run(stores, groups.subList(0, count), warmUp.dividedBy(clients.size())));
+                clients.forEach(
+                        count -> WriteLoad.run(stores, groups.subList(0, count), warmUp.dividedBy(clients.size())));
             }
             clients.forEach(count -> measure(system, testbed, stores, groups.subList(0, count)));
         } finally {

@@ -19,7 +19,8 @@ final class ApplyTrial {
     static void run(int groups, Results results) {
         Testbed.withFci(3, "lan", testbed -> {
             var file = Testbed.DIRECTORY.resolve("groups.yaml");
-            Machine.write(file, IntStream.range(0, groups).mapToObj(ApplyTrial::definition).collect(Collectors.joining()));
+            Machine.write(file,
+                    IntStream.range(0, groups).mapToObj(ApplyTrial::definition).collect(Collectors.joining()));
             try (var cluster = new FciCluster(testbed)) {
                 cluster.awaitNodes();
                 double millis = cluster.commandMillis(LIMIT, "apply", "-f", file.toString());
