@@ -102,8 +102,9 @@ class DatabaseIncidentsIT {
             db.cutPower(List.of(primary, first));
             db.wipe(first);
             lab.start(first);
-            var blocked = db.await("the group is blocked",
-                    copies -> copies.state().equals("BLOCKED") && copies.is(first, "EMPTY"));
+            var blocked = db.await("the group is blocked, and the stale copy runs",
+                    copies -> copies.state().equals("BLOCKED") && copies.is(first, "EMPTY")
+                            && copies.json().toString().contains("--accept-data-loss"));
             assertThat(blocked.json().getAsJsonObject("failure").get("message").getAsString())
                     .contains("the copy on " + primary, "--accept-data-loss");
             restoreReplication(second);

@@ -29,12 +29,14 @@ public final class CopySupervisor {
     private long healthyAt;
     private long progressAt;
     private long notedAt;
+    private long othersMissingAt;
 
     public CopySupervisor(NodeName self, long now) {
         this.self = self;
         this.heardAt = now;
         this.healthyAt = now;
         this.progressAt = now;
+        this.othersMissingAt = now;
         this.notedAt = now - NOTE_INTERVAL_MILLIS;
     }
 
@@ -162,13 +164,16 @@ public final class CopySupervisor {
         // Another primary helps only if the other copies could commit without this one.
         var others = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
                 .filter(node -> !node.equals(self) && mayFollowAnother(state, group, node)).toList();
+        if (others.size() < CopyStates.minCopies(state, group)
+                || others.stream().noneMatch(node -> CopyStates.isCurrentStandby(state, group, node))) {
+            // A standby that returns needs time to connect, however long commits have waited for it.
+            othersMissingAt = heardAt;
+        }
         return Optional
                 .of("its commits have waited for " + Times.period(FAILURE_MILLIS)
                         + ", although the other copies are running")
-                .filter(_ -> planner.stalledMillis() >= Math.max(FAILURE_MILLIS,
-                        2 * CopyStates.policy(group).standbyTimeoutMillis())
-                        && others.size() >= CopyStates.minCopies(state, group)
-                        && others.stream().anyMatch(node -> CopyStates.isCurrentStandby(state, group, node)));
+                .filter(_ -> Math.min(planner.stalledMillis(), heardAt - othersMissingAt) >= Math.max(FAILURE_MILLIS,
+                        2 * CopyStates.policy(group).standbyTimeoutMillis()));
     }
 
     /// A rebuild has a note only while its attempts fail, perhaps because it cannot reach this primary. One that makes

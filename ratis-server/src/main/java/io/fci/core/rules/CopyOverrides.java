@@ -97,7 +97,8 @@ final class CopyOverrides {
     private static void requireOtherStandbys(State state, Group group, NodeName node) {
         var standbys = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
                 .filter(each -> CopyStates.isCurrentStandby(state, group, each)
-                        && group.replication().copy(each).discard().isEmpty() && !CopyStates.isDraining(state, each))
+                        && (each.equals(node) || (group.replication().copy(each).discard().isEmpty()
+                                && !CopyStates.isDraining(state, each))))
                 .toList();
         int needed = CopyStates.minCopies(state, group);
         // The primary takes the place of the rebuilt copy in this count.

@@ -184,7 +184,7 @@ public final class CopyRules {
         if (group.owner().filter(owner -> owner.node().equals(c.node()) && owner.epoch() == c.epoch()).isEmpty()) {
             throw Refused.because(STALE, "the owner of group " + group.name() + " has changed");
         }
-        Operations.running(turn, group).filter(each -> each.cause().isPlanned())
+        Operations.running(turn, group).filter(each -> CopyStates.servesUntilStopped(turn.state(), group, each))
                 .filter(each -> each.outage().from().equals(OptionalLong.of(each.course().started().clusterTime())))
                 .ifPresent(operation -> {
                     turn.put(operation.withOutageFrom(turn.now()));

@@ -197,6 +197,23 @@ class CopyRulesTest {
     }
 
     @Test
+    void aPrimaryStaysWhenTheStandbyForWhichCommitsWaitedReturns() {
+        cluster.hosts.get(C).copy.rewindFails = true;
+        cluster.runFor(5_000);
+        long epoch = cluster.db().owner().orElseThrow().epoch();
+        cluster.crash(B);
+        assertThat(cluster.commits()).isFalse();
+        cluster.runFor(30_000);
+        var primary = cluster.hosts.get(A).copy;
+        primary.refusesConnections = true;
+        cluster.boot(B);
+        cluster.runFor(3_000);
+        primary.refusesConnections = false;
+        assertThat(cluster.commits()).isTrue();
+        assertThat(cluster.db().owner().orElseThrow().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
     void aDrainDropsTheCopyBeforeItStopsAndKeepsOneThatCommitsNeed() {
         cluster.drain(A);
         cluster.runFor(5_000);
@@ -234,6 +251,7 @@ class CopyRulesTest {
         cluster.apply(new Command.RebuildCopy(DB, C));
         assertThat(CopyView.of(cluster.state, cluster.db())).map(CopyView::inSync).containsExactly(true, true, false);
         cluster.drain(B);
+        assertThat(refusal(cluster.apply(new Command.RebuildCopy(DB, B)))).contains("need 2 copies");
         cluster.runUntil("the drained copy stops", () -> {
             assertThat(CopyView.of(cluster.state, cluster.db())).filteredOn(CopyView::inSync).hasSizeGreaterThan(1);
             return cluster.owner(DB.on(B)).isEmpty();
