@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +24,9 @@ public final class Printed {
 
     private static final Logger LOG = LoggerFactory.getLogger(Printed.class);
 
-    /// Whoever waits for a reason wants to act on it: without the words, if the disk does not give them.
-    private static final Duration LAST_WORDS_TIMEOUT = Duration.ofMillis(100);
+    /// A restart waits for this if the disk stalls. The output may hold the only explanation, such as that of a kill by
+    /// the guard, and an overloaded machine needs more than 100 ms to read it.
+    private static final Duration LAST_WORDS_TIMEOUT = Duration.ofMillis(500);
     private static final int MOST_WORDS = 3;
     private static final int MOST_CHARACTERS = 300;
     private static final int READ_BYTES = 16 << 10;
@@ -86,7 +88,14 @@ public final class Printed {
         return CompletableFuture
                 .supplyAsync(() -> words(group, resource, discreet),
                         task -> Thread.ofVirtual().name("last words").start(task))
-                .completeOnTimeout("", lastWordsTimeout.toMillis(), TimeUnit.MILLISECONDS);
+                .thenApply(Optional::of)
+                .completeOnTimeout(Optional.empty(), lastWordsTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(words -> words.orElseGet(() -> {
+                    // The daemon's own log may be on the stalled disk.
+                    Thread.startVirtualThread(() -> LOG.info(
+                            "Timed out reading the last output of a resource: resource={} group={}", resource, group));
+                    return "";
+                }));
     }
 
     private String words(String group, String resource, UnaryOperator<String> discreet) {
