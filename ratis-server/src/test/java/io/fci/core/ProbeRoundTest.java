@@ -166,6 +166,16 @@ class ProbeRoundTest {
         assertThat(identified()).isEmpty();
     }
 
+    @Test
+    void theGroupWithTheHighestPriorityIsProbedFirst() {
+        create(NEW, AGENT);
+        var spec = spec(UNIT);
+        apply(new Command.CreateGroup(OLD, new GroupSpec(List.of(), List.of(A), spec.failover(), spec.resources(), "",
+                Takeover.LEASE, spec.failback(), spec.apart(), 900, List.of(), OptionalLong.empty()), Sorted.empty(),
+                Group.Desired.ONLINE));
+        assertThat(new ProbeSchedule(B).due(state, 0)).map(round -> round.group().name()).containsExactly(OLD, NEW);
+    }
+
     private List<ResourceSpec> identified() {
         var schedule = new ProbeSchedule(A);
         schedule.due(state, 0);

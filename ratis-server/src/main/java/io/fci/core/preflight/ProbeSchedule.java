@@ -43,7 +43,11 @@ public final class ProbeSchedule {
     private final NodeName self;
     private final SortedMap<GroupName, Slot> slots = new TreeMap<>();
     private final SortedSet<Slot> queue = new TreeSet<>(Comparator.comparingLong(Slot::due).thenComparing(Slot::group));
-    private final SortedSet<GroupName> requested = new TreeSet<>();
+    /// Of the requested groups. An entry changes only while its group is not in [#requested].
+    private final SortedMap<GroupName, Integer> priorities = new TreeMap<>();
+    /// A start waits for its probes, so the highest priority comes first.
+    private final SortedSet<GroupName> requested = new TreeSet<>(Comparator
+            .comparing((GroupName name) -> -priorities.getOrDefault(name, 0)).thenComparing(Comparator.naturalOrder()));
     private final SortedSet<GroupName> running = new TreeSet<>();
     /// A stop action is tried once, so that one that does not help leaves the resource to the operator.
     private final SortedMap<GroupName, SortedSet<ResourceName>> stopped = new TreeMap<>();
@@ -139,6 +143,7 @@ public final class ProbeSchedule {
         for (var name : state.groups().changedSince(seen)) {
             long due = remove(name).map(Slot::due).orElse(Long.MAX_VALUE);
             requested.remove(name);
+            priorities.remove(name);
             if (state.group(name).filter(group -> group.probes().uncleanNodes().contains(self)).isEmpty()) {
                 stopped.remove(name);
             }
@@ -149,6 +154,7 @@ public final class ProbeSchedule {
                     .ifPresent(group -> {
                         put(new Slot(name, Math.min(due, now + interval(group)), cost(group)));
                         if (group.probes().requests().containsKey(self)) {
+                            priorities.put(name, group.spec().priority());
                             requested.add(name);
                         }
                     });
