@@ -17,7 +17,7 @@ final class Workload {
     /// and has the highest priority.
     static FailoverInstance ofFiveResources(Plan plan, int number) {
         String[] sleep = {"/bin/sleep", "infinity"};
-        return instance(plan, number, sleep).process(sleep).priority(number == 0 ? 1 : 0)
+        return instance(plan, number, sleep).process(sleep).priority(number == 0 ? 1_000 : 500)
                 .process(Service.command()[0], Service.command()[1], Integer.toString(port(number)));
     }
 
