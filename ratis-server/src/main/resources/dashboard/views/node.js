@@ -41,7 +41,8 @@ export function NodeView({ node, cluster, query }) {
       "Fencing devices": status.fencingDevices?.map(({ id }) => id).join(", ") ?? "none",
     }} /></section>
     <${Card} title="Groups">
-      <${GroupTable} groups=${cluster.groups.filter((group) => groupHosts(group).includes(node.name))} query=${query} empty="${name} owns no groups." />
+      <${GroupTable} groups=${cluster.groups.filter((group) => groupHosts(group).includes(node.name))}
+        query=${query} empty="${name} owns no groups." />
     <//>
     <${Card} title="Recent events" aside=${html`<a href=${href("timeline", { object: node.name })}>Timeline</a>`}>
       <${EventList} events=${cluster.events.filter((event) => eventObject(event) === node.name).slice(0, MAX_EVENTS)} />

@@ -43,7 +43,8 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
 
     String method() {
         return String.join("\n", Outage.METHOD, idle.method(),
-                "Profile lan. A group is an address, a name and three processes, one of them a server. Writes go to the leader.",
+                "Profile lan. A group is an address, a name and three processes, one of them a server.",
+                "Writes go to the leader.",
                 "The nodes crash in turn. Each restarts and gets its share of the groups back before the next crash.",
                 "Floor: the lease wait of " + LEASE_WAIT_MILLIS + " ms, plus starting as many processes as were lost,"
                         + " with posix_spawn on all CPUs after the cluster has stopped.");

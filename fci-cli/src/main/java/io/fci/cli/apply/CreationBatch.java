@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// New groups that are created concurrently, because each creation waits for an address probe and for the nodes' checks.
+/// New groups that are created concurrently, because each creation waits for an address probe and the nodes' checks.
 final class CreationBatch {
     private static final int MAX_SIZE = 16;
     /// The placement of a group depends on those before it, so a small run stays sequential and repeatable.
