@@ -25,7 +25,9 @@ public record Operation(long id, Kind kind, About about, Trigger trigger, Route 
     }
 
     public enum Cause {
-        REQUESTED, RESOURCE_FAILED, NODE_LOST, INITIAL_PLACEMENT, CONFIG_CHANGED, NODE_DRAINED, FAILBACK, REQUIREMENT_FAILED;
+        REQUESTED, RESOURCE_FAILED, NODE_LOST, INITIAL_PLACEMENT, CONFIG_CHANGED, NODE_DRAINED, FAILBACK,
+        /// Also a move to a node that meets more of the weighted requirements.
+        REQUIREMENT_FAILED;
 
         /// Whether the group still served its clients when the operation began, if it ran at all.
         public boolean isPlanned() {
