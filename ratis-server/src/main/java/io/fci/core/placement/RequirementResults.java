@@ -179,4 +179,10 @@ public final class RequirementResults {
         return group.requirements().resultsOf(node).values().stream().filter(RequirementResult::recovered)
                 .max(Comparator.comparingLong(RequirementResult::revision));
     }
+
+    /// Whether clients still use the group that this operation stops. A weighted requirement moves one that works.
+    public static boolean servesUntilStopped(State state, Group group, Operation operation) {
+        return operation.cause().isPlanned() || (operation.cause() == Operation.Cause.REQUIREMENT_FAILED
+                && ownerQualifies(state, group));
+    }
 }

@@ -6,6 +6,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.Copy.Membership;
@@ -184,7 +185,7 @@ public final class CopyRules {
         if (group.owner().filter(owner -> owner.node().equals(c.node()) && owner.epoch() == c.epoch()).isEmpty()) {
             throw Refused.because(STALE, "the owner of group " + group.name() + " has changed");
         }
-        Operations.running(turn, group).filter(each -> CopyStates.servesUntilStopped(turn.state(), group, each))
+        Operations.running(turn, group).filter(each -> RequirementResults.servesUntilStopped(turn.state(), group, each))
                 .filter(each -> each.outage().from().equals(OptionalLong.of(each.course().started().clusterTime())))
                 .ifPresent(operation -> {
                     turn.put(operation.withOutageFrom(turn.now()));

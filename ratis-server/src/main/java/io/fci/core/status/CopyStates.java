@@ -1,6 +1,5 @@
 package io.fci.core.status;
 
-import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
@@ -8,7 +7,6 @@ import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceState;
@@ -81,11 +79,5 @@ public final class CopyStates {
                 ? reason.filter(_ -> child.deferredStart().isEmpty())
                 : child.resources().values().stream().filter(each -> each.phase() != ResourceState.Phase.ONLINE)
                         .flatMap(each -> each.failure().stream()).findFirst();
-    }
-
-    /// Whether clients still use the primary that this operation stops. A weighted requirement moves one that works.
-    public static boolean servesUntilStopped(State state, Group group, Operation operation) {
-        return operation.cause().isPlanned() || (operation.cause() == Operation.Cause.REQUIREMENT_FAILED
-                && RequirementResults.ownerQualifies(state, group));
     }
 }

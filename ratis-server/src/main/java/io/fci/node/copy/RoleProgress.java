@@ -1,11 +1,11 @@
 package io.fci.node.copy;
 
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.replication.CopyGoals.RoleStep;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.State;
-import io.fci.core.status.CopyStates;
 import io.fci.resource.Ending;
 import java.util.Optional;
 
@@ -71,7 +71,7 @@ final class RoleProgress {
     boolean mayPrepare(State state, Group group, long asked) {
         return asked == epoch && owns(group, epoch) && !runs(group) && ending.flatMap(Ending::how).isEmpty()
                 && group.operation().stream().mapToObj(state::operation).flatMap(Optional::stream)
-                        .allMatch(operation -> CopyStates.servesUntilStopped(state, group, operation));
+                        .allMatch(operation -> RequirementResults.servesUntilStopped(state, group, operation));
     }
 
     /// @return when the preparation began, since each resource of the group waits for the same one
