@@ -154,6 +154,7 @@ final class NodeProblems {
         if (isQuorumAtRisk(state)) {
             var missing = state.nodes().values().stream().filter(node -> node.voter() && !Majority.votes(node))
                     .toList();
+            var names = Majority.list(missing.stream().map(Node::name).toList(), "or");
             add(ProblemCode.QUORUM_AT_RISK,
                     missing.stream().filter(node -> !node.isUp()).mapToLong(node -> node.lease().since().wall()).max()
                             .orElse(Problem.UNKNOWN),
@@ -161,8 +162,7 @@ final class NodeProblems {
                             + " is lost, everything stops, because the cluster loses quorum",
                     missing.isEmpty()
                             ? "add a third voter; a witness is enough"
-                            : (missing.stream().anyMatch(Node::isUp) ? "repair %s" : "bring %s back")
-                                    .formatted(Majority.list(missing.stream().map(Node::name).toList(), "or")));
+                            : missing.stream().anyMatch(Node::isUp) ? "repair " + names : "bring " + names + " back");
         }
     }
 
