@@ -77,7 +77,7 @@ final class PlanExecution {
                 // The server no longer lists all that a restart or a stop in progress releases.
                 unfinished.stream().filter(change -> !change.hasFailed() && !remaining.containsKey(change.name())
                         && change.operation().getKind() != Operation.Kind.KIND_ONLINE)
-                        .forEach(change -> await(change.name()));
+                        .forEach(change -> awaitStop(change.name()));
             }
             for (int index = 0; index < steps.size();) {
                 var batch = CreationBatch.at(steps, index);
@@ -195,7 +195,8 @@ final class PlanExecution {
         return settings.waits() ? starts.check() : Optional.empty();
     }
 
-    private void awaitRelease(String holder, Group taker) {
+    /// Waits for the holder's operation. A failed start has stopped the earlier resources, so the run continues.
+    private void awaitStop(String holder) {
         var operation = running.get(holder);
         try {
             await(holder);
@@ -207,6 +208,10 @@ final class PlanExecution {
             running.put(holder, operation);
             released.add(holder);
         }
+    }
+
+    private void awaitRelease(String holder, Group taker) {
+        awaitStop(holder);
         current = holder;
         if (released.add(holder)) {
             // An operator or an earlier run may have begun to stop it.

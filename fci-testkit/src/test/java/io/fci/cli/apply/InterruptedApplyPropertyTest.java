@@ -35,6 +35,7 @@ import java.util.concurrent.locks.LockSupport;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -128,6 +129,16 @@ class InterruptedApplyPropertyTest {
         assertThat(deploy(before, after, Optional.of(writes))).as("%s", output).isEqualTo(whole);
         assertThat(overlaps).as("%s", output).isEmpty();
         output.getBuffer().setLength(0);
+    }
+
+    @Example
+    void aGroupTakesOverAProgramFromAFailingRestartOfAnEarlierRun() throws IOException {
+        var absent = new Service(false, 'a', 3, "one", false);
+        var before = List.of(new Service(true, 'a', 0, "one", false), absent, absent, absent);
+        var after = List.of(new Service(true, 'a', 1, "bad", false), new Service(true, 'a', 0, "one", false), absent,
+                absent);
+        assertThat(deploy(before, after, Optional.of(1))).as("%s", output)
+                .isEqualTo(new Result(ExitCode.OPERATION_FAILED, List.of("groups/-0a bad", "groups/-1a one")));
     }
 
     private Result deploy(List<Service> before, List<Service> after, Optional<Integer> killedAfterWrites)
