@@ -79,7 +79,7 @@ final class GuardNews implements GuardEvents {
         });
     }
 
-    /// Runs the listener once per renewal interval, with or without a guard. The listener must not block.
+    /// Runs the listener once per heartbeat interval, with or without a guard. The listener must not block.
     void onQuiet(Runnable listener) {
         tickListeners.add(listener);
     }

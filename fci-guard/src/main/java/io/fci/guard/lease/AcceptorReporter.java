@@ -152,6 +152,10 @@ final class AcceptorReporter {
         rounds.dueFrom(now);
     }
 
+    void advanceRound(long now, long withinNanos) {
+        rounds.advance(now, withinNanos);
+    }
+
     /// The datagrams for all voters.
     List<Datagram> reports(long now) {
         List<Datagram> reports = voter ? acceptor.verdicts(now) : new ArrayList<>();

@@ -77,7 +77,7 @@ public final class LeaseKeeper {
         this.states = new LeaseStateMachine(profile, lease, groups, daemon, effects, this::beforeEnd);
         this.reporter = new AcceptorReporter(self, profile);
         this.answering = new Answering(profile, probed, now);
-        this.heartbeats = new Recurring(profile);
+        this.heartbeats = new Recurring(profile.heartbeatNanos());
     }
 
     public Holder holder() {
@@ -270,7 +270,23 @@ public final class LeaseKeeper {
         contact.received(now, from);
         noteQuorum(now);
         handle(now, from, message);
+        if (message instanceof Datagram.Renew renewal) {
+            synchronise(now, from, renewal);
+        }
         return effects;
+    }
+
+    /// Moves the periodic work to the arrival of one peer's renewals, so that the thread wakes once for both. All nodes
+    /// follow the same voter, because nodes that followed each other would renew faster and faster.
+    private void synchronise(long now, String from, Datagram.Renew renewal) {
+        var voters = holder().acceptors();
+        if (holder().state() == LeaseState.HELD && !voters.isEmpty() && from.equals(voters.first())
+                && renewal.profile().renewMillis() == profile.renewMillis()) {
+            long within = profile.renewNanos() * 4 / 5;
+            lease.advanceRenewal(now, within);
+            reporter.advanceRound(now, within);
+            heartbeats.advance(now, within);
+        }
     }
 
     private void handle(long now, String from, Datagram message) {

@@ -80,6 +80,11 @@ final class NodeLease {
         vitals.ended();
     }
 
+    /// Renews now instead of a little later. An earlier renewal is always safe.
+    void advanceRenewal(long now, long withinNanos) {
+        renewals.advance(now, withinNanos);
+    }
+
     long nextRenewal(long now) {
         return mayRenew(now) ? renewals.next() : Long.MAX_VALUE;
     }

@@ -9,7 +9,11 @@ final class Recurring {
     private long next;
 
     Recurring(Profile profile) {
-        this.intervalNanos = profile.renewNanos();
+        this(profile.renewNanos());
+    }
+
+    Recurring(long intervalNanos) {
+        this.intervalNanos = intervalNanos;
     }
 
     long next() {
@@ -19,6 +23,13 @@ final class Recurring {
     /// It is due from then on.
     void dueFrom(long nanos) {
         next = nanos;
+    }
+
+    /// Makes it due now if it would be within that time.
+    void advance(long now, long withinNanos) {
+        if (next > now && next - now < withinNanos) {
+            next = now;
+        }
     }
 
     /// Whether it is to be done now. If so, it is due again an interval later.

@@ -22,6 +22,7 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
     private static final int LEAST_RENEW = 10;
     private static final int MOST_RENEW = 1_000;
     private static final int RENEWALS = 4;
+    private static final int MAX_SPARSE_HEARTBEAT_RENEW = 50;
     private static final int LEAST_LEASE = 100;
     private static final int LEAST_REACTION = 50;
     private static final int MOST_TOGETHER = 10_000;
@@ -109,6 +110,14 @@ public record Profile(String name, int renewMillis, int leaseMillis, int reactio
     /// H: a renewal is sent this often.
     public long renewNanos() {
         return renewMillis * NANOS;
+    }
+
+    /// The guard sends its daemon a heartbeat this often. A lease of many short renewal intervals leaves enough time
+    /// to notice a silent guard with fewer heartbeats.
+    public long heartbeatNanos() {
+        return renewMillis <= MAX_SPARSE_HEARTBEAT_RENEW && leaseMillis >= 10 * renewMillis
+                ? RENEWALS * renewNanos()
+                : renewNanos();
     }
 
     /// D: the lease ends this long after the send time of the newest renewal that a majority acknowledged.

@@ -469,8 +469,8 @@ public final class GuardLink implements Hands, AutoCloseable {
     /// As often as the guard says that it lives.
     private void feel() {
         while (!closed) {
-            LockSupport.parkNanos(profile.renewNanos());
-            events.quiet(pulse.look(clock.base().monotonicNanos(), profile.leaseNanos()));
+            LockSupport.parkNanos(profile.heartbeatNanos());
+            events.quiet(pulse.look(clock.base().monotonicNanos(), profile));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fci.transport.guard;
 
+import io.fci.guard.protocol.Profile;
 import java.time.Duration;
 
 /// Whether the guard still speaks, told from its signs of life and looked at with their rhythm. Safe for use by any thread.
@@ -7,8 +8,8 @@ import java.time.Duration;
 /// Silence begins after a number of looks, and a late look counts for a lease at most: a daemon that stood still itself
 /// has looked only once meanwhile, and what the guard said lies unread in its socket.
 final class Pulse {
-    /// One more may be on its way, and one late.
-    private static final int LOOKS = 5;
+    /// A heartbeat may be late by this many renewal intervals.
+    private static final int TOLERATED_RENEWALS = 4;
 
     private boolean everHeard;
     private long lastNanos;
@@ -23,10 +24,10 @@ final class Pulse {
     }
 
     /// How long the guard has said nothing; zero: it speaks, or was never heard.
-    synchronized Duration look(long now, long leaseNanos) {
-        quietNanos += Math.clamp(now - lastNanos, 0, leaseNanos);
+    synchronized Duration look(long now, Profile profile) {
+        quietNanos += Math.clamp(now - lastNanos, 0, profile.leaseNanos());
         lastNanos = now;
-        if (looks < LOOKS) {
+        if (looks <= TOLERATED_RENEWALS * profile.renewNanos() / profile.heartbeatNanos()) {
             looks++;
             return Duration.ZERO;
         }

@@ -2,6 +2,7 @@ package io.fci.transport.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.guard.protocol.Profile;
 import java.time.Duration;
 import java.util.Random;
 import net.jqwik.api.Example;
@@ -10,7 +11,7 @@ import net.jqwik.api.Property;
 
 class PulsePropertyTest {
     private static final long H = 50_000_000;
-    private static final long LEASE = 10 * H;
+    private static final long LEASE = Profile.LAN.leaseNanos();
 
     @Property
     void fiveLooksWithoutAWordAreSilenceAndNothingLessIs(@ForAll long seed) {
@@ -30,7 +31,7 @@ class PulsePropertyTest {
                 counted = 0;
                 unheard = 0;
             }
-            var quiet = pulse.look(now, LEASE);
+            var quiet = pulse.look(now, Profile.LAN);
             assertThat(quiet).isEqualTo(unheard < 5 ? Duration.ZERO : Duration.ofNanos(Math.max(1, counted)));
             unheard++;
         }
@@ -42,7 +43,7 @@ class PulsePropertyTest {
         pulse.heard(0);
         var quiet = Duration.ZERO;
         for (int i = 0; i < 6; i++) {
-            quiet = pulse.look(400 * H + i * H, LEASE);
+            quiet = pulse.look(400 * H + i * H, Profile.LAN);
         }
         assertThat(quiet).isEqualTo(Duration.ofNanos(LEASE + 5 * H));
     }
@@ -51,7 +52,18 @@ class PulsePropertyTest {
     void whoWasNeverHeardIsNotQuiet() {
         var pulse = new Pulse();
         for (int i = 0; i < 20; i++) {
-            assertThat(pulse.look(i * H, LEASE)).isEqualTo(Duration.ZERO);
+            assertThat(pulse.look(i * H, Profile.LAN)).isEqualTo(Duration.ZERO);
         }
+    }
+
+    @Example
+    void sparseHeartbeatsStillRevealASilentGuardBeforeItsNodeCanBeDeclaredLost() {
+        long interval = Profile.VM.heartbeatNanos();
+        var pulse = new Pulse();
+        pulse.heard(0);
+        assertThat(pulse.look(interval, Profile.VM)).isZero();
+        assertThat(pulse.look(2 * interval, Profile.VM)).isZero();
+        assertThat(pulse.look(3 * interval, Profile.VM)).isPositive();
+        assertThat(3 * interval).isLessThan(Profile.VM.acceptorWaitNanos());
     }
 }
