@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// | Line | Meaning |
 /// |---|---|
 /// | `D KILL FREEZE ESCALATE WINDOW` | The [LauncherDeadlines]. They are absolute, so a line that is read late extends nothing. |
+/// | `D KILL FREEZE ESCALATE WINDOW 1` | The same for a node without groups, whose launcher need not be punctual. |
 /// | `S` | The guard has suspended the groups and is verifying the freeze, so the launcher escalates half a window later. |
 /// | `V` | The guard has suspended the groups and verified the freeze. Valid until the next `D`. |
 /// | `Q` | Nothing is held. |
@@ -39,9 +40,30 @@ final class LauncherLine {
 
     /// The lease ends at `deadlineNanos` of [BootClock].
     void heldUntil(long deadlineNanos) {
-        long steered = SteeredClock.now() - behindNanos;
-        var times = LauncherDeadlines.of(steered, deadlineNanos - BootClock.now(), reactionNanos);
+        var times = times(deadlineNanos);
         pipe.ifPresent(to -> count(to.write('D', times.kill(), times.freeze(), times.escalate(), times.window())));
+    }
+
+    /// No group is open, and none will be before the next [#heldUntil].
+    void emptyUntil(long deadlineNanos) {
+        var times = times(deadlineNanos);
+        pipe.ifPresent(to -> count(to.write('D', times.kill(), times.freeze(), times.escalate(), times.window(), 1)));
+    }
+
+    /// Replaces the deadline of [#emptyUntil]. If its read times out just as a line ends, the launcher takes that line
+    /// only with the next one, so a second line follows.
+    ///
+    /// @return false if the pipe is full
+    boolean tighten(long deadlineNanos) {
+        long lost = unsaid.get();
+        heldUntil(deadlineNanos);
+        pipe.ifPresent(to -> count(to.write('A')));
+        return unsaid.get() == lost;
+    }
+
+    private LauncherDeadlines times(long deadlineNanos) {
+        long steered = SteeredClock.now() - behindNanos;
+        return LauncherDeadlines.of(steered, deadlineNanos - BootClock.now(), reactionNanos);
     }
 
     void verifyingFreeze() {
@@ -70,7 +92,7 @@ final class LauncherLine {
         return unsaid.get();
     }
 
-    /// Whether the launcher has ended. While a lease is held, that is known within one renewal, otherwise within a second.
+    /// Whether the launcher has ended. While a group is open, that is known within one renewal, otherwise within a second.
     boolean gone() {
         return gone;
     }

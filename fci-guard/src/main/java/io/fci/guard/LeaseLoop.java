@@ -43,6 +43,7 @@ final class LeaseLoop {
     private final LeaseGrant permission;
     private final Machine machine;
     private final LauncherLine launcher;
+    private final DeadlineRelay relay;
     private final Watchdog watchdog;
     private final Vitals vitals;
     private final Log log;
@@ -101,6 +102,9 @@ final class LeaseLoop {
         }, now);
         this.orders = new LeaseOrders(keeper, log);
         this.deadline = new DeadlineWatch(plane::wake);
+        this.relay = new DeadlineRelay(launcher, machine.gate(), permission.deadlineDemand(), () -> groups.count(),
+                profile);
+        permission.deadlineDemand().onDemand(plane::wake);
     }
 
     /// None of them may block: `begin`, `silent`, which ends a daemon that hangs, and `unwatched`, which ends this guard.
@@ -164,6 +168,7 @@ final class LeaseLoop {
         boolean more = obey();
         long now = BootClock.now();
         perform(keeper.round(now));
+        relay.serveDemand();
         plane.greet(now);
         launcher.alive(now);
         if (launcher.gone()) {
@@ -244,11 +249,11 @@ final class LeaseLoop {
         switch (effect) {
             case Effect.Send m -> plane.send(m.to(), m.message());
             case Effect.EndAt m -> {
-                launcher.heldUntil(m.nanos());
+                relay.endAt(m.nanos(), keeper.holder().state() == LeaseState.HELD);
                 deadline.until(m.nanos());
             }
             case Effect.Permit m -> permission.until(m.incarnation(), m.untilNanos());
-            case Effect.OpenUntil m -> machine.gate().openUntil(m.nanos());
+            case Effect.OpenUntil m -> relay.openGateUntil(m.nanos());
             case Effect.PetUntil m -> watchdog.freshUntil(m.nanos());
             case Effect.TearDown m ->
                 teardown.accept(
@@ -265,12 +270,21 @@ final class LeaseLoop {
             case Effect.Supersede m -> m.daemon().supersede();
             case Effect.HangUp m -> m.daemon().close(m.why());
             case Effect.Log m -> log.warn(m.message(), "incarnation", m.incarnation(), "reason", m.reason());
-            case Effect.Plain.VERIFYING_FREEZE -> launcher.verifyingFreeze();
-            case Effect.Plain.FREEZE_VERIFIED -> launcher.freezeVerified();
-            case Effect.Plain.WITHDRAW -> permission.withdraw();
+            case Effect.Plain.VERIFYING_FREEZE -> {
+                relay.enforce();
+                launcher.verifyingFreeze();
+            }
+            case Effect.Plain.FREEZE_VERIFIED -> {
+                relay.enforce();
+                launcher.freezeVerified();
+            }
+            case Effect.Plain.WITHDRAW -> {
+                permission.withdraw();
+                relay.enforce();
+            }
             case Effect.Plain.STARVE -> watchdog.starve();
             case Effect.Plain.KILL_ALL -> machine.processes().killAll();
-            case Effect.Plain.CLOSE_GATE -> machine.gate().close();
+            case Effect.Plain.CLOSE_GATE -> relay.closeGate();
             case Effect.Plain.NOTHING_HELD -> launcher.nothingHeld();
             case Effect.Plain.REPLACE_DAEMON -> daemonSilent.run();
             case Effect.Plain.UNWATCHED -> launcherGone.run();

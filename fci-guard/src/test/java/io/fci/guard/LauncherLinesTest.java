@@ -52,6 +52,18 @@ class LauncherLinesTest {
     }
 
     @Test
+    void anExactDeadlineReplacesTheLaterOneOfAnEmptyNode() throws Exception {
+        var said = heard("D 999999999999 999999999999 999999999999 5 1\\nD ${soon}\\n");
+        Deadline.until("the groups are ended", 10_000, () -> Files.readString(said).contains(ENDED));
+    }
+
+    @Test
+    void aGuardThatHangsOnAnEmptyNodeIsNoticed() throws Exception {
+        var said = heard("D ${soon} ${soon} ${soon} 5 1\\n");
+        Deadline.until("the deadline passes", 10_000, () -> Files.readString(said).contains(ENDED));
+    }
+
+    @Test
     @Tag("thorough")
     void whatIsGivenUpBehindADeadlineHasNone() throws Exception {
         var said = heard("D ${soon}Q\\n");

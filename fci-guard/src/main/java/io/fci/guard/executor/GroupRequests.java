@@ -155,8 +155,14 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
 
     private HandsAnswer open(HandsRequest.Open request, Authorization authorization)
             throws IOException, RefusedException {
-        synchronized (authority.epochs()) {
-            suspension.opened(steps.open(request.claim(), request.terms(), authorization));
+        var demand = authority.lease().deadlineDemand();
+        demand.beginOpen();
+        try {
+            synchronized (authority.epochs()) {
+                suspension.opened(steps.open(request.claim(), request.terms(), authorization));
+            }
+        } finally {
+            demand.endOpen();
         }
         return DONE;
     }

@@ -27,8 +27,8 @@ public final class PipeEnd {
     private static final int CLOSE_ON_EXEC = 1;
     private static final int NONBLOCKING = 0x800;
     private static final int BROKEN_PIPE = 32;
-    /// A letter, four numbers with their spaces, the end of the line.
-    private static final int LONGEST = 1 + 4 * (1 + 19) + 1;
+    /// A letter, five numbers with their spaces, the end of the line.
+    private static final int LONGEST = 1 + 5 * (1 + 19) + 1;
 
     private static final MethodHandle FCNTL = Libc.variadic("fcntl", 2,
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
@@ -58,8 +58,17 @@ public final class PipeEnd {
 
     /// `word a b c d`. A negative number is written as 0.
     public Written write(char word, long a, long b, long c, long d) {
+        return writeNumbers(word, prepend(a, prepend(b, prepend(c, prepend(d, LONGEST - 1)))));
+    }
+
+    /// `word a b c d e`.
+    public Written write(char word, long a, long b, long c, long d, long e) {
+        return writeNumbers(word, prepend(a, prepend(b, prepend(c, prepend(d, prepend(e, LONGEST - 1))))));
+    }
+
+    private Written writeNumbers(char word, int first) {
+        int at = first;
         line.set(JAVA_BYTE, LONGEST - 1, (byte) '\n');
-        int at = prepend(a, prepend(b, prepend(c, prepend(d, LONGEST - 1))));
         line.set(JAVA_BYTE, --at, (byte) word);
         return write(at, LONGEST - at);
     }

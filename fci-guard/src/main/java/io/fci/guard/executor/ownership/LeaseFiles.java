@@ -98,7 +98,12 @@ public final class LeaseFiles {
             throw e.getCause();
         }
         this.writer = Thread.ofPlatform().daemon().name("lease files").start(this::run);
-        lease.onChange(() -> LockSupport.unpark(writer));
+        lease.onChange(() -> {
+            // A new entry reads the lease itself.
+            if (!entries.isEmpty()) {
+                LockSupport.unpark(writer);
+            }
+        });
     }
 
     private static void over(Path file) {

@@ -25,6 +25,7 @@ public final class LeaseGrant {
     }
 
     private final LongSupplier clock;
+    private final DeadlineDemand deadlineDemand = new DeadlineDemand();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile State state = new State(0, Long.MIN_VALUE, false, 0, Long.MAX_VALUE, 0);
     /// Pauses before this time are already in [State#pausedNanos].
@@ -83,6 +84,10 @@ public final class LeaseGrant {
     /// The listener runs on the lease thread, and must not block.
     public void onChange(Runnable listener) {
         listeners.add(listener);
+    }
+
+    public DeadlineDemand deadlineDemand() {
+        return deadlineDemand;
     }
 
     public State state() {
