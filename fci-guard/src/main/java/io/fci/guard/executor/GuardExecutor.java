@@ -16,6 +16,7 @@ import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PendingStarts;
 import io.fci.guard.executor.ownership.Requester;
+import io.fci.guard.executor.ownership.StartBurst;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.executor.probe.Needs;
@@ -65,7 +66,7 @@ public final class GuardExecutor {
     private static final long OUTPUTS_MILLIS = 1_000;
     private static final long SHORTEN_MILLIS = 100;
     private static final long EXTENSIONS_MILLIS = 100;
-    private static final int EXTENSION_ROUNDS_PER_POLL = 5;
+    private static final long KILL_RECORDS_MILLIS = 500;
     private static final long SETTLE_PAUSE_NANOS = 2_000_000;
     private static final long REST_MILLIS = 5_000;
     private static final int TERM = 15;
@@ -77,6 +78,7 @@ public final class GuardExecutor {
     private final EpochTable epochs = new EpochTable();
     private final Authority authority;
     private final RequestQueue queue;
+    private final StartBurst burst;
     private final AuthorizedSteps steps;
     private final StopSteps stops;
     private final CleanupRecords records;
@@ -88,7 +90,6 @@ public final class GuardExecutor {
     private final Suspension suspension;
     private final GroupRequests requests;
     private volatile Consumer<MachineEvent> leaseThread = _ -> {};
-    private int extensionRounds;
 
     /// @param profile by which this guard holds its lease
     /// @param events to the daemon; must not block
@@ -99,6 +100,7 @@ public final class GuardExecutor {
         this.leaseFiles = leaseFiles;
         this.log = log;
         var chores = new Chores(log);
+        burst = chores.starts();
         var launcherFiles = new LauncherFiles(run);
         var kills = new KillReports(epochs, launcherFiles, machine.freezers(), chores, this::report, log);
         authority = new Authority(lease, epochs, kills::readKillRecord);
@@ -127,7 +129,8 @@ public final class GuardExecutor {
         var watch = new AddressWatch(machine.addresses(), authority, events,
                 links -> forEachOpen((open, authorizer) -> addresses.announceOn(links, open, authorizer)), log);
         suspension = new Suspension(new Suspension.Parts(machine, authority, steps, stops, records, stopActions,
-                addresses, watch, leaseFiles, launcherFiles, kills), fencing, profile.reactionNanos(), this::report,
+                addresses, watch, leaseFiles, launcherFiles, kills, burst), fencing, profile.reactionNanos(),
+                this::report,
                 events, log);
         var starts = new ResourceStarts(processes,
                 new Services(machine.processes(), processes, reaper, chores, records, extensions, run, events, log),
@@ -136,9 +139,10 @@ public final class GuardExecutor {
                 stopActions, examinations, addresses, records, leaseFiles, suspension, fencing);
 
         chores.every(KEEP_MILLIS, "keeper", () -> forEachOpen(addresses::keep));
+        chores.every(KILL_RECORDS_MILLIS, "kill records", kills::poll);
         chores.every(OUTPUTS_MILLIS, "outputs", () -> outputs.tidy(this::isOpen));
-        chores.every(SHORTEN_MILLIS, "words", words::shorten);
-        chores.every(EXTENSIONS_MILLIS, "extensions", () -> pollRunDirectory(extensions, kills));
+        words.onUse(chores.everyWhile(words::isInUse, SHORTEN_MILLIS, "words", words::shorten));
+        extensions.onUse(chores.everyWhile(extensions::isInUse, EXTENSIONS_MILLIS, "extensions", extensions::report));
         chores.every(REST_MILLIS, "rest", machine.addresses()::rest);
         watch.start();
     }
@@ -151,14 +155,6 @@ public final class GuardExecutor {
     /// The lease in whole seconds, the kernel's unit, plus one: a coarse limit behind the guard's own deadline.
     public static int lifetimeSeconds(Profile profile) {
         return Math.toIntExact(Math.ceilDiv(profile.leaseNanos(), 1_000_000_000L)) + 1;
-    }
-
-    private void pollRunDirectory(TimeoutExtensions extensions, KillReports kills) {
-        extensions.report();
-        extensionRounds = (extensionRounds + 1) % EXTENSION_ROUNDS_PER_POLL;
-        if (extensionRounds == 0) {
-            kills.poll();
-        }
     }
 
     private boolean isOpen(String group) {
@@ -183,6 +179,9 @@ public final class GuardExecutor {
             case HandsRequest.Claimed r -> {
                 // A superseded daemon must not even cancel a start.
                 if (from.isCurrent()) {
+                    if (r instanceof HandsRequest.Spawn || r instanceof HandsRequest.AddAddress) {
+                        burst.requested();
+                    }
                     requests.submit(r, from, reply);
                 } else {
                     reply.accept(Authorization.superseded().answer());

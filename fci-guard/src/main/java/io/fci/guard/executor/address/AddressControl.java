@@ -146,9 +146,13 @@ public final class AddressControl {
     /// Announcements that are left.
     ///
     /// @param pauseMillis between the first and the second of them; each pause is twice as long as the one before
-    private record Series(int left, long pauseMillis) {
+    private record Series(int left, long pauseMillis, boolean begun) {
+        Series(int left, long pauseMillis) {
+            this(left, pauseMillis, false);
+        }
+
         Series next() {
-            return new Series(left - 1, Math.max(pauseMillis, Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)));
+            return new Series(left - 1, Math.max(pauseMillis, Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)), true);
         }
     }
 
@@ -165,8 +169,14 @@ public final class AddressControl {
             authorizer.perform(() -> addresses.announce(put.target(), address));
         }
         if (series.left() > 1) {
-            chores.after(series.pauseMillis(), "announcing " + address.getHostAddress(),
-                    () -> announce(open, address, series.next(), authorizer.afterAnswer()));
+            var what = "announcing " + address.getHostAddress();
+            Chores.Deed again = () -> announce(open, address, series.next(), authorizer.afterAnswer());
+            // The first repetition never waits, because a switch may drop one of hundreds of announcements.
+            if (series.begun()) {
+                chores.afterStarts(series.pauseMillis(), what, again);
+            } else {
+                chores.after(series.pauseMillis(), what, again);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.fci.guard.executor.ownership;
 
 import io.fci.guard.host.RefusedException;
+import io.fci.guard.linux.BootClock;
 import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.util.Optional;
@@ -8,7 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// What the hands do without being asked at that moment: again and again for as long as the guard lives, or once a little
@@ -25,6 +28,7 @@ public final class Chores {
 
     private final ScheduledThreadPoolExecutor later = new ScheduledThreadPoolExecutor(2,
             Thread.ofPlatform().daemon().name("later-", 0).factory());
+    private final StartBurst starts = new StartBurst(BootClock::now);
     private final Log log;
 
     public Chores(Log log) {
@@ -39,6 +43,48 @@ public final class Chores {
             while (true) {
                 LockSupport.parkNanos(millis * 1_000_000);
                 chore.run();
+            }
+        });
+    }
+
+    /// Like [#every], but the thread sleeps while there is nothing to do.
+    ///
+    /// @return to be run after `needed` has become true; does not block
+    public Runnable everyWhile(BooleanSupplier needed, long millis, String name, Runnable chore) {
+        var idle = new AtomicBoolean(true);
+        var thread = Thread.ofPlatform().daemon().name(name).start(() -> {
+            while (true) {
+                idle.set(true);
+                while (!needed.getAsBoolean()) {
+                    LockSupport.park();
+                }
+                idle.set(false);
+                LockSupport.parkNanos(millis * 1_000_000);
+                chore.run();
+            }
+        });
+        return () -> {
+            if (idle.get()) {
+                LockSupport.unpark(thread);
+            }
+        };
+    }
+
+    public StartBurst starts() {
+        return starts;
+    }
+
+    /// Like [#after], for work that can wait for the end of a [StartBurst].
+    public void afterStarts(long millis, String what, Deed deed) {
+        afterStarts(millis, BootClock.now() + millis * 1_000_000 + StartBurst.MAX_NANOS, what, deed);
+    }
+
+    private void afterStarts(long millis, long latestNanos, String what, Deed deed) {
+        var _ = after(millis, what, () -> {
+            if (starts.isActive() && BootClock.now() < latestNanos) {
+                afterStarts(StartBurst.GAP_MILLIS, latestNanos, what, deed);
+            } else {
+                deed.run();
             }
         });
     }

@@ -83,10 +83,8 @@ final class ProcessSearch {
     /// title.
     Optional<String> identify(HandsRequest.Spawn program) throws IOException {
         var members = new ArrayList<Integer>();
-        for (var of : managed.open()) {
-            if (of.group().equals(program.claim().group())) {
-                members.addAll(managed.members(of, program.resource()));
-            }
+        for (var of : managed.epochsOf(program.claim().group())) {
+            members.addAll(managed.members(of, program.resource()));
         }
         var oldest = members.stream().min(Comparator.comparing(ProcessSearch::startTime).thenComparing(pid -> pid));
         if (oldest.isEmpty()) {

@@ -34,7 +34,8 @@ import java.util.function.LongSupplier;
 public final class ResourceProbes {
     /// Gives probe programs a cgroup that no stop action of a real epoch uses.
     private static final long PROBE_EPOCH = Long.MAX_VALUE;
-    private static final int MAX_CONCURRENT = 32;
+    /// As many as the daemon runs: its rounds, and the probes before a release.
+    private static final int MAX_CONCURRENT = 40;
     /// Processes that hang on dead storage cannot be killed, and a repeated probe must not pile them up.
     private static final int MAX_UNFINISHED_RUNS = 32;
     private static final int REMOVE_DELAY_MILLIS = 200;

@@ -25,6 +25,7 @@ public final class LastWords {
     private final Log log;
     private final AtomicLong numbers = new AtomicLong();
     private final Set<Path> written = ConcurrentHashMap.newKeySet();
+    private volatile Runnable onUse = () -> {};
 
     /// @param run the run directory
     public LastWords(Path run, Log log) throws IOException {
@@ -43,10 +44,20 @@ public final class LastWords {
     /// @param whole there was nothing before
     record Said(String text, boolean whole) {}
 
+    /// @param listener runs after [#isInUse] has become true, and must not block
+    public void onUse(Runnable listener) {
+        onUse = listener;
+    }
+
+    public boolean isInUse() {
+        return !written.isEmpty();
+    }
+
     /// A file that the next program makes.
     Path next() {
         var file = directory.resolve(Long.toString(numbers.incrementAndGet()));
         written.add(file);
+        onUse.run();
         return file;
     }
 

@@ -33,6 +33,7 @@ public final class TimeoutExtensions {
     private final AtomicLong numbers = new AtomicLong();
     /// Bounded by the number of running programs.
     private final Set<Tracked> tracked = ConcurrentHashMap.newKeySet();
+    private volatile Runnable onUse = () -> {};
 
     /// @param run the run directory
     public TimeoutExtensions(Path run, Consumer<ToDaemon> events, LongSupplier clock, Log log) throws IOException {
@@ -49,10 +50,20 @@ public final class TimeoutExtensions {
         }
     }
 
+    /// @param listener runs after [#isInUse] has become true, and must not block
+    public void onUse(Runnable listener) {
+        onUse = listener;
+    }
+
+    public boolean isInUse() {
+        return !tracked.isEmpty();
+    }
+
     /// The caller closes the result when the program has exited.
     public Tracked track(GroupEpoch of, String resource) {
         var program = new Tracked(of, resource);
         tracked.add(program);
+        onUse.run();
         return program;
     }
 

@@ -9,6 +9,7 @@ import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PollingThread;
+import io.fci.guard.executor.ownership.StartBurst;
 import io.fci.guard.executor.ownership.StopCommands;
 import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.host.GroupEpoch;
@@ -32,7 +33,7 @@ public final class Suspension {
     /// The parts of the executor that a suspension acts through.
     public record Parts(Machine machine, Authority authority, AuthorizedSteps steps, StopSteps stops,
             CleanupRecords records, StopCommands commands, AddressControl addresses, AddressWatch watch,
-            LeaseFiles leaseFiles, LauncherFiles launcherFiles, KillReports kills) {}
+            LeaseFiles leaseFiles, LauncherFiles launcherFiles, KillReports kills, StartBurst burst) {}
 
     private final Parts parts;
     private final Consumer<ToDaemon> daemon;
@@ -86,7 +87,7 @@ public final class Suspension {
                 }, log);
         addresses = new AddressSuspension(parts.machine(), authority, parts.stops(), parts.addresses(), parts.watch(),
                 parts.leaseFiles(), fencing, reactionNanos, events, log);
-        eligibilityWorker = new PollingThread("eligibility", eligibility::step);
+        eligibilityWorker = new PollingThread("eligibility", () -> eligibility.step(parts.burst().isActive()));
         freezeWorker = new PollingThread("freezes", () -> freezes.map(FreezeControl::step).orElse(PollingThread.IDLE));
         stopWorker = new PollingThread("group stops", groupStops::step);
         addressWorker = new PollingThread("suspension", addresses::step);

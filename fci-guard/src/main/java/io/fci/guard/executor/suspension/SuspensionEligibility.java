@@ -5,6 +5,7 @@ import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PollingThread;
+import io.fci.guard.executor.ownership.StartBurst;
 import io.fci.guard.host.Freezers;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.lease.OpenGroup;
@@ -25,6 +26,8 @@ import java.util.function.Consumer;
 final class SuspensionEligibility implements OpenGroups {
     private static final long FIRST_SCAN_NANOS = 1_000_000_000;
     private static final long MAX_SCAN_INTERVAL_NANOS = 600_000_000_000L;
+    private static final int SCAN_PAUSE_FACTOR = 9;
+    private static final long MAX_SCAN_PAUSE_NANOS = 20_000_000;
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private record Scan(long dueNanos, long intervalNanos) {}
@@ -158,13 +161,17 @@ final class SuspensionEligibility implements OpenGroups {
     }
 
     /// @return the nanoseconds until the next step
-    long step() {
+    long step(boolean holdScans) {
         boolean published = publishChanges();
+        if (holdScans) {
+            return StartBurst.GAP_MILLIS * 1_000_000;
+        }
         long now = lease.now();
         var due = scans.entrySet().stream().filter(entry -> entry.getValue().dueNanos() <= now).findFirst();
         if (due.isPresent()) {
             scan(due.get().getKey(), due.get().getValue());
-            return 0;
+            // This thread has real-time priority, and the groups that it scans are still starting.
+            return changed.isEmpty() ? Math.min(SCAN_PAUSE_FACTOR * (lease.now() - now), MAX_SCAN_PAUSE_NANOS) : 0;
         }
         long next = scans.values().stream().mapToLong(scan -> scan.dueNanos() - now).min().orElse(PollingThread.IDLE);
         return published ? next : Math.min(next, RETRY_NANOS);
