@@ -19,6 +19,7 @@ public final class BackgroundTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
     /// A stuck step must not delay the daemon's exit.
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+    private static final long SECOND_NANOS = 1_000_000_000;
 
     private final String name;
     private final Consumer<Throwable> fatal;
@@ -102,7 +103,7 @@ public final class BackgroundTask implements AutoCloseable {
     private void repeat(Duration delay, Step step) {
         try {
             for (var wait = delay;; wait = step.run()) {
-                if (wakeUp.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (wakeUp.tryAcquire(aligned(wait.toNanos(), System.nanoTime()), TimeUnit.NANOSECONDS)) {
                     var pause = debounce.get();
                     // A sleep of zero yields the CPU, which a failover's tasks cannot afford on a busy machine.
                     if (pause.isPositive()) {
@@ -114,6 +115,13 @@ public final class BackgroundTask implements AutoCloseable {
         } catch (InterruptedException e) {
             LOG.debug("Task stopped: task={}", name);
         }
+    }
+
+    /// Shortens a wait of one second so that it ends with those of other tasks, and their carrier thread wakes once.
+    static long aligned(long waitNanos, long now) {
+        long untilTick = SECOND_NANOS - Math.floorMod(now, SECOND_NANOS);
+        // Never less than half, so a task may need two waits to fall into step.
+        return waitNanos == SECOND_NANOS ? Math.max(untilTick, SECOND_NANOS / 2) : waitNanos;
     }
 
     /// Interrupts a thread that loops, and waits briefly for its exit.

@@ -12,6 +12,7 @@ import java.util.List;
 /// What load balancers and probes are told by gRPC's own health service: whether this node can answer for the cluster. It serves when
 /// there is a cluster and this node has caught up with a quorum; an open port alone means nothing.
 public final class Health implements AutoCloseable {
+    /// Also keeps the freshness of the state current for the name server, when nobody watches.
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
     private final HealthStatusManager manager = new HealthStatusManager();

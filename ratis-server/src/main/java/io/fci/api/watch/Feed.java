@@ -26,6 +26,7 @@ public final class Feed implements AutoCloseable {
     private static final int MOST_WATCHERS = 200;
     private static final int MOST_INPUTS = 10_000;
     private static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration IDLE_TICK = Duration.ofSeconds(5);
     private static final Duration FUTURE = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
@@ -101,7 +102,7 @@ public final class Feed implements AutoCloseable {
     private void run() {
         while (!closed) {
             try {
-                var input = inputs.poll(TICK.toMillis(), TimeUnit.MILLISECONDS);
+                var input = inputs.poll((watchers.isEmpty() ? IDLE_TICK : TICK).toMillis(), TimeUnit.MILLISECONDS);
                 boolean lost = overflown.getAndSet(false);
                 if (input != null) {
                     dequeued(input);

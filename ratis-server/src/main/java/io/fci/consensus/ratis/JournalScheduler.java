@@ -3,6 +3,10 @@ package io.fci.consensus.ratis;
 import io.fci.consensus.ratis.support.Fatal;
 import io.fci.consensus.ratis.support.Vital;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +28,9 @@ final class JournalScheduler {
             Thread.ofPlatform().name("raft-storage").daemon().factory());
     private final ScheduledExecutorService stall = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("raft-stall").daemon().factory());
+    private final Map<Timer, List<Runnable>> shared = new ConcurrentHashMap<>();
+
+    private record Timer(ScheduledExecutorService thread, long millis) {}
 
     JournalScheduler(Fatal fatal) {
         this.fatal = fatal;
@@ -49,8 +56,17 @@ final class JournalScheduler {
         schedule(stall, millis, task);
     }
 
+    /// Tasks of one thread with the same interval share a timer, so that the thread wakes once for all.
     private void schedule(ScheduledExecutorService thread, long millis, Runnable task) {
-        thread.scheduleWithFixedDelay(new Vital(task, fatal), millis, millis, TimeUnit.MILLISECONDS);
+        shared.computeIfAbsent(new Timer(thread, millis), _ -> {
+            var tasks = new CopyOnWriteArrayList<Runnable>();
+            thread.scheduleWithFixedDelay(() -> tasks.forEach(each -> {
+                if (!thread.isShutdown()) {
+                    each.run();
+                }
+            }), millis, millis, TimeUnit.MILLISECONDS);
+            return tasks;
+        }).add(new Vital(task, fatal));
     }
 
     void stop() {

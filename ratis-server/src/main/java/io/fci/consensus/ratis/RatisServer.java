@@ -7,6 +7,7 @@ import io.fci.consensus.codec.CodecException;
 import io.fci.consensus.codec.OutcomeCodec;
 import io.fci.consensus.ratis.proposal.GroupCommit;
 import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.consensus.ratis.settings.HeartbeatLimit;
 import io.fci.consensus.ratis.settings.RatisSettings;
 import io.fci.consensus.ratis.statemachine.Replica;
 import io.fci.consensus.ratis.storage.DataMarker;
@@ -153,6 +154,8 @@ final class RatisServer {
         var resolver = new MemberResolver(context.network());
         PromptGrpc.setRecovery(parameters, recovery);
         PromptGrpc.setResolver(parameters, resolver);
+        PromptGrpc.setHeartbeats(parameters, follower -> HeartbeatLimit.of(config.profile(),
+                context.applier().current().state(), RaftIds.nodeOf(follower)));
         var properties = RatisSettings.properties(config, voter ? context.timing() : context.timing().patient(),
                 context.snapshotEvery());
         RatisSettings.listenOn(properties, context.network().listenAddresses().getFirst(), config.ports().raft());

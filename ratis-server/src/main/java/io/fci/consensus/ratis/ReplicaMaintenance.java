@@ -37,7 +37,7 @@ final class ReplicaMaintenance {
             }
         });
         scheduler.peersEvery(Reconnecting.EVERY_MILLIS, onServer(server -> server.reconnecting().run()));
-        scheduler.peersEvery(CommitRecord.EVERY_MILLIS, onServer(server -> server.commitRecord().run()));
+        scheduler.storageEvery(CommitRecord.EVERY_MILLIS, onServer(server -> server.commitRecord().run()));
         // On the same thread as the two tasks below, so that it never deletes a log that they use.
         scheduler.storageEvery(RoleSwitch.EVERY_MILLIS, role);
         scheduler.storageEvery(LogRecovery.SYNC_MILLIS, onServer(this::syncWatermark));

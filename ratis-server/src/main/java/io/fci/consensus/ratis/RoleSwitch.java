@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// A node takes a Raft ID only if it knows that it has never used it. So a voter that lost its log runs as a non-voter
 /// and never votes under its old ID again. [#run] is called by one thread; the queries are safe for any thread.
 final class RoleSwitch implements Runnable {
-    static final long EVERY_MILLIS = 100;
+    static final long EVERY_MILLIS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(RoleSwitch.class);
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(1);

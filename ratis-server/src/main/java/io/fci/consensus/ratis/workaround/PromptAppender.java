@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis.workaround;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,14 +22,16 @@ final class PromptAppender extends GrpcLogAppender {
 
     private final AwaitForSignal signal = new KeptSignal();
     private final Optional<LogRecovery> recovery;
+    private final PromptGrpc.Heartbeats heartbeats;
     /// The commit index of the last request from which the follower could learn one. Belongs to the appender's thread.
     private long told = -1;
     /// From a joint configuration until the final one is committed. Belongs to the appender's thread.
     private boolean changing;
 
     PromptAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower,
-            Optional<LogRecovery> recovery) {
+            Optional<LogRecovery> recovery, PromptGrpc.Heartbeats heartbeats) {
         super(server, leader, follower);
+        this.heartbeats = heartbeats;
         this.recovery = recovery;
         this.changing = !server.getRaftConf().getPreviousPeers().isEmpty();
     }
@@ -43,6 +46,17 @@ final class PromptAppender extends GrpcLogAppender {
     @Override
     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
         return Math.min(replyNextIndex, super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex));
+    }
+
+    /// Ratis's own formula, with another interval.
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        long usual = super.getHeartbeatWaitTimeMs();
+        var follower = getFollower();
+        return heartbeats.maxInterval(follower.getId()).map(Duration::toMillis)
+                .map(interval -> Math.min(usual, Math.max(interval - follower.getLastRpcResponseTime().elapsedTimeMs(),
+                        interval / 2 - follower.getLastHeartbeatSendTime().elapsedTimeMs())))
+                .orElse(usual);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.fci.consensus.ratis.workaround;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -15,6 +17,7 @@ import org.apache.ratis.server.leader.LogAppender;
 /// On the wire it is the same, so nodes of all releases share a log.
 public final class PromptGrpc implements RpcType {
     private static final String RECOVERY = LogRecovery.class.getName();
+    private static final String HEARTBEATS = Heartbeats.class.getName();
     private static final String RESOLVER = MemberResolver.class.getName();
 
     /// Connects the transport that Ratis creates from these parameters to the watermark and the vote floor.
@@ -27,6 +30,16 @@ public final class PromptGrpc implements RpcType {
         parameters.put(RESOLVER, resolver, MemberResolver.class);
     }
 
+    /// Shortens the time between two heartbeats to a follower.
+    public interface Heartbeats {
+        /// Must not block.
+        Optional<Duration> maxInterval(RaftPeerId follower);
+    }
+
+    public static void setHeartbeats(Parameters parameters, Heartbeats heartbeats) {
+        parameters.put(HEARTBEATS, heartbeats, Heartbeats.class);
+    }
+
     /// Ratis makes an instance of the class of this name.
     @Override
     public String name() {
@@ -37,6 +50,8 @@ public final class PromptGrpc implements RpcType {
     public RpcFactory newFactory(Parameters parameters) {
         var recovery = Optional.ofNullable(parameters.get(RECOVERY, LogRecovery.class));
         var resolver = Optional.ofNullable(parameters.get(RESOLVER, MemberResolver.class));
+        var heartbeats = Optional.ofNullable(parameters.get(HEARTBEATS, Heartbeats.class))
+                .orElse(_ -> Optional.empty());
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
@@ -45,7 +60,7 @@ public final class PromptGrpc implements RpcType {
 
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                return new PromptAppender(server, leader, follower, recovery);
+                return new PromptAppender(server, leader, follower, recovery, heartbeats);
             }
         };
     }
