@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /// The OCF agents of this node. Safe for use by any thread; blocks the calling one.
 public final class InstalledAgents {
@@ -82,7 +83,8 @@ public final class InstalledAgents {
         if (!names().contains(agent)) {
             throw new ProgramFailed("the agent is not there");
         }
-        if (!room.tryAcquire()) {
+        // A refusal skips the check of the parameters, and `fci apply` validates several groups at once.
+        if (!room.tryAcquire(1, TimeUnit.SECONDS)) {
             throw new ProgramFailed(MOST_AT_ONCE + " metadata requests are already running there; try again");
         }
         try {
