@@ -176,7 +176,10 @@ final class Successions {
                     "operation " + id + " became another one");
         });
         require(broken, after.operation(id).isPresent() || !was.isRunning()
-                || after.operations().size() >= State.MAX_OPERATIONS,
+                || after.operations()
+                        .size() >= (Feature.BATCHED_TRIMMING.isIn(after)
+                                ? State.KEPT_OPERATIONS
+                                : State.MAX_OPERATIONS),
                 "operation " + id + " vanished while it ran");
     }
 

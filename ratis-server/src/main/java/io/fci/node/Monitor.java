@@ -46,12 +46,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -75,6 +77,7 @@ public final class Monitor implements AutoCloseable {
     private final Printed printed;
     private final CopyControl copies;
     private final PausableClock clock;
+    private final Consumer<Throwable> fatal;
     private final Upkeep upkeep;
     private final Work work;
     private final LinkedBlockingQueue<Input> inputs = new LinkedBlockingQueue<>();
@@ -89,6 +92,7 @@ public final class Monitor implements AutoCloseable {
     private boolean closed;
     /// Only by the loop: the stops in progress that are not retries.
     private final Set<Long> firstStops = new HashSet<>();
+    private volatile Function<Command.Released, CompletableFuture<Command.Released>> releasePreparation;
     private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
@@ -163,6 +167,8 @@ public final class Monitor implements AutoCloseable {
                 name -> journal.state().group(name).filter(group -> group.meta().strict()).isPresent()),
                 (key, resource, attempt, how) -> inputs.add(new Input.ProcessEnded(key, resource, attempt, how)));
         this.clock = clock;
+        this.releasePreparation = CompletableFuture::completedFuture;
+        this.fatal = fatal;
         this.upkeep = new Upkeep(self);
         this.work = new Work(clock, ended -> inputs.add(new Input.Ended(ended)));
         this.loop = Thread.ofPlatform()
@@ -171,6 +177,11 @@ public final class Monitor implements AutoCloseable {
                 .unstarted(this::run);
         this.subscription = journal.follow(change -> look());
         loop.start();
+    }
+
+    /// @param preparation may add to a release; must not block, and must complete soon
+    public void beforeRelease(Function<Command.Released, CompletableFuture<Command.Released>> preparation) {
+        releasePreparation = preparation;
     }
 
     /// One look in the queue is enough: the state is read after it is taken.
@@ -547,6 +558,17 @@ public final class Monitor implements AutoCloseable {
     }
 
     private void tell(Subject subject, Command command) {
+        if (command instanceof Command.Released release) {
+            releasePreparation.apply(release).thenAccept(ready -> propose(subject, ready)).exceptionally(bug -> {
+                fatal.accept(bug);
+                return null;
+            });
+        } else {
+            propose(subject, command);
+        }
+    }
+
+    private void propose(Subject subject, Command command) {
         journal.propose(Proposal.of(command))
                 .whenComplete((outcome, failure) -> inputs.add(new Input.Told(subject, failure == null,
                         outcome instanceof Outcome.Refused(var refusal)

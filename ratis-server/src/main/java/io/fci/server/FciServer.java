@@ -281,7 +281,7 @@ public final class FciServer implements AutoCloseable {
         journal.onDiskStall(new LivenessWiring(config.node(), news, shared.guard(), journal, life, losses, clock));
         leading.tell(losses::leading);
         if (!config.witness()) {
-            observeHost(shared, life, network.others());
+            observeHost(shared, life, network.others(), groups.monitor());
         }
         keep(new Soundness(journal::state));
         var trimmer = keep(HeapTrimmer.start(() -> journal.state().revision(), clock));
@@ -418,12 +418,13 @@ public final class FciServer implements AutoCloseable {
     }
 
     /// What only a node that runs groups observes, and exchanges with the others outside of the log.
-    private void observeHost(Shared shared, NodeLife life, Others others) {
+    private void observeHost(Shared shared, NodeLife life, Others others, Monitor monitor) {
         var clusterId = config.peerId().toString();
         shared.networks().start(life::network, ending::because);
         keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
-        keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()), shared.units(),
-                timers, ending::because));
+        var probes = keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()),
+                shared.units(), timers, ending::because));
+        monitor.beforeRelease(probes::withProbes);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
         keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others, Hardware::ofThisMachine,

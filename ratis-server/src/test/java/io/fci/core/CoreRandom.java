@@ -279,7 +279,8 @@ public final class CoreRandom {
             case 10 -> new Command.ReportGuard(nodeName(), text(), maybe(this::text));
             case 11 -> new Command.Released(nodeName(), natural(), groupName(), natural(), some(
                     () -> new Command.StoppedResource(resourceName(), number(), natural())),
-                    maybe(() -> new Command.GuardStop(of(StopReason.values()), of(LossReason.values()), natural())));
+                    maybe(() -> new Command.GuardStop(of(StopReason.values()), of(LossReason.values()), natural())),
+                    maybe(this::natural).map(OptionalLong::of).orElse(OptionalLong.empty()));
             case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text), maybe(this::conditions));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding),
@@ -287,7 +288,8 @@ public final class CoreRandom {
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
             case 27 -> new Command.ReportNetworks(nodeName(), natural(), some(this::text));
             default -> new Command.ReportResource(nodeName(), natural(), groupName(), natural(), resourceName(),
-                    number(), report(), natural());
+                    number(), report(), natural(),
+                    some(() -> new Command.StartedResource(resourceName(), number(), natural(), natural())));
         };
     }
 

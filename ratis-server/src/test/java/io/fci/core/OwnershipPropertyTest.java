@@ -61,7 +61,7 @@ class OwnershipPropertyTest {
     private static boolean isProof(State state, Command command, GroupName group, Owned owned) {
         return switch (command) {
             case Command.ChangeSettings _,Command.OfInterruptions _,Command.RecordRefusal _ -> false;
-            case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var byGuard) ->
+            case Command.Released(var node, var incarnation, var of, var epoch, var stopped, var byGuard, _) ->
                 of.equals(group) && isExactly(owned, node, incarnation, epoch)
                         && (owned.intent() instanceof Ownership.Intent.Stop || byGuard.isPresent());
             case Command.GuardUp c -> c.node().equals(owned.node()) && c.previousIncarnation() == owned.incarnation();

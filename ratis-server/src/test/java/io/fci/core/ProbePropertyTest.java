@@ -70,7 +70,11 @@ class ProbePropertyTest {
         void step() {
             now += random.nextInt(3_000);
             copies ^= random.nextInt(30) == 0;
-            apply(new PlausibleCommands(random, state).next());
+            var command = new PlausibleCommands(random, state).next();
+            apply(command instanceof Command.Released release && !(copies && release.node().equals(OCCUPIED))
+                    ? ProbeSchedule.beforeRelease(state, release)
+                            .map(round -> release.probed(round.group().versions().generation())).orElse(release)
+                    : command);
             beginRounds();
             while (!running.isEmpty() && random.nextInt(4) > 0) {
                 finish(running.remove(random.nextInt(running.size())));

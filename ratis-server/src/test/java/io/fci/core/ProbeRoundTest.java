@@ -176,6 +176,50 @@ class ProbeRoundTest {
         assertThat(new ProbeSchedule(B).due(state, 0)).map(round -> round.group().name()).containsExactly(OLD, NEW);
     }
 
+    @Test
+    void aReleaseWithACleanProbeLetsTheNextOwnerStartAtOnce() {
+        var release = beginMove();
+        var round = ProbeSchedule.beforeRelease(state, release).orElseThrow();
+        assertThat(round.activity()).extracting(ResourceSpec::name).containsExactly(RESOURCE);
+        apply(release.probed(round.group().versions().generation()));
+        assertThat(state.groups().get(OLD).owner().orElseThrow().node()).isEqualTo(B);
+        assertThat(state.groups().get(OLD).probes()).isEqualTo(ProbeState.NONE);
+    }
+
+    @Test
+    void aProbeOfAnEarlierDefinitionDoesNotCount() {
+        var release = beginMove().probed(state.groups().get(OLD).versions().generation());
+        apply(new Command.UpdateGroup(OLD, spec(process("/srv/other")), Sorted.empty(), OptionalLong.empty(), true,
+                false));
+        apply(release);
+        assertThat(state.groups().get(OLD).probes().startHeld()).isTrue();
+        assertThat(state.groups().get(OLD).probes().requests()).containsKey(A);
+    }
+
+    @Test
+    void aCleanProbeOfTheOwnerDoesNotOverrideAFindingOnAStandby() {
+        var release = beginMove().probed(state.groups().get(OLD).versions().generation());
+        report(OLD, B, ACTIVE);
+        apply(release);
+        assertThat(state.groups().get(OLD).owner()).isEmpty();
+    }
+
+    @Test
+    void anAgentIsNotProbedBeforeItsRelease() {
+        startAgent();
+        assertThat(ProbeSchedule.beforeRelease(state, new Command.Released(A, 1, OLD, 1))).isEmpty();
+    }
+
+    private Command.Released beginMove() {
+        create(OLD, process("/srv/start"));
+        report(OLD, A, List.of());
+        report(OLD, B, List.of());
+        tell(OLD, new Command.Report.Online());
+        apply(new Command.MoveGroup(OLD, Optional.of(B), Optional.empty(), OptionalLong.empty(), false));
+        var owner = state.groups().get(OLD).owner().orElseThrow();
+        return new Command.Released(A, owner.incarnation(), OLD, owner.epoch());
+    }
+
     private List<ResourceSpec> identified() {
         var schedule = new ProbeSchedule(A);
         schedule.due(state, 0);

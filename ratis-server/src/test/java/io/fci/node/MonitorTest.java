@@ -428,7 +428,7 @@ class MonitorTest {
         return station.journal.decided()
                 .stream()
                 .flatMap(command -> switch (command) {
-                    case Command.ReportResource report -> Stream.of(report);
+                    case Command.ReportResource report -> report.separately().stream();
                     case Command.Released released -> released.stopped().stream()
                             .map(each -> new Command.ReportResource(
                                     released.node(), released.incarnation(), released.group(), released.epoch(),

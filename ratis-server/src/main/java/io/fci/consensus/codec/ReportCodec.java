@@ -9,6 +9,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.proto.journal.EntryProto;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// What owners of groups say of what they run, as entries hold it.
 final class ReportCodec {
@@ -22,6 +23,7 @@ final class ReportCodec {
                 .setEpoch(c.epoch())
                 .addAllStopped(c.stopped().stream().map(ReportCodec::encode).toList());
         c.byGuard().map(SuspensionCodec::encode).ifPresent(out::setByGuard);
+        c.probedGeneration().ifPresent(out::setProbedGeneration);
         return out.build();
     }
 
@@ -30,7 +32,10 @@ final class ReportCodec {
         return new Command.Released(node(in.getNode(), at), at.natural("incarnation", in.getIncarnation()),
                 group(in.getGroup(), at), at.natural("epoch", in.getEpoch()),
                 at.list("stopped", in.getStoppedList(), ReportCodec::decode),
-                at.optional("by_guard", in.hasByGuard(), in.getByGuard(), SuspensionCodec::decode));
+                at.optional("by_guard", in.hasByGuard(), in.getByGuard(), SuspensionCodec::decode),
+                in.hasProbedGeneration()
+                        ? OptionalLong.of(at.natural("probed_generation", in.getProbedGeneration()))
+                        : OptionalLong.empty());
     }
 
     private static EntryProto.Released.Stopped encode(Command.StoppedResource stopped) {
@@ -79,6 +84,7 @@ final class ReportCodec {
                 .setAttempt(report.attempt())
                 .setReport(what)
                 .setElapsedMillis(report.elapsedMillis())
+                .addAllStartedBefore(report.startedBefore().stream().map(ReportCodec::encode).toList())
                 .build();
     }
 
@@ -88,7 +94,21 @@ final class ReportCodec {
                 group(in.getGroup(), at), at.natural("epoch", in.getEpoch()),
                 RESOURCE.apply(in.getResource(), at.in("resource")), at.natural("attempt", in.getAttempt()),
                 at.required("report", in.hasReport(), in.getReport(), ReportCodec::decode),
-                at.natural("elapsed_millis", in.getElapsedMillis()));
+                at.natural("elapsed_millis", in.getElapsedMillis()),
+                at.list("started_before", in.getStartedBeforeList(), ReportCodec::decode));
+    }
+
+    private static EntryProto.ReportResource.Started encode(Command.StartedResource started) {
+        return EntryProto.ReportResource.Started.newBuilder().setResource(started.resource().value())
+                .setAttempt(started.attempt()).setElapsedMillis(started.elapsedMillis())
+                .setEarlierMillis(started.earlierMillis()).build();
+    }
+
+    private static Command.StartedResource decode(EntryProto.ReportResource.Started in, At at) {
+        at.known(in);
+        return new Command.StartedResource(RESOURCE.apply(in.getResource(), at.in("resource")),
+                at.natural("attempt", in.getAttempt()), at.natural("elapsed_millis", in.getElapsedMillis()),
+                at.natural("earlier_millis", in.getEarlierMillis()));
     }
 
     private static Command.Report decode(EntryProto.Report in, At at) {

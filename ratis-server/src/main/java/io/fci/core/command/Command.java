@@ -514,10 +514,16 @@ public sealed interface Command {
     ///
     /// @param stopped what it has not reported yet of the resources that it stopped, in that order
     /// @param byGuard present if the guard stopped the group, which need not have been told to stop then
+    /// @param probedGeneration present if the owner has probed that generation of the group since, and found nothing
     record Released(NodeName node, long incarnation, GroupName group, long epoch, List<StoppedResource> stopped,
-            Optional<GuardStop> byGuard) implements Command {
+            Optional<GuardStop> byGuard, OptionalLong probedGeneration) implements Command {
         public Released {
             stopped = List.copyOf(stopped);
+        }
+
+        public Released(NodeName node, long incarnation, GroupName group, long epoch, List<StoppedResource> stopped,
+                Optional<GuardStop> byGuard) {
+            this(node, incarnation, group, epoch, stopped, byGuard, OptionalLong.empty());
         }
 
         public Released(NodeName node, long incarnation, GroupName group, long epoch) {
@@ -532,9 +538,15 @@ public sealed interface Command {
             this(node, incarnation, group, epoch, List.of(), Optional.of(byGuard));
         }
 
+        public Released probed(long generation) {
+            return new Released(node, incarnation, group, epoch, stopped, byGuard, OptionalLong.of(generation));
+        }
+
         @Override
         public Optional<Feature> needs() {
-            return byGuard.map(_ -> Feature.SUSPENSION);
+            return probedGeneration.isPresent()
+                    ? Optional.of(Feature.PROBED_RELEASES)
+                    : byGuard.map(_ -> Feature.SUSPENSION);
         }
     }
 
@@ -645,6 +657,11 @@ public sealed interface Command {
     /// The same as a report of [Report.Stopped].
     record StoppedResource(ResourceName resource, int attempt, long elapsedMillis) {}
 
+    /// A resource without health checks that has come online.
+    ///
+    /// @param earlierMillis how long before the resource of the report that carries it
+    record StartedResource(ResourceName resource, int attempt, long elapsedMillis, long earlierMillis) {}
+
     /// Replaces the devices that can turn a node off.
     ///
     /// @param generation if present, must be the present one of the node's fencing
@@ -678,11 +695,36 @@ public sealed interface Command {
     record ConfirmDown(NodeName node, long incarnation, String comment) implements Command {}
 
     /// @param elapsedMillis how long the reported step took on the node
+    /// @param startedBefore the resources that came online earlier and have not been reported, in that order
     record ReportResource(NodeName node, long incarnation, GroupName group, long epoch, ResourceName resource,
-            int attempt,
-            Report report, long elapsedMillis) implements Command {
+            int attempt, Report report, long elapsedMillis, List<StartedResource> startedBefore) implements Command {
+        public ReportResource {
+            startedBefore = List.copyOf(startedBefore);
+        }
+
+        public ReportResource(NodeName node, long incarnation, GroupName group, long epoch, ResourceName resource,
+                int attempt, Report report, long elapsedMillis) {
+            this(node, incarnation, group, epoch, resource, attempt, report, elapsedMillis, List.of());
+        }
+
+        /// The same as one report for each resource, in order.
+        public List<ReportResource> separately() {
+            return Stream.concat(
+                    startedBefore.stream().map(each -> new ReportResource(node, incarnation, group, epoch,
+                            each.resource(), each.attempt(), new Report.Online(), each.elapsedMillis())),
+                    Stream.of(after(List.of()))).toList();
+        }
+
+        public ReportResource after(List<StartedResource> started) {
+            return new ReportResource(node, incarnation, group, epoch, resource, attempt, report, elapsedMillis,
+                    started);
+        }
+
         @Override
         public Optional<Feature> needs() {
+            if (!startedBefore.isEmpty()) {
+                return Optional.of(Feature.COMBINED_STARTS);
+            }
             return switch (report) {
                 case Report.Online(var checks) -> checks.map(_ -> Feature.HEALTH_CHECKS);
                 case Report.Checked _ -> Optional.of(Feature.HEALTH_CHECKS);

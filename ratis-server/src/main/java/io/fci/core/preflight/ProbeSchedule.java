@@ -39,6 +39,8 @@ public final class ProbeSchedule {
     private static final long MILLIS_PER_PROGRAM = 2_000;
     private static final int MAX_PERIODIC_ROUNDS = 4;
     private static final int MAX_ROUNDS = 32;
+    private static final List<ProbeMethod> QUICK_METHODS = List.of(ProbeMethod.NONE, ProbeMethod.ADDRESS,
+            ProbeMethod.PROCESS);
 
     private final NodeName self;
     private final SortedMap<GroupName, Slot> slots = new TreeMap<>();
@@ -52,6 +54,7 @@ public final class ProbeSchedule {
     /// A stop action is tried once, so that one that does not help leaves the resource to the operator.
     private final SortedMap<GroupName, SortedSet<ResourceName>> stopped = new TreeMap<>();
     private GroupTable seen = State.EMPTY.groups();
+    private final Deferral deferral = new Deferral();
     private long totalCost;
 
     private record Slot(GroupName group, long due, long cost) {}
@@ -89,8 +92,9 @@ public final class ProbeSchedule {
         var rounds = new ArrayList<Round>();
         node(state).ifPresent(node -> {
             follow(state, now);
+            boolean periodic = !deferral.defers(state, now);
             var names = Stream.concat(requested.stream(),
-                    queue.stream().takeWhile(slot -> slot.due() <= now).map(Slot::group)).iterator();
+                    queue.stream().takeWhile(slot -> periodic && slot.due() <= now).map(Slot::group)).iterator();
             while (names.hasNext()) {
                 var name = names.next();
                 if (running.size() >= (requested.contains(name) ? MAX_ROUNDS : MAX_PERIODIC_ROUNDS)) {
@@ -102,6 +106,18 @@ public final class ProbeSchedule {
             }
         });
         return rounds;
+    }
+
+    /// The round that the release of a group would request of its owner, if it runs no program and reads no storage.
+    public static Optional<Round> beforeRelease(State state, Command.Released release) {
+        return state.group(release.group())
+                .filter(group -> Feature.PROBED_RELEASES.isIn(state) && release.byGuard().isEmpty()
+                        && group.desired() == Group.Desired.ONLINE && group.spec().resources().stream()
+                                .map(ProbeMethod::of).allMatch(QUICK_METHODS::contains))
+                .map(group -> new Round(group, release.incarnation(), state.revision(),
+                        group.spec().resources().stream().filter(spec -> ProbeMethod.of(spec) != ProbeMethod.NONE)
+                                .toList(),
+                        List.of(), List.of(), CompetingGroups.of(state, group), List.of()));
     }
 
     /// The command that records a round's findings; empty if the cluster neither awaits them nor knows otherwise.

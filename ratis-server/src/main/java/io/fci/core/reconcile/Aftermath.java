@@ -34,7 +34,9 @@ final class Aftermath {
     /// @param elapsedMillis how long it took
     /// @param orders of now
     /// @param knowsExtendedStops whether every node can read the report of such a stop
-    record Ended(Result result, long elapsedMillis, Orders orders, boolean knowsExtendedStops, long now) {}
+    /// @param combinesStarts whether every node can read a report of several starts
+    record Ended(Result result, long elapsedMillis, Orders orders, boolean knowsExtendedStops, boolean combinesStarts,
+            long now) {}
 
     void of(Step step, Ended ended) {
         var key = step.owned();
@@ -78,7 +80,7 @@ final class Aftermath {
                 r.checkAfter(ended.now(), s.resource().policy().checkIntervalMillis());
                 if (!r.unwanted) {
                     if (ready) {
-                        tell(s.owned(), r, new Command.Report.Online(), ended.elapsedMillis(), ended.now());
+                        tellOnline(s.owned(), r, ended);
                     }
                     r.ended.ifPresent(how -> broken(s.owned(), r, how, Optional.empty(), 0, ended.now()));
                 }
@@ -87,6 +89,36 @@ final class Aftermath {
             case Result.Failed _ -> notStarted(s, r, ended, false);
             case Result.Refused(var consequence, _, _) -> notStarted(s, r, ended, consequence.saysNothing());
         }
+    }
+
+    private void tellOnline(EpochKey key, Picture.Resource r, Ended ended) {
+        var held = picture.held(key).orElseThrow();
+        var subject = Subject.of(key, r.spec.name());
+        var report = report(held, key, r, new Command.Report.Online(), ended.elapsedMillis());
+        if (ended.combinesStarts()) {
+            reports.tellStart(subject, report, !expectsQuickStarts(held, key, ended.orders()), ended.now());
+        } else {
+            reports.tell(subject, report, ended.now());
+        }
+    }
+
+    /// Whether resources have yet to start, and all of them are online as soon as they have.
+    private static boolean expectsQuickStarts(Picture.Held held, EpochKey key, Orders orders) {
+        boolean any = false;
+        for (var order : orders.groups().stream().filter(each -> each.key().equals(key) && each.run()).toList()) {
+            for (var spec : order.spec().resources()) {
+                var there = held.resources.get(spec.name());
+                if (there != null && there.phase == Phase.RUNNING) {
+                    continue;
+                }
+                if (order.resources().get(spec.name()).down() || !spec.asked().isEmpty()
+                        || (there != null && there.phase != Phase.STARTING)) {
+                    return false;
+                }
+                any = true;
+            }
+        }
+        return any;
     }
 
     /// Whatever came of it is stopped first; a start that was given up, or that nobody had time for, is no failure.

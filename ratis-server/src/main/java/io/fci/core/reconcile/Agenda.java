@@ -1,5 +1,6 @@
 package io.fci.core.reconcile;
 
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -21,7 +22,10 @@ final class Agenda {
     private final SortedSet<GroupName> news = new TreeSet<>();
     private final SortedMap<GroupName, Look> planned = new TreeMap<>();
     private final TreeSet<Look> byTime = new TreeSet<>();
+    private final HeadStart headStart;
     private State seen = State.EMPTY;
+    /// No group counts as newly assigned in the first round, because an earlier daemon may have started it.
+    private long seenRevision = Long.MAX_VALUE;
 
     private record Look(long at, GroupName group) implements Comparable<Look> {
         @Override
@@ -32,6 +36,7 @@ final class Agenda {
 
     Agenda(NodeName self) {
         this.self = self;
+        this.headStart = new HeadStart(self);
     }
 
     void news(GroupName group) {
@@ -49,16 +54,23 @@ final class Agenda {
         if (isAnotherMachine(state)) {
             newsOfAll();
         }
+        var assigned = new ArrayList<Group>();
         for (var name : state.groups().changedSince(seen.groups())) {
+            state.group(name).filter(group -> !planned.containsKey(name)
+                    && group.owner().filter(owner -> owner.epoch() > seenRevision).isPresent())
+                    .ifPresent(assigned::add);
             if (planned.containsKey(name) || state.group(name).flatMap(group -> group.owner())
                     .filter(owner -> owner.node().equals(self)).isPresent()) {
                 news.add(name);
             }
         }
         seen = state;
+        seenRevision = state.revision();
+        headStart.assigned(assigned, now);
         while (!byTime.isEmpty() && byTime.first().at() <= now) {
             news.add(byTime.removeFirst().group());
         }
+        headStart.apply(news, now);
         var due = new ArrayList<>(news);
         // The guard starts requests in their order, and a takeover sends hundreds at once.
         due.sort(Comparator.comparing(name -> state.group(name).map(group -> group.spec().priority()).orElse(0),
@@ -88,7 +100,7 @@ final class Agenda {
 
     /// Never later than `latest`.
     long nextLook(long latest) {
-        return byTime.isEmpty() ? latest : Math.min(latest, byTime.first().at());
+        return headStart.nextLook(byTime.isEmpty() ? latest : Math.min(latest, byTime.first().at()));
     }
 
     /// Nothing is here any more, and all orders are news.
@@ -96,6 +108,8 @@ final class Agenda {
         news.clear();
         planned.clear();
         byTime.clear();
+        headStart.clear();
+        seenRevision = Long.MAX_VALUE;
         seen = State.EMPTY;
     }
 }

@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Reports {
     private static final long AGAIN_MILLIS = 200;
     private static final long LATER_MILLIS = 100;
+    private static final long MAX_HELD_START_MILLIS = 250;
 
     private final List<Deed> deeds;
     private final Predicate<Subject> hasStoppingDependant;
@@ -31,6 +34,8 @@ final class Reports {
 
     /// The subjects whose lines may hold a stop. The many starts of a failover must not search all lines.
     private final Set<Subject> stops = new LinkedHashSet<>();
+    /// The starts that wait for the rest of their group, oldest first.
+    private final Map<EpochKey, List<Subject>> heldStarts = new TreeMap<>();
 
     private static final class Line {
         Command current;
@@ -38,8 +43,11 @@ final class Reports {
         /// Never sent yet.
         boolean kept;
         long notBefore;
+        long heldSince;
         @Nullable
         Command next;
+        /// The starts that were sent with this one, and share its answer.
+        List<Subject> passengers = List.of();
 
         Line(Command first) {
             current = first;
@@ -82,6 +90,52 @@ final class Reports {
         line.kept = true;
         line.notBefore = now + LATER_MILLIS;
         lines.put(subject, line);
+    }
+
+    /// Reports the start of a resource without health checks, together with the group's other such starts. They are
+    /// sent before any other report of the group.
+    ///
+    /// @param last false if more starts are about to follow
+    void tellStart(Subject subject, Command command, boolean last, long now) {
+        var key = subject.key();
+        var line = new Line(command);
+        if (lines.containsKey(subject) || !earlierStops(subject, line).isEmpty() || awaitsDependant(subject, line)) {
+            tell(subject, command, now);
+            return;
+        }
+        line.kept = true;
+        line.notBefore = now + MAX_HELD_START_MILLIS;
+        line.heldSince = now;
+        lines.put(subject, line);
+        heldStarts.computeIfAbsent(key, _ -> new ArrayList<>()).add(subject);
+        if (last) {
+            sendHeldStarts(key);
+        }
+    }
+
+    private void sendHeldStarts(EpochKey key) {
+        var subjects = heldStarts.remove(key);
+        if (subjects == null) {
+            return;
+        }
+        var carrier = Objects.requireNonNull(lines.get(subjects.getLast()));
+        var earlier = new ArrayList<Command.StartedResource>();
+        for (var subject : subjects) {
+            var line = Objects.requireNonNull(lines.get(subject));
+            line.underWay = true;
+            line.kept = false;
+            var report = (Command.ReportResource) line.current;
+            earlier.add(new Command.StartedResource(report.resource(), report.attempt(), report.elapsedMillis(),
+                    carrier.heldSince - line.heldSince));
+        }
+        earlier.removeLast();
+        var last = subjects.removeLast();
+        carrier.passengers = subjects;
+        deeds.add(new Deed.Tell(last, ((Command.ReportResource) carrier.current).after(earlier)));
+    }
+
+    private static boolean isHeldStart(Line line) {
+        return line.kept && isStart(line);
     }
 
     private void noteStop(Subject subject, Command command) {
@@ -143,9 +197,13 @@ final class Reports {
     /// @param decided false: nobody knows whether the log has it
     void answered(Subject subject, boolean decided, long now) {
         var line = lines.get(subject);
-        if (line == null) {
+        // The answer may be to a report from before clear().
+        if (line == null || !line.underWay) {
             return;
         }
+        var passengers = line.passengers;
+        line.passengers = List.of();
+        passengers.forEach(passenger -> answered(passenger, decided, now));
         line.underWay = false;
         if (line.next != null) {
             line.current = line.next;
@@ -173,8 +231,8 @@ final class Reports {
         long next = latest;
         for (var each : lines.entrySet()) {
             var line = each.getValue();
-            if (!line.underWay && earlierStops(each.getKey(), line).isEmpty()
-                    && !awaitsDependant(each.getKey(), line)) {
+            if (isHeldStart(line) || (!line.underWay && earlierStops(each.getKey(), line).isEmpty()
+                    && !awaitsDependant(each.getKey(), line))) {
                 next = Math.min(next, line.notBefore);
             }
         }
@@ -185,10 +243,15 @@ final class Reports {
     void clear() {
         lines.clear();
         stops.clear();
+        heldStarts.clear();
     }
 
     private void send(Subject subject, Line line, long now) {
         if (line.underWay || now < line.notBefore) {
+            return;
+        }
+        sendHeldStarts(subject.key());
+        if (line.underWay) {
             return;
         }
         var earlier = earlierStops(subject, line);

@@ -137,7 +137,7 @@ public final class Upkeep {
                 return;
             }
             aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group),
-                    Feature.EXTENDED_STOPS.isIn(state), now));
+                    Feature.EXTENDED_STOPS.isIn(state), Feature.COMBINED_STARTS.isIn(state), now));
         });
     }
 

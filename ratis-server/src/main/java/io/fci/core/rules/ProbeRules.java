@@ -8,6 +8,7 @@ import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.Life;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.MountOrder;
@@ -23,6 +24,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
 import java.util.ArrayList;
@@ -113,6 +115,16 @@ public final class ProbeRules {
                             || group.probes().uncleanNodes().contains(name));
                     return next.withProbes(asStandby ? probes : probes.withFormerOwner(name));
                 }).orElse(next);
+    }
+
+    /// Answers the request that the release has just made of the former owner. A node that counts as a standby must
+    /// probe again, because its request may have another cause.
+    static void releasedClean(Turn turn, GroupName name, NodeName node, long generation) {
+        if (turn.state().group(name).filter(group -> group.versions().generation() == generation
+                && group.desired() == Group.Desired.ONLINE && group.probes().formerOwners().contains(node)
+                && group.probes().requests().getOrDefault(node, -1L) == turn.revision()).isPresent()) {
+            store(turn, node, new Command.ProbeResult(name, turn.revision(), List.of(), Sorted.empty()));
+        }
     }
 
     /// What remains of the results when the group goes offline. Only its mark gets a node probed that may not host it.

@@ -58,6 +58,7 @@ public final class ReleaseRules {
                 MessageCode.GROUP_RELEASED.of(c.group(), c.node(), c.epoch()), "epoch",
                 Long.toString(c.epoch()));
         TakeoverRules.settle(turn, stopped, free, next, Assignment::handOver);
+        c.probedGeneration().ifPresent(generation -> ProbeRules.releasedClean(turn, c.group(), c.node(), generation));
         if (untracked) {
             turn.state().group(c.group()).filter(again -> again.owner().isPresent()).ifPresent(again -> turn.put(
                     again.withEpochState(again.epochState().withObstacle(Optional.of(StopReason.UNTRACKED_WORK)))));

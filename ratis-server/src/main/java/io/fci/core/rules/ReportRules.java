@@ -12,6 +12,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
+import io.fci.core.state.Operation;
 import io.fci.core.state.Operation.Action;
 import io.fci.core.state.Operation.Cause;
 import io.fci.core.state.Operation.Kind;
@@ -30,6 +31,15 @@ public final class ReportRules {
     private ReportRules() {}
 
     public static void report(Turn turn, Command.ReportResource c) {
+        var reports = c.separately();
+        for (int i = 0; i < c.startedBefore().size(); i++) {
+            report(turn, reports.get(i), c.startedBefore().get(i).earlierMillis());
+        }
+        report(turn, reports.getLast(), 0);
+    }
+
+    /// @param earlierMillis how long ago a start has ended
+    private static void report(Turn turn, Command.ReportResource c, long earlierMillis) {
         var group = turn.state().group(c.group()).orElse(null);
         if (group == null || !(group.ownership() instanceof Owned owned)
                 || !owned.is(c.node(), c.incarnation(), c.epoch())) {
@@ -39,11 +49,11 @@ public final class ReportRules {
         if (c.report() instanceof Report.Removed(var revision)) {
             ReservationRules.confirm(turn, group, c.resource(), revision);
         } else {
-            ofAttempt(turn, group, owned, c);
+            ofAttempt(turn, group, owned, c, earlierMillis);
         }
     }
 
-    private static void ofAttempt(Turn turn, Group group, Owned owned, Command.ReportResource c) {
+    private static void ofAttempt(Turn turn, Group group, Owned owned, Command.ReportResource c, long earlierMillis) {
         var resource = group.resources().get(c.resource());
         if (resource == null || resource.attempt() != c.attempt() && !aboutTheEnd(resource, c.report())) {
             // Of a specification or an attempt that has been replaced: nothing follows from it any more.
@@ -56,7 +66,7 @@ public final class ReportRules {
         }
         switch (c.report()) {
             case Report.Online(var checks) -> online(turn, group, resource.checked(checks
-                    .flatMap(words -> CheckRules.health(turn, true, words))), c);
+                    .flatMap(words -> CheckRules.health(turn, true, words))), c, earlierMillis);
             case Report.Checked checked -> CheckRules.checked(turn, group, resource, c, checked);
             case Report.Stopped _ -> {
                 stopped(turn, group, resource, c);
@@ -108,12 +118,15 @@ public final class ReportRules {
         };
     }
 
-    private static void online(Turn turn, Group group, ResourceState resource, Command.ReportResource c) {
+    private static void online(Turn turn, Group group, ResourceState resource, Command.ReportResource c,
+            long earlierMillis) {
         if (resource.phase() == Phase.ONLINE) {
             return;
         }
-        Operations.step(turn, group, Action.START, c.resource().value(), Optional.of(c.node()), c.elapsedMillis(),
-                Optional.empty());
+        Operations.running(turn, group)
+                .ifPresent(operation -> turn.put(operation.withStep(new Operation.Step(Action.START,
+                        c.resource().value(), Optional.of(c.node()), turn.wall() - earlierMillis, c.elapsedMillis(),
+                        Optional.empty()))));
         var next = group.withResource(c.resource(), resource.in(Phase.ONLINE, turn.now(), turn.wall())
                 .checked(resource.health()));
         turn.put(next);
@@ -191,7 +204,7 @@ public final class ReportRules {
             turn.put(group);
         } else {
             // The report that it is online did not arrive before this one took its place.
-            online(turn, group, resource, c);
+            online(turn, group, resource, c, 0);
         }
         turn.event(Severity.WARNING, EventCode.RESOURCE_MENDED, group, Optional.of(c.node()),
                 MessageCode.RESOURCE_REPAIRED.of(c.resource(), c.group(), c.node(), c.elapsedMillis(), what),

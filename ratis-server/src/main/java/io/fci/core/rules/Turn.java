@@ -33,6 +33,8 @@ import java.util.TreeMap;
 /// The working copy while one command is applied: begun from a state, thrown away when the command is refused. Lives on
 /// the applying thread and never longer than one call.
 public final class Turn {
+    private static final int MIN_ENDED_OPERATIONS = 200;
+
     private final long revision;
     private final long now;
     private final long wall;
@@ -172,7 +174,12 @@ public final class Turn {
         if (operations.size() > State.MAX_OPERATIONS && operations.size() <= 2 * State.MAX_OPERATIONS
                 && operations.forgettable().isPresent() && Feature.SHARES_OF_HISTORY.isIn(state)) {
             long youngest = operations.lastKey();
-            for (long id : Shares.beyond(operations, State.MAX_OPERATIONS, Turn::story,
+            // Clients may still be waiting for the operations that have just ended.
+            int kept = Feature.BATCHED_TRIMMING.isIn(state)
+                    ? Math.clamp(operations.countRunning() + MIN_ENDED_OPERATIONS, State.KEPT_OPERATIONS,
+                            State.MAX_OPERATIONS)
+                    : State.MAX_OPERATIONS;
+            for (long id : Shares.beyond(operations, kept, Turn::story,
                     each -> !each.isRunning() && each.id() != youngest)) {
                 operations = operations.without(id);
             }

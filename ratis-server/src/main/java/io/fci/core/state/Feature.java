@@ -137,7 +137,13 @@ public enum Feature {
     /// Five frequent events have new codes. The old ones keep their text, so mixed releases show one history.
     REWORDED_EVENTS(4),
     /// A group may run on every node or have replicated data, and other groups may require its copy on their node.
-    COPIES(4);
+    COPIES(4),
+    /// One report may say that several resources of a group are online.
+    COMBINED_STARTS(4),
+    /// A release may carry the result of the owner's probes, for which the next owner would otherwise wait.
+    PROBED_RELEASES(4),
+    /// A full history drops a tenth of its events or operations at once, because choosing them reads all.
+    BATCHED_TRIMMING(4);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -60,6 +60,10 @@ public final class OperationTable extends IndexedMap<Long, Operation> {
         return operation == null || operation.isRunning() ? 0 : Footprint.of(operation).bytes();
     }
 
+    public int countRunning() {
+        return size() - ended.size();
+    }
+
     public boolean anyRuns() {
         return ended.size() < size();
     }

@@ -24,10 +24,14 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
     /// Ended operations beyond this are forgotten, the oldest of those of whom there are most.
     public static final int MAX_OPERATIONS = 500;
 
+    /// Of a full history, after it has been trimmed.
+    public static final int KEPT_OPERATIONS = 450;
+
     /// Events beyond this are forgotten, the oldest of those of whom there are most.
     public static final int MAX_EVENTS = 1_000;
     /// So many are forgotten at once: to see whose there are most takes its time.
     private static final int ROOM = 20;
+    private static final int KEPT_EVENTS = 900;
 
     public static final int MAX_GROUPS = 10_000;
 
@@ -156,7 +160,8 @@ public record State(Optional<String> clusterId, long revision, long clusterTime,
         }
         var all = kept;
         if (kept.size() > MAX_EVENTS && Feature.SHARES_OF_HISTORY.isIn(this)) {
-            kept = Shares.within(kept, MAX_EVENTS - ROOM, Event::story, event -> true);
+            int count = Feature.BATCHED_TRIMMING.isIn(this) ? KEPT_EVENTS : MAX_EVENTS - ROOM;
+            kept = Shares.within(kept, count, Event::story, event -> true);
         }
         while (kept.size() > MAX_EVENTS) {
             kept = Sorted.without(kept, kept.firstKey());

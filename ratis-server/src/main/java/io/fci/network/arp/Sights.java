@@ -4,6 +4,7 @@ import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.command.Proposal;
+import io.fci.core.preflight.Deferral;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
@@ -51,6 +52,7 @@ public final class Sights implements AutoCloseable {
     private final Clock clock;
     private final Supplier<Hardware> hardware;
     private final Watchers watchers;
+    private final Deferral deferral = new Deferral();
     private final BackgroundTask task;
     private final Map<Sought, Open> open = new HashMap<>();
     private final Set<Sought> done = new HashSet<>();
@@ -84,8 +86,12 @@ public final class Sights implements AutoCloseable {
         this.hardware = hardware;
         this.task = new BackgroundTask("sights", fatal).wakeOn(journal.changes(_ -> true)).debounced(this::debounce);
         task.start(debounce(), () -> {
-            look(journal.state());
-            return debounce().plusMillis(pauseMillis());
+            var state = journal.state();
+            if (deferral.defers(state, clock.monotonicNanos() / 1_000_000)) {
+                return Duration.ofMillis(Deferral.RETRY_MILLIS);
+            }
+            look(state);
+            return open.isEmpty() ? BackgroundTask.UNTIL_WOKEN : debounce().plusMillis(pauseMillis());
         });
     }
 

@@ -15,6 +15,9 @@ import io.fci.transport.guard.HandsRefused;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,8 @@ public final class ProbeLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeLoop.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 200;
+    private static final long RELEASE_TIMEOUT_MILLIS = 100;
+    private static final int MAX_RELEASES = 8;
     /// Events that may come with a probe request.
     private static final Set<EventCode> TRIGGERS = Set.of(EventCode.GROUP_ASSIGNED, EventCode.GROUP_UPDATED,
             EventCode.GROUP_RENAMED, EventCode.NODE_UP,
@@ -35,6 +40,7 @@ public final class ProbeLoop implements AutoCloseable {
     private final Consumer<Throwable> fatal;
     /// Guarded by its own monitor.
     private final ProbeSchedule schedule;
+    private final Semaphore releases = new Semaphore(MAX_RELEASES);
     private final BackgroundTask task;
 
     /// @param fatal terminates the daemon; starts would otherwise wait for this node forever
@@ -53,6 +59,28 @@ public final class ProbeLoop implements AutoCloseable {
             task.wake();
         });
         task.start(Duration.ZERO, this::step);
+    }
+
+    /// Adds a clean probe result to the release, which saves the next owner the wait for one more log entry. After a
+    /// finding or a delay, the release goes without it, and the cluster requests the probes as usual.
+    public CompletableFuture<Command.Released> withProbes(Command.Released release) {
+        var round = ProbeSchedule.beforeRelease(journal.state(), release);
+        if (round.isEmpty() || !releases.tryAcquire()) {
+            return CompletableFuture.completedFuture(release);
+        }
+        var result = new CompletableFuture<Command.Released>();
+        Thread.ofVirtual().name("probe").uncaughtExceptionHandler((_, cause) -> fatal.accept(cause)).start(() -> {
+            try {
+                boolean clean = prober.probe(round.get()).isEmpty();
+                result.complete(clean ? release.probed(round.get().group().versions().generation()) : release);
+            } catch (HandsRefused e) {
+                LOG.debug("Probe postponed: group={} error={}", release.group(), e.getMessage());
+                result.complete(release);
+            } finally {
+                releases.release();
+            }
+        });
+        return result.completeOnTimeout(release, RELEASE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void start(Round round) {

@@ -10,6 +10,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ReportsTest {
@@ -123,6 +124,67 @@ class ReportsTest {
         assertThat(reports.nextLook(now + 10_000)).isLessThanOrEqualTo(now);
         reports.again(now);
         assertThat(told).containsExactly(restarted);
+    }
+
+    @Test
+    void theStartsOfAGroupShareOneReportAndItsAnswer() {
+        var ip = Subject.of(KEY, new ResourceName("ip"));
+        reports.tellStart(ip, said("ip", 1, new Report.Online()), false, now);
+        assertThat(told).isEmpty();
+        reports.tellStart(WEB, said(1), true, now);
+        assertThat(separately()).containsExactly(List.of(said("ip", 1, new Report.Online()), said(1)));
+
+        reports.tell(ip, said("ip", 1, new Report.Stopped()), now);
+        assertThat(told).as("a stop must not overtake the start").hasSize(1);
+        reports.answered(WEB, true, now);
+        assertThat(separately().getLast()).containsExactly(said("ip", 1, new Report.Stopped()));
+        assertThat(reports.telling(WEB)).isFalse();
+    }
+
+    @Test
+    void aHeldStartIsSentBeforeAFailureOrAfterItsTimeout() {
+        var ip = Subject.of(KEY, new ResourceName("ip"));
+        var started = said("ip", 1, new Report.Online());
+        var failed = said("web", 1, new Report.Failed("no program", Optional.empty()));
+        reports.tellStart(ip, started, false, now);
+        reports.tell(WEB, failed, now);
+        assertThat(separately()).containsExactly(List.of(started), List.of(failed));
+
+        reports.answered(ip, true, now);
+        reports.answered(WEB, true, now);
+        told.clear();
+        reports.tellStart(ip, started, false, now);
+        reports.again(reports.nextLook(now + 10_000) - 1);
+        assertThat(told).isEmpty();
+        reports.again(reports.nextLook(now + 10_000));
+        assertThat(separately()).containsExactly(List.of(started));
+    }
+
+    @Test
+    void aLateAnswerDoesNotRemoveAHeldStart() {
+        reports.tell(WEB, said(1), now);
+        reports.clear();
+        reports.tellStart(WEB, said(2), false, now);
+        reports.answered(WEB, true, now);
+        reports.again(now + 10_000);
+        assertThat(attempts()).containsExactly(1, 2);
+    }
+
+    @Test
+    void allStartsOfAnUndecidedReportAreRepeated() {
+        var started = said("ip", 1, new Report.Online());
+        reports.tellStart(Subject.of(KEY, new ResourceName("ip")), started, false, now);
+        reports.tellStart(WEB, said(1), true, now);
+        told.clear();
+        reports.answered(WEB, false, now);
+        reports.again(reports.nextLook(now + 10_000));
+        assertThat(separately()).containsExactly(List.of(started), List.of(said(1)));
+    }
+
+    private List<List<Command>> separately() {
+        return told.stream()
+                .map(deed -> List.<Command>copyOf(((Command.ReportResource) ((Deed.Tell) deed).command()).separately()))
+                .toList();
     }
 
     /// Told apart by the attempt.

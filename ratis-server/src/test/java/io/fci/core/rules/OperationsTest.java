@@ -36,6 +36,17 @@ class OperationsTest {
                 .doesNotContainKeys(2L, 3L, 4L);
     }
 
+    @Test
+    void aFullHistoryDropsATenthOfItsOperationsOnlyFromLevelFour() {
+        assertThat(List.of(3, 4)).map(level -> {
+            var turn = new Turn(State.EMPTY.atLevel(level), 0, 0, "");
+            for (int id = 1; id <= State.MAX_OPERATIONS + 1; id++) {
+                turn.put(operation(id, new Progress.Succeeded()));
+            }
+            return turn.state().operations().size();
+        }).containsExactly(500, 450);
+    }
+
     private static Operation operation(long id, Progress progress) {
         return new Operation(id, Operation.Kind.MOVE, new Operation.About.OfGroup(new GroupName("sql")),
                 new Operation.Trigger("", Operation.Cause.REQUESTED, Message.none()), Operation.Route.NONE,

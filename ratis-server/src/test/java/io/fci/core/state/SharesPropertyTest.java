@@ -3,6 +3,7 @@ package io.fci.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +44,15 @@ class SharesPropertyTest {
             state = state
                     .with(List.of(event("groups/noisy/resources/web", "failed"), event("groups/noisy", "restarts")));
         }
-        assertThat(state.events().size()).isBetween(State.MAX_EVENTS - 20, State.MAX_EVENTS);
+        assertThat(state.events().size()).isBetween(State.MAX_EVENTS * 9 / 10, State.MAX_EVENTS);
         assertThat(new ArrayList<>(state.events().values()).getFirst().subject()).isEqualTo("groups/quiet");
+    }
+
+    @Example
+    void aFullHistoryDropsATenthOfItsEventsOnlyFromLevelFour() {
+        var events = Collections.nCopies(State.MAX_EVENTS + 1, event("groups/noisy", "restarts"));
+        assertThat(State.EMPTY.atLevel(3).with(events).events()).hasSize(980);
+        assertThat(State.EMPTY.atLevel(4).with(events).events()).hasSize(900);
     }
 
     private static Event event(String subject, String message) {
