@@ -22,6 +22,10 @@ public final class LevelRules {
 
     /// Why the command must not be in the log yet: a node of an older release could not read it.
     public static Optional<Refusal> early(State state, Proposal proposal) {
+        if (state.featureLevel() >= Feature.NEWEST) {
+            // Saves a walk through the whole definition of a group.
+            return Optional.empty();
+        }
         return proposal.needs().filter(feature -> !feature.isIn(state)).map(feature -> Refusal.of(UPGRADE_UNFINISHED,
                 "not every node knows this yet; it is possible as soon as all of them run this release", "feature",
                 feature.name(), "needed_level", Integer.toString(feature.level()), "level",
