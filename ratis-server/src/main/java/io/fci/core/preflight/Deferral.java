@@ -9,15 +9,20 @@ public final class Deferral {
     /// How soon a deferred task should ask again.
     public static final long RETRY_MILLIS = 250;
     private static final int MIN_FAILOVERS = 16;
-    /// Slow starts can last for minutes, and use little CPU time of the daemon.
-    private static final long MAX_MILLIS = 3_000;
+    /// Not until the end: slow starts can last for minutes.
+    private static final long MILLIS = 3_000;
 
     private OptionalLong since = OptionalLong.empty();
 
     /// Whether the task should skip this turn.
     public boolean defers(State state, long nowMillis) {
+        // The whole time, because a program is still starting when it counts as online.
+        if (since.isPresent() && nowMillis - since.getAsLong() < MILLIS) {
+            return true;
+        }
+        boolean begins = since.isEmpty();
         since = isBusy(state) ? OptionalLong.of(since.orElse(nowMillis)) : OptionalLong.empty();
-        return since.isPresent() && nowMillis - since.getAsLong() < MAX_MILLIS;
+        return begins && since.isPresent();
     }
 
     private static boolean isBusy(State state) {

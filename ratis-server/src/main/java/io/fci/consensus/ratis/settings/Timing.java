@@ -23,7 +23,7 @@ public record Timing(Duration electionMin, Duration electionMax, Duration firstM
             case "fast" -> local(100, 150, 1_000, 300, 5_000);
             case "lan" -> local(150, 225, 1_000, 500, 5_000);
             // An election still ends within the wait for a lost node's lease.
-            case "vm" -> new Timing(millis(300), millis(350), millis(150), millis(225), millis(1_000), millis(500),
+            case "vm" -> new Timing(millis(250), millis(300), millis(150), millis(225), millis(1_000), millis(500),
                     millis(10_000), millis(2_000), millis(5_000));
             case "relaxed" -> local(500, 750, 2_000, 1_000, 5_000);
             case "safe" -> local(1_000, 1_500, 3_000, 2_000, 10_000);

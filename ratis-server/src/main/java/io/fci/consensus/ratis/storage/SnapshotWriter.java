@@ -43,7 +43,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /// One entry can hold hundreds of changes, and replay time follows their number. A snapshot for that reason waits
     /// for this long a pause, so that it does not compete with the failover that made the changes.
-    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);

@@ -83,7 +83,7 @@ class SnapshotWriterTest {
     @Test
     void manyChangesInFewEntriesTriggerOneSnapshotAfterAPause() {
         writer.changed(99);
-        clock.advance(1_000);
+        clock.advance(3_000);
         assertThat(writer.needsCall(1)).isFalse();
         writer.changed(1);
         clock.advance(999);
