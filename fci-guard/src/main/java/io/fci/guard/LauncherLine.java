@@ -92,7 +92,7 @@ final class LauncherLine {
         return unsaid.get();
     }
 
-    /// Whether the launcher has ended. While a group is open, that is known within one renewal, otherwise within a second.
+    /// Whether the launcher has exited. That is known within one renewal while a group is open, else within a second.
     boolean gone() {
         return gone;
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -70,7 +71,8 @@ class DeadlineRelayTest {
     }
 
     @Test
-    void anEpochOpensOnlyAfterTheExactDeadlinesHaveBeenSent() throws Exception {
+    void anEpochOpensOnlyAfterTheExactDeadlinesHaveBeenSent()
+            throws ExecutionException, IOException, InterruptedException {
         for (int round = 0; round < 200; round++) {
             var open = new FutureTask<>(() -> {
                 demand.beginOpen();
