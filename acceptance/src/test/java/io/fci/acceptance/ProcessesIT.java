@@ -338,7 +338,8 @@ class ProcessesIT {
                 said -> said.contains("timed out checking for " + program));
         lab.fci("delete", "free", "--force").orFail();
         lab.onNode("n1", "kill", server).orFail();
-        lab.onNode("n1", "umount", storage.toString()).orFail();
+        // The guard's lookups hold the mount until the kernel has seen the server exit.
+        lab.onNode("n1", "umount", "--lazy", storage.toString()).orFail();
         lab.online("stuck");
         lab.fci("delete", "stuck", "--force").orFail();
     }
