@@ -86,7 +86,7 @@ class SnapshotWriterTest {
         clock.advance(3_000);
         assertThat(writer.needsCall(1)).isFalse();
         writer.changed(1);
-        clock.advance(999);
+        clock.advance(2_999);
         assertThat(writer.needsCall(2)).isFalse();
 
         // The entry of a linearizable read changes nothing.
