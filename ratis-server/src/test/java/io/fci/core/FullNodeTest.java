@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.command.Command;
 import io.fci.core.command.Entry;
 import io.fci.core.command.Proposal;
-import io.fci.core.preflight.Deferral;
+import io.fci.core.preflight.BackgroundDelay;
 import io.fci.core.reconcile.Deed;
 import io.fci.core.reconcile.Result;
 import io.fci.core.reconcile.Upkeep;
@@ -82,13 +82,13 @@ class FullNodeTest {
 
     @Test
     void backgroundWorkWaitsForThreeSecondsAtMost() {
-        var deferral = new Deferral();
-        assertThat(List.of(0L, 2_999L, 3_000L, 3_001L)).map(now -> deferral.defers(stage.state(), now))
+        var delay = new BackgroundDelay();
+        assertThat(List.of(0L, 2_999L, 3_000L, 3_001L)).map(now -> delay.defers(stage.state(), now))
                 .containsExactly(true, true, false, false);
         for (int i = 0; i < GROUPS; i++) {
             stage.perform("online-all g" + i);
         }
-        assertThat(new Deferral().defers(stage.state(), 0)).isFalse();
+        assertThat(new BackgroundDelay().defers(stage.state(), 0)).isFalse();
     }
 
     private static List<String> opened(List<Deed> deeds) {

@@ -54,7 +54,7 @@ public final class ProbeSchedule {
     /// A stop action is tried once, so that one that does not help leaves the resource to the operator.
     private final SortedMap<GroupName, SortedSet<ResourceName>> stopped = new TreeMap<>();
     private GroupTable seen = State.EMPTY.groups();
-    private final Deferral deferral = new Deferral();
+    private final BackgroundDelay delay = new BackgroundDelay();
     private long totalCost;
 
     private record Slot(GroupName group, long due, long cost) {}
@@ -92,7 +92,7 @@ public final class ProbeSchedule {
         var rounds = new ArrayList<Round>();
         node(state).ifPresent(node -> {
             follow(state, now);
-            boolean periodic = !deferral.defers(state, now);
+            boolean periodic = !delay.defers(state, now);
             var names = Stream.concat(requested.stream(),
                     queue.stream().takeWhile(slot -> periodic && slot.due() <= now).map(Slot::group)).iterator();
             while (names.hasNext()) {

@@ -4,7 +4,7 @@ import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.command.Proposal;
-import io.fci.core.preflight.Deferral;
+import io.fci.core.preflight.BackgroundDelay;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
@@ -52,7 +52,7 @@ public final class Sights implements AutoCloseable {
     private final Clock clock;
     private final Supplier<Hardware> hardware;
     private final Watchers watchers;
-    private final Deferral deferral = new Deferral();
+    private final BackgroundDelay delay = new BackgroundDelay();
     private final BackgroundTask task;
     private final Map<Sought, Open> open = new HashMap<>();
     private final Set<Sought> done = new HashSet<>();
@@ -87,8 +87,8 @@ public final class Sights implements AutoCloseable {
         this.task = new BackgroundTask("sights", fatal).wakeOn(journal.changes(_ -> true)).debounced(this::debounce);
         task.start(debounce(), () -> {
             var state = journal.state();
-            if (deferral.defers(state, clock.monotonicNanos() / 1_000_000)) {
-                return Duration.ofMillis(Deferral.RETRY_MILLIS);
+            if (delay.defers(state, clock.monotonicNanos() / 1_000_000)) {
+                return Duration.ofMillis(BackgroundDelay.RETRY_MILLIS);
             }
             look(state);
             return open.isEmpty() ? BackgroundTask.UNTIL_WOKEN : debounce().plusMillis(pauseMillis());

@@ -1,7 +1,7 @@
 package io.fci.network.connections;
 
 import io.fci.consensus.Journal;
-import io.fci.core.preflight.Deferral;
+import io.fci.core.preflight.BackgroundDelay;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
@@ -52,7 +52,7 @@ public final class Telling implements AutoCloseable {
     private final Neighbourhood neighbours;
     private final ClientReport report = new ClientReport();
     private final Map<NodeName, Listener> listeners = new ConcurrentHashMap<>();
-    private final Deferral deferral = new Deferral();
+    private final BackgroundDelay delay = new BackgroundDelay();
     private final BackgroundTask task;
     private Set<ClientConnection> said = Set.of();
     private List<HeldAddress> held = List.of();
@@ -84,8 +84,8 @@ public final class Telling implements AutoCloseable {
     private Duration step() {
         long begin = clock.monotonicNanos();
         var state = journal.state();
-        if (deferral.defers(state, begin / 1_000_000)) {
-            return Duration.ofMillis(Deferral.RETRY_MILLIS);
+        if (delay.defers(state, begin / 1_000_000)) {
+            return Duration.ofMillis(BackgroundDelay.RETRY_MILLIS);
         }
         boolean moved = trackAddresses(state);
         boolean joined = trackPeers(state);

@@ -5,7 +5,7 @@ import io.fci.core.state.State;
 import java.util.OptionalLong;
 
 /// Holds back a background task during the first seconds of a failover of many groups. Not thread-safe.
-public final class Deferral {
+public final class BackgroundDelay {
     /// How soon a deferred task should ask again.
     public static final long RETRY_MILLIS = 250;
     private static final int MIN_FAILOVERS = 16;
