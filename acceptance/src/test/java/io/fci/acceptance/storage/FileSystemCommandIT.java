@@ -62,6 +62,41 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void checksUnderALeaseNeedNoNewJvm() {
+        verify("""
+                export FCI_LEASE_FILE=/run/lease
+                disk ext4; fs start
+                server=$(cat /run/fci-file-system/*.pid)
+                substitute readlink 'touch /run/test/jvm; exec /bin/readlink "$@"'
+                fs monitor; fs monitor
+                mount -o remount,ro srv
+                refused monitor 'has become read-only'
+                mount -o remount,rw srv
+                fs monitor
+                [ ! -e jvm ]
+                directory=$PWD/elsewhere refused monitor 'is not mounted at'
+                [ -e jvm ]
+                fs stop; unheld; not alive $server
+                [ -z "$(find /run/fci-file-system ! -type d)" ]
+                """);
+    }
+
+    @Test
+    void checksContinueWhenTheMonitorProcessIsKilled() {
+        verify("""
+                export FCI_LEASE_FILE=/run/lease
+                disk ext4; fs start; fs monitor
+                kill -KILL "$(cat /run/fci-file-system/*.pid)"
+                fs monitor
+                mount -o remount,ro srv
+                refused monitor 'has become read-only'
+                resident true; stranger=$!
+                printf %s $stranger | tee /run/fci-file-system/*.pid
+                fs stop; unheld; alive $stranger
+                """);
+    }
+
+    @Test
     void aDiskIsProvedFreeWithoutItsDeviceFile() {
         verify("""
                 disk ext4; rm link; cp -a $loop link

@@ -5,6 +5,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,6 +15,8 @@ import java.util.Set;
 public final class FileSystemCommand {
     static final String RECORDS = "/run/fci-file-system";
 
+    private static final Set<String> ACTIONS = Set.of("start", "monitor", "stop", MonitorServer.ACTION);
+    private static final String LEASE_FILE = "FCI_LEASE_FILE";
     private static final int USAGE = 64;
     private static final long MAX_PATIENCE_MILLIS = 15_000;
     /// Of a longer reason the daemon would show the end, and the start matters more.
@@ -25,31 +29,75 @@ public final class FileSystemCommand {
         try {
             if (arguments.length == 2 && arguments[0].equals("--warm-up")) {
                 MountWarmUp.run(Path.of(arguments[1]));
-            } else if (arguments.length == 6 && Set.of("start", "monitor", "stop").contains(arguments[0])
+            } else if (arguments.length == 6 && ACTIONS.contains(arguments[0])
                     && environment.containsKey("FCI_GROUP") && environment.containsKey("FCI_RESOURCE")) {
-                run(arguments[0], new MountSpec(arguments[1], arguments[2], arguments[3],
-                        new MountOptions(arguments[4])), arguments[5].equals("repair"), environment, Path.of(RECORDS));
+                run(arguments[0], List.of(arguments).subList(1, 6), environment);
             } else {
                 System.err.println("usage: FCI_GROUP=... FCI_RESOURCE=... fci-file-system start|monitor|stop DEVICE"
                         + " DIRECTORY TYPE OPTIONS repair|skip");
                 System.exit(USAGE);
             }
         } catch (IOException | InvalidPathException e) {
-            // The message of a FileSystemException may be a bare path.
-            String reason = (e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()))
-                    .replaceAll("\\s*\n\\s*", " ");
+            String reason = reason(e);
             if (reason.length() > MAX_REASON_CHARS) {
                 System.err.println(reason);
             }
-            System.err.println("ocf-exit-reason:" + reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)));
+            System.err.println("ocf-exit-reason:" + shortened(reason));
             System.exit(1);
         }
     }
 
+    static String reason(Exception e) {
+        // The message of a FileSystemException may be a bare path.
+        return (e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()))
+                .replaceAll("\\s*\n\\s*", " ");
+    }
+
+    static String shortened(String reason) {
+        return reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
+    }
+
+    private static void run(String action, List<String> definition, Map<String, String> environment)
+            throws IOException {
+        var records = Path.of(RECORDS);
+        var spec = new MountSpec(definition.get(0), definition.get(1), definition.get(2),
+                new MountOptions(definition.get(3)));
+        var server = MonitorServer.of(records, environment.getOrDefault("FCI_NODE", ""), environment.get("FCI_GROUP"),
+                environment.get("FCI_RESOURCE"));
+        if (action.equals(MonitorServer.ACTION)) {
+            server.serve(environment.get(LEASE_FILE) + " " + String.join(" ", definition),
+                    new MonitorAction(spec, store(records, environment)));
+            return;
+        }
+        if (action.equals("stop")) {
+            server.stop();
+        }
+        run(action, spec, definition.get(4).equals("repair"), environment, records);
+        // Outside a resource's cgroup, nothing would kill the server with its group.
+        if (action.equals("start") && environment.containsKey(LEASE_FILE)) {
+            start(server, definition);
+        }
+    }
+
+    private static void start(MonitorServer server, List<String> definition) {
+        var command = new ArrayList<>(List.of(System.getProperty("fci.home") + "/bin/fci-file-system",
+                MonitorServer.ACTION));
+        command.addAll(definition);
+        try {
+            server.start(command);
+        } catch (IOException e) {
+            System.err.println("each check will start a JVM, because the monitor did not start: " + reason(e));
+        }
+    }
+
+    private static RecordStore store(Path records, Map<String, String> environment) throws IOException {
+        return RecordStore.of(records, environment.getOrDefault("FCI_NODE", ""), environment.get("FCI_GROUP"),
+                environment.get("FCI_RESOURCE"));
+    }
+
     static void run(String action, MountSpec spec, boolean repair, Map<String, String> environment, Path records)
             throws IOException {
-        var store = RecordStore.of(records, environment.getOrDefault("FCI_NODE", ""), environment.get("FCI_GROUP"),
-                environment.get("FCI_RESOURCE"));
+        var store = store(records, environment);
         if (action.equals("monitor")) {
             new MonitorAction(spec, store).run();
             return;
