@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /// One seed from beginning to end: faults, healing, rest.
 ///
@@ -141,7 +142,9 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
         world.note(node + "'s guard is cut off while all else is well");
         world.wire.silence(node, world.names(), how != 2, how != 1);
         world.desert(world.outfit == Outfit.FENCED && world.extras.oneIn(2));
-        rest(world, Optional.of(node), world.outfit == Outfit.FENCED ? WITH_A_PERSON : ELSEWHERE);
+        // The bound is for a cluster without other faults. A long lease alone takes over 8 s of it.
+        rest(world, Optional.of(node), world.outfit == Outfit.FENCED ? WITH_A_PERSON : ELSEWHERE,
+                () -> world.time.now() - world.log.stalledNanos());
         world.desert(false);
         world.wire.heal();
         world.note("everything is healed again");
@@ -152,9 +155,13 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
     ///
     /// @param apart a node on which nothing can be
     static void rest(World world, Optional<NodeName> apart, long bound) {
-        long end = world.time.now() + bound;
+        rest(world, apart, bound, world.time::now);
+    }
+
+    private static void rest(World world, Optional<NodeName> apart, long bound, LongSupplier clock) {
+        long end = clock.getAsLong() + bound;
         long calmSince = -1;
-        while (calmSince >= 0 || world.time.now() < end) {
+        while (calmSince >= 0 || clock.getAsLong() < end) {
             pass(world, world.time.now() + 200 * Timeline.MILLI);
             boolean calm = world.oracle.unrest(apart).isEmpty();
             calmSince = calm ? calmSince < 0 ? world.time.now() : calmSince : -1;

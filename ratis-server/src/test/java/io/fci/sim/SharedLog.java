@@ -31,6 +31,9 @@ public final class SharedLog {
     private static final long ANSWER = 10 * Timeline.SECOND;
     private static final long WALL = 1_767_225_600_000L;
 
+    private long stalledNanos;
+    private long stallEnd;
+
     public record Committed(Proposal proposal, long ticket, State after, Outcome outcome) {}
 
     private record Pending(Proposal proposal, long ticket, long clusterTime) {}
@@ -163,7 +166,7 @@ public final class SharedLog {
                 alive.after(this, 100 * Timeline.MILLI, () -> answer(ticket, Optional.empty()));
                 return;
             }
-            long delay = wire.delay() + (dice.oneIn(60) ? dice.between(0, 3 * Timeline.SECOND) : 0);
+            long delay = wire.delay() + (dice.oneIn(60) ? stall(dice.between(0, 3 * Timeline.SECOND)) : 0);
             time.after(delay, () -> arrive(to.get(), proposal, ticket));
             if (dice.oneIn(echoes)) {
                 time.after(delay + dice.between(0, longestEcho), () -> arrive(to.get(), proposal, 0));
@@ -436,6 +439,18 @@ public final class SharedLog {
                 fresh.followers.forEach(follower -> follower.accept(fresh.state()));
             }
         });
+    }
+
+    private long stall(long nanos) {
+        long end = time.now() + nanos;
+        stalledNanos += Math.max(0, end - Math.max(time.now(), stallEnd));
+        stallEnd = Math.max(stallEnd, end);
+        return nanos;
+    }
+
+    /// The time so far in which this model held back a proposal. It does so even while no other fault is injected.
+    long stalledNanos() {
+        return stalledNanos - Math.max(0, stallEnd - time.now());
     }
 
     private void append(Proposal proposal, long ticket) {
