@@ -22,6 +22,7 @@ final class CallFence implements ClientInterceptor {
     static final class Handle {
         private final Context.CancellableContext context;
         private volatile String waitingFor;
+        private volatile String brokenConnection;
 
         private Handle(Context.CancellableContext context) {
             this.context = context;
@@ -40,7 +41,16 @@ final class CallFence implements ClientInterceptor {
             waitingFor = reason;
         }
 
+        /// @param description to report if the call is unavailable; null while its connection works
+        void brokenConnection(String description) {
+            brokenConnection = description;
+        }
+
         private Status explain(Status status) {
+            var broken = brokenConnection;
+            if (broken != null && status.getCode() == Status.Code.UNAVAILABLE) {
+                return status.augmentDescription(broken);
+            }
             var reason = waitingFor;
             return reason != null && status.getCode() == Status.Code.DEADLINE_EXCEEDED
                     ? status.augmentDescription(reason)

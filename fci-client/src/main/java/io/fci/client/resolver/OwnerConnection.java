@@ -63,6 +63,7 @@ final class OwnerConnection extends SubchannelPicker {
         var attempt = new Attempt(call);
         running.add(attempt);
         call.waitingFor(null);
+        call.brokenConnection(null);
         // A stream that is cancelled before it starts never reports that it closed.
         call.whenClosed(() -> running.remove(attempt));
         var status = fenced;
@@ -88,7 +89,11 @@ final class OwnerConnection extends SubchannelPicker {
 
         @Override
         public void streamClosed(Status status) {
-            running.remove(this);
+            // Without trailers, the status is the transport's, which names no server.
+            if (running.remove(this) && fenced == null) {
+                call.brokenConnection("the connection to " + (peer.equals("it") ? "the instance" : peer)
+                        + " broke during the call, which may have taken effect");
+            }
         }
     }
 }

@@ -148,6 +148,18 @@ class FailoverTest extends ChannelFixture {
     }
 
     @Test
+    void aCallWhoseConnectionBreaksNamesItsOwner() throws IOException {
+        var address = closing(new TcpRelay(server("first", VIP, 0).port));
+        cluster.put(Orders.on("n1", 7, VIP));
+        var running = TestCall.held(channel(address.port()));
+
+        address.close();
+
+        assertThat(running.unavailable())
+                .endsWith("the connection to n1 (epoch 7) broke during the call, which may have taken effect");
+    }
+
+    @Test
     @Tag("thorough")
     void aHandshakeThatNeverCompletesIsReplaced() throws IOException {
         var server = server("first", VIP, 0);
