@@ -11,7 +11,7 @@ build_if_needed() {
   local log started
   started=$(now)
   log=$(mktemp)
-  echo "building (the first time this takes a minute or two and downloads the libraries)"
+  echo "building (the first time this takes about four minutes and downloads the libraries)"
   (cd "$top" && mvn --batch-mode -DskipTests -DskipITs verify 2>&1) | tee "$log" | sed -un 's/^\[INFO\] Building fci-\([a-z]*\) .*\[\(.*\)\]/  \1 (\2)/p'
   if [ "${PIPESTATUS[0]}" != 0 ] || ! grep -q 'BUILD SUCCESS' "$log"; then
     grep ERROR "$log" | head -n 20 >&2

@@ -139,7 +139,8 @@ class Record:
 
     def failure(self, why):
         self.failures += 1
-        if self.failing != why:
+        # A caller that waits for the first answer measures nothing before it.
+        if self.failing != why and (self.counts or not self.ready_file):
             say(time.time(), f"nobody answers: {why}")
         self.failing = why
 
