@@ -1,5 +1,7 @@
 package io.fci.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,14 @@ public final class Manual {
             return Stream.concat(Stream.of(ROOT.resolve("README.md")), files.filter(f -> f.toString().endsWith(".md")))
                     .toList();
         }
+    }
+
+    /// Fails while a generated file is stale. `-Dreference.update=true` rewrites it.
+    public static void requireCurrent(Path file, String expected) throws IOException {
+        if (Boolean.getBoolean("reference.update")) {
+            Files.writeString(file, expected);
+        }
+        assertThat(file).as("run: ./scripts/dev docs --update").hasContent(expected);
     }
 
     /// The examples in a language, as they stand on a page.

@@ -28,17 +28,7 @@ import java.util.UUID;
 /// whole, because a node that guesses its identity or its fence is worse than one that does not start.
 public final class NodeFile {
     /// What may stand in the file and, by the name of the key that it stands under, in its sections.
-    static final Map<String, List<String>> KEYS = Map.of(
-            "", List.of("cluster", "node", "nodes", "data", "run", "ports", "zone", "profile", "lease", "self_fence",
-                    "self_fence_confirmed", "tls", "cluster_key", "insecure", "daemon_uid", "demo_loopback", "watchdog",
-                    "fence_agents", "dns_update", "dns_listen", "internal_networks", "stop_time", "log_level",
-                    "address", "second_address", "witness", "peers_at", "guard_key", "http_hosts", "output_to_journal"),
-            "cluster", List.of("name", "id"),
-            "ports", List.of("api", "raft", "lease", "dns", "http"),
-            "lease", List.of("renew_ms", "lease_ms", "reaction_ms"),
-            "watchdog", List.of("device", "timeout"),
-            "tls", List.of("ca", "certificate", "key", "ca_key"),
-            "dns_update", List.of("server", "port", "zone", "key", "key_file", "algorithm"));
+    static final Map<String, List<String>> KEYS = NodeKey.bySection();
 
     private static final List<String> REQUIRED_TLS_KEYS = List.of("ca", "certificate", "key");
     private static final String PATH = "an absolute path of letters, digits and . _ - + @ /";

@@ -22,23 +22,33 @@ final class CopyMetrics {
         var parents = state.groups().parents().filter(group -> group.desired() == Group.Desired.ONLINE).toList();
         var rows = parents.stream()
                 .flatMap(group -> CopyView.of(state, group).stream().map(copy -> new Row(group, copy))).toList();
-        out.gauges("fci_copy_state", "Always 1; the labels give the role and state of a group's copy.", rows,
+        out.gauges("fci_copy_state",
+                "Always 1; gives the role and state of the copy on a node. Only for groups that should be"
+                        + " online. Labels: group, copy, role, state.",
+                rows,
                 row -> labels(row.group(), row.copy().node()).add("role", MetricWriter.labelValue(row.copy().role()))
                         .add("state", MetricWriter.labelValue(row.copy().condition())),
                 _ -> 1);
-        out.gauges("fci_copy_complete", "1 if the copy runs and, under synchronous replication, has every commit.",
+        out.gauges("fci_copy_complete",
+                "1 if the copy runs and, under synchronous replication, has every commit. Labels: group,"
+                        + " copy.",
                 rows,
                 row -> labels(row.group(), row.copy().node()), row -> MetricWriter.flag(row.copy().isComplete()));
         var replicated = parents.stream().filter(group -> group.spec().role().isPresent()).toList();
-        out.gauges("fci_group_commits_waiting", "1 if commits wait because too few copies acknowledge them.",
+        out.gauges("fci_group_commits_waiting",
+                "1 if commits wait because too few copies acknowledge them. Labels: group.",
                 replicated,
                 group -> Labels.of("group", group.name().value()),
                 group -> MetricWriter.flag(CopySummary.waitingCommits(state, group).isPresent()));
         var standbys = replicated.stream().flatMap(group -> lags.apply(group.name()).entrySet().stream()
                 .map(each -> Map.entry(labels(group, each.getKey()), each.getValue()))).toList();
-        out.gauges("fci_copy_flush_lag_bytes", "Log that the standby has not flushed; only the primary's node has it.",
+        out.gauges("fci_copy_flush_lag_bytes",
+                "Log that the standby has not flushed; only the primary's node has it. Labels: group,"
+                        + " copy.",
                 standbys, Map.Entry::getKey, each -> each.getValue().flushBytes());
-        out.gauges("fci_copy_replay_lag_bytes", "Log that the standby has not applied; only the primary's node has it.",
+        out.gauges("fci_copy_replay_lag_bytes",
+                "Log that the standby has not applied; only the primary's node has it. Labels: group,"
+                        + " copy.",
                 standbys, Map.Entry::getKey, each -> each.getValue().replayBytes());
     }
 

@@ -32,9 +32,13 @@ final class GroupMetrics {
         }
         out.append(gauges);
         var groups = state.groups().withoutChildren().toList();
-        out.counters("fci_group_failovers_total", "Failovers of the group to this node.", groups, GroupMetrics::labels,
+        out.counters("fci_group_failovers_total",
+                "Failovers of the group to this node. Labels: group.",
+                groups, GroupMetrics::labels,
                 group -> isNew(group, scrapedRevision) ? 0 : counters.totalsOf(group).failovers());
-        out.counters("fci_group_outage_seconds_total", "Length of the group's outages that ended on this node.", groups,
+        out.counters("fci_group_outage_seconds_total",
+                "Length of the group's outages that ended on this node. Labels: group.",
+                groups,
                 GroupMetrics::labels,
                 group -> isNew(group, scrapedRevision) ? 0 : counters.totalsOf(group).outageMillis() / 1e3);
     }
@@ -44,31 +48,50 @@ final class GroupMetrics {
         var rows = state.groups().withoutChildren()
                 .map(group -> new Row(group, labels(group), GroupStates.shown(state, group)))
                 .toList();
-        out.gauges("fci_groups", "Groups in each state.", List.of(GroupState.values()),
+        out.gauges("fci_groups",
+                "Groups in each state. Labels: state.",
+                List.of(GroupState.values()),
                 each -> Labels.of("state", labelValue(each)),
                 each -> rows.stream().filter(row -> row.state() == each).count());
-        out.gauges("fci_group_state", "Always 1; the labels give the group's state and owner.", rows,
+        out.gauges("fci_group_state",
+                "Always 1; the labels give the group's state and owner. Labels: group, state, owner.",
+                rows,
                 row -> Labels.of("group", row.group().name().value(), "owner",
                         row.group().owner().map(owner -> owner.node().value()).orElse(""), "state",
                         labelValue(row.state())),
                 _ -> 1);
 
         var wanted = rows.stream().filter(row -> row.group().desired() == Group.Desired.ONLINE).toList();
-        out.gauges("fci_group_up", "0 if the group should be online and is not.", wanted, Row::labels,
+        out.gauges("fci_group_up",
+                "0 if the group is not online, except for resources that an operator keeps offline. Only"
+                        + " for groups that should be online. Labels: group.",
+                wanted, Row::labels,
                 row -> flag(isUp(row)));
-        out.gauges("fci_group_standby_nodes", "Nodes that could take the group over now.",
+        out.gauges("fci_group_standby_nodes",
+                "Nodes that could take the group over now; 0 if the quorum needs the owner. Only for"
+                        + " groups that should be online. Labels: group.",
                 wanted.stream().filter(row -> !row.group().spec().everyNode()).toList(), Row::labels,
                 row -> Placement.standby(state, row.group()).size());
-        writeUnlessZero(out, "fci_group_failed_resources", "Resources that have failed or cannot be stopped.", rows,
+        writeUnlessZero(out, "fci_group_failed_resources",
+                "Resources that have failed or cannot be stopped; absent if there are none. Labels:"
+                        + " group.",
+                rows,
                 row -> row.group().resources().values().stream().filter(GroupMetrics::hasFailed).count());
-        writeUnlessZero(out, "fci_group_maintenance", "1 if the group or one of its resources is in maintenance.", rows,
+        writeUnlessZero(out, "fci_group_maintenance",
+                "1 if the group or one of its resources is in maintenance; otherwise absent. Labels:"
+                        + " group.",
+                rows,
                 row -> flag(row.group().holds().maintenance().isPresent()
                         || !row.group().holds().maintained().isEmpty()));
         var checked = wanted.stream().filter(row -> !row.group().spec().nodeRequirements().isEmpty()).toList();
-        out.gauges("fci_group_requirement_failing_nodes", "Nodes that fail a requirement of the group.", checked,
+        out.gauges("fci_group_requirement_failing_nodes",
+                "Nodes that fail a requirement. Only for groups that have checks and should be online."
+                        + " Labels: group.",
+                checked,
                 Row::labels,
                 row -> state.nodes().keySet().stream().filter(node -> fails(state, row.group(), node)).count());
-        out.gauges("fci_group_requirement_owner_failing", "1 if the group's owner fails one of its requirements.",
+        out.gauges("fci_group_requirement_owner_failing",
+                "1 if the group's owner fails one of its requirements. Labels: group.",
                 checked, Row::labels,
                 row -> flag(row.group().owner().filter(owner -> fails(state, row.group(), owner.node())).isPresent()));
         return out.toBytes();

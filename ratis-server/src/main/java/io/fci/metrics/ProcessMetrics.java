@@ -19,16 +19,26 @@ final class ProcessMetrics {
         var memory = ManagementFactory.getMemoryMXBean();
         var areas = Map.of(Labels.of("area", "heap"), memory.getHeapMemoryUsage(), Labels.of("area", "nonheap"),
                 memory.getNonHeapMemoryUsage()).entrySet();
-        out.gauges("jvm_memory_used_bytes", "Used JVM memory.", areas, Map.Entry::getKey,
+        out.gauges("jvm_memory_used_bytes",
+                "Used heap and nonheap memory of the daemon. Labels: area.",
+                areas, Map.Entry::getKey,
                 area -> area.getValue().getUsed());
-        out.gauges("jvm_memory_committed_bytes", "Committed JVM memory.", areas, Map.Entry::getKey,
+        out.gauges("jvm_memory_committed_bytes",
+                "Committed JVM memory. Labels: area.",
+                areas, Map.Entry::getKey,
                 area -> area.getValue().getCommitted());
-        out.gauges("jvm_memory_max_bytes", "Limit of JVM memory; -1 if there is none.", areas, Map.Entry::getKey,
+        out.gauges("jvm_memory_max_bytes",
+                "Limit of JVM memory; -1 if there is none. Labels: area.",
+                areas, Map.Entry::getKey,
                 area -> area.getValue().getMax());
         var collectors = ManagementFactory.getGarbageCollectorMXBeans();
-        out.counters("jvm_gc_collections_total", "Garbage collections.", collectors, ProcessMetrics::labels,
+        out.counters("jvm_gc_collections_total",
+                "Garbage collections. Labels: gc.",
+                collectors, ProcessMetrics::labels,
                 collector -> Math.max(0, collector.getCollectionCount()));
-        out.counters("jvm_gc_collection_seconds_total", "Time spent in garbage collections.", collectors,
+        out.counters("jvm_gc_collection_seconds_total",
+                "Time spent in garbage collections. Labels: gc.",
+                collectors,
                 ProcessMetrics::labels, collector -> Math.max(0, collector.getCollectionTime()) / 1e3);
         out.gauge("jvm_threads_current", "Platform threads.", ManagementFactory.getThreadMXBean().getThreadCount());
         out.gauge("process_start_time_seconds", "Unix time at which the daemon started.",

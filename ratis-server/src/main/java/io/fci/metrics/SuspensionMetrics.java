@@ -25,15 +25,23 @@ final class SuspensionMetrics {
         var totals = asZero ? Totals.ZERO : statistics.totals();
         var reasons = EnumSet.copyOf(SUSPENSION_REASONS);
         reasons.addAll(totals.suspensions().keySet());
-        out.gauge("fci_lease_suspended", "1 while this node's lease is suspended.",
+        out.gauge("fci_lease_suspended",
+                "1 while this node's lease is suspended. Most suspensions end between two scrapes, so"
+                        + " alert on the counters.",
                 flag(statistics.current().isPresent()));
-        byReason(out, "fci_lease_suspensions_total", "Suspensions of this node's lease.", reasons,
+        byReason(out, "fci_lease_suspensions_total",
+                "Suspensions of this node's lease: no_quorum, machine_paused or clock_stopped. Labels:"
+                        + " reason.",
+                reasons,
                 totals.suspensions());
-        out.counter("fci_lease_suspended_seconds_total", "Length of this node's suspensions that are over.",
+        out.counter("fci_lease_suspended_seconds_total",
+                "Length of the suspensions that are over, whether the lease returned or not.",
                 totals.suspendedMillis() / 1e3);
-        byReason(out, "fci_lease_losses_total", "Final losses of this node's lease, which kill all its groups.",
+        byReason(out, "fci_lease_losses_total",
+                "Final losses of this node's lease, which kill all its groups. Labels: reason.",
                 List.of(LeaseLossReason.values()), totals.losses());
-        byReason(out, "fci_guard_stopped_groups_total", "Single groups that the guard stopped without the daemon.",
+        byReason(out, "fci_guard_stopped_groups_total",
+                "Single groups that the guard stopped although the lease could return. Labels: reason.",
                 List.of(GroupStopReason.values()), totals.stoppedGroups());
     }
 

@@ -38,7 +38,12 @@ class NodeFilePageTest {
 
     @Test
     void theExampleIsANodeFile(@TempDir Path directory) throws Exception {
-        assertThat(read(firstExample(PAGE), directory).nodes()).hasSize(3);
+        assertThat(read(firstExample(PAGE), directory).node().value()).isEqualTo("n1");
+    }
+
+    @Test
+    void theExampleOfAFileDefinedClusterIsANodeFile(@TempDir Path directory) throws Exception {
+        assertThat(read(firstExample(PAGE.resolveSibling("older-clusters.md")), directory).nodes()).hasSize(3);
     }
 
     /// `WatchdogTest` shows that this profile and timeout reset a machine before the takeover.

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs one plan with a fixed seed, or plans with fresh seeds for `-Dconsistency.minutes`. See `docs/consistency.md`.
+/// Runs one plan with a fixed seed, or plans with fresh seeds for `-Dconsistency.minutes`.
 @Tag("thorough")
 class ConsistencyTest {
     private static final long DEFAULT_SEED = 1;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.harrel.jsonschema.ValidatorFactory;
 import dev.harrel.jsonschema.providers.GsonNode;
+import io.fci.cli.Manual;
 import io.fci.v1.GroupSpec;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,9 +21,9 @@ class GroupSchemaTest {
             "{\"unknown\": \"a\"}");
 
     @Test
-    void theShippedSchemaIsCurrent() {
-        assertThat(Path.of("../packaging/group.schema.json")).as("run: fci schema > packaging/group.schema.json")
-                .hasContent(GroupSchema.json());
+    void theShippedSchemaAndItsPageAreCurrent() throws IOException {
+        Manual.requireCurrent(Path.of("../packaging/group.schema.json"), GroupSchema.json().strip() + "\n");
+        Manual.requireCurrent(Manual.DOCS.resolve("group-fields.md"), GroupFieldsPage.text());
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.fci.core.health;
 
-/// The kinds of problems. Their names are part of the API, and `docs/health.md` lists them.
+/// The kinds of problems. Their names are part of the API. `docs/health.md` is generated from their comments.
 public enum ProblemCode {
-    /// The answering node has lost contact with a quorum.
+    /// The answering node has [lost contact with a quorum](troubleshooting.md#quorum-loss).
     NO_QUORUM(Severity.CRITICAL),
-    /// The groups of the answering node are frozen.
+    /// The groups of the answering node are [frozen](concepts.md#pauses). Other nodes do not know this.
     LEASE_SUSPENDED(Severity.CRITICAL),
     /// A second machine has the identity of a member.
     DUPLICATE_NODE(Severity.WARNING),
@@ -20,47 +20,49 @@ public enum ProblemCode {
     NODE_SILENT(Severity.WARNING),
     /// A drained node still owns groups.
     DRAIN_FAILED(Severity.WARNING),
-    /// A device fails its test.
+    /// A fencing device fails its test.
     FENCING_DEVICE_FAILED(Severity.WARNING),
-    /// Another machine uses a group's address.
+    /// Another machine [uses a group's address](networking.md#address-conflicts).
     ADDRESS_CONFLICT(Severity.CRITICAL),
-    /// One of the two networks between nodes has failed.
+    /// One of the [two networks](networking.md#second-network-path) between nodes has failed.
     NETWORK_PATH_FAILED(Severity.WARNING),
     /// A promotion or demotion has not finished.
     VOTER_CHANGE(Severity.WARNING),
-    /// Group definitions approach their limit.
+    /// Group definitions use 80% of their [limit](limits.md).
     QUOTA_NEARLY_FULL(Severity.WARNING),
     /// The loss of one more voter would stop everything.
     QUORUM_AT_RISK(Severity.WARNING),
-    /// A resource is left stopped, at least until its next retry.
+    /// FCI has given up on a resource, at least until the next retry.
     GROUP_FAILED(Severity.CRITICAL),
-    /// No node may run the group, or a resource cannot be stopped.
+    /// No node may run the group, a resource cannot be stopped, or its owner does not report, so that it may or may not
+    /// run.
     GROUP_BLOCKED(Severity.CRITICAL),
-    /// The group waits for proof that its owner is off.
+    /// The group waits for [proof that its owner is off](fencing.md).
     GROUP_RECOVERING(Severity.CRITICAL),
-    /// The group restarts after a failure, or its start is held back.
+    /// The group is restarting or failing over after a failure, or something holds back its start.
     GROUP_DOWN(Severity.CRITICAL),
-    /// `fci apply` has stopped the group for an exchange of resources, and not started it yet.
+    /// `fci apply` has stopped the group for an [exchange](group-files.md#order-and-failures), and not started it yet.
     GROUP_STOPPED_BY_APPLY(Severity.CRITICAL),
     /// The owner is cut off from the clients' network.
     GROUP_UNREACHABLE(Severity.CRITICAL),
     /// A planned start, stop or move is under way.
     GROUP_CHANGING(Severity.WARNING),
-    /// The owner has no working daemon.
+    /// The group runs on a node without a working daemon.
     GROUP_UNMONITORED(Severity.WARNING),
-    /// See [CrashLoops].
+    /// Resources of the group have failed three times, at most 15 minutes apart. It ends with `fci clear`, or after
+    /// twice the last interval, and at least a minute, without a failure.
     CRASH_LOOP(Severity.WARNING),
     /// A resource has exited during maintenance.
     RESOURCE_EXITED(Severity.WARNING),
     /// No other node could take the group over.
     NO_STANDBY(Severity.WARNING),
-    /// Too few copies of the group's data acknowledge commits.
+    /// Too few [copies](replication.md) of the group's data acknowledge commits.
     COMMITS_WAIT(Severity.CRITICAL),
-    /// A copy is not in sync, or a group is not running on one of its nodes.
+    /// A copy is not in sync, or a service on every node does not run on one of them.
     COPY_INCOMPLETE(Severity.WARNING),
-    /// The group stays on a node that fails a requirement.
+    /// The group stays on a node that fails a [requirement](requirements.md).
     REQUIREMENT_FAILED(Severity.CRITICAL),
-    /// A probe has failed, or found something outside the group.
+    /// A [probe](checks.md#probes) has failed, or found a copy or a process outside the group.
     PROBE_FINDING(Severity.WARNING);
 
     /// The most urgent first.

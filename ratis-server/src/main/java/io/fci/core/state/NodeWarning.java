@@ -7,18 +7,43 @@ import java.util.List;
 /// @param text also one of the node's concerns, where earlier releases look for it
 public record NodeWarning(Kind kind, String text) {
     public enum Kind {
-        ADDRESS_CONFLICT, FIRST_PATH_FAILED, SECOND_PATH_FAILED, DUPLICATE_NODE,
+        /// Another host uses a virtual IP of this node.
+        ADDRESS_CONFLICT,
+        /// The first of the two networks to a peer has failed.
+        FIRST_PATH_FAILED,
+        /// The second network to a peer has failed.
+        SECOND_PATH_FAILED,
+        /// A second machine has a member's identity.
+        DUPLICATE_NODE,
         /// The guard lacks a feature or privilege of the machine.
         MACHINE_LIMITED,
         /// The node takes no lease, or has to replace its incarnation.
         LEASE_WITHHELD,
-        /// Renewals were late, went unanswered or could not be exchanged.
+        /// Lease renewals were late or unanswered.
         LEASE_TRAFFIC,
-        NAME_SERVER, DNS_UPDATE, HTTP_LISTENER, PROBE_PORT, CERTIFICATE, MEMBERSHIP, CLIENT_NETWORK, FOLLOWER, LOG,
+        /// The name server cannot listen.
+        NAME_SERVER,
+        /// An update of an external name server fails.
+        DNS_UPDATE,
+        /// The HTTP port cannot be opened.
+        HTTP_LISTENER,
+        /// A probe port cannot be opened.
+        PROBE_PORT,
+        /// A certificate expires soon or cannot be used.
+        CERTIFICATE,
+        /// The node cannot store the member list or register its keys.
+        MEMBERSHIP,
+        /// A client network cannot be reached.
+        CLIENT_NETWORK,
+        /// A member does not follow the log.
+        FOLLOWER,
+        /// This node's log has a problem.
+        LOG,
         /// A resource was stopped by force, or ran without a daemon.
         SUPERVISION,
+        /// A resource has exited during maintenance.
         RESOURCE_EXITED,
-        /// Recorded as text only.
+        /// The warning is recorded as text only.
         UNCLASSIFIED;
 
         public List<NodeWarning> of(List<String> texts) {

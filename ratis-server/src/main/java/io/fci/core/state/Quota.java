@@ -5,8 +5,10 @@ import java.util.Optional;
 /// Limits on the replicated state under [Feature#STATE_QUOTA]. Two full states must fit into the daemon's default heap,
 /// because a node that installs a snapshot still holds its previous state.
 public final class Quota {
+    private static final int MAX_BYTES = 32 << 20;
+    private static final int MAX_VALUES = 1_500_000;
     /// For all groups together.
-    public static final Footprint LIMIT = new Footprint(32 << 20, 1_500_000);
+    public static final Footprint LIMIT = new Footprint(MAX_BYTES, MAX_VALUES);
     /// For all finished operations together.
     public static final long MAX_OPERATION_BYTES = 3 << 20;
     /// For the message of an event, and for each of its facts.
