@@ -77,7 +77,8 @@ record MonitorServer(Path prefix) {
     /// Runs until the process is killed.
     void serve(String subject, MonitorAction check) throws IOException {
         // With both ends open, the pipes outlast each client.
-        try (var in = open(requests()); var out = open(replies());
+        try (var in = open(requests());
+                var out = open(replies());
                 var lines = new BufferedReader(new InputStreamReader(new FileInputStream(in.getFD()), UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String id = line.split(" ", 2)[0];
