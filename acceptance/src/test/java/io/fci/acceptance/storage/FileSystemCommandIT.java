@@ -82,6 +82,20 @@ class FileSystemCommandIT {
     }
 
     @Test
+    void killingAHangingCheckEndsTheMonitorProcess() {
+        verify("""
+                export FCI_LEASE_FILE=/run/lease
+                share; fs start; fs monitor
+                server=$(cat /run/fci-file-system/*.pid)
+                pkill -STOP -x bindfs
+                not timeout -s KILL 3 "$FILE_SYSTEM" monitor "$device" "$directory" "$type" "$options" "$fsck"
+                while alive $server; do sleep 0.05; done
+                pkill -CONT -x bindfs
+                fs monitor; fs stop
+                """);
+    }
+
+    @Test
     void checksContinueWhenTheMonitorProcessIsKilled() {
         verify("""
                 export FCI_LEASE_FILE=/run/lease

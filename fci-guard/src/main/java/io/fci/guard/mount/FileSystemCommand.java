@@ -65,7 +65,7 @@ public final class FileSystemCommand {
         var server = MonitorServer.of(records, environment.getOrDefault("FCI_NODE", ""), environment.get("FCI_GROUP"),
                 environment.get("FCI_RESOURCE"));
         if (action.equals(MonitorServer.ACTION)) {
-            server.serve(environment.get(LEASE_FILE) + " " + String.join(" ", definition),
+            MonitorServer.serve(environment.get(LEASE_FILE) + " " + String.join(" ", definition),
                     new MonitorAction(spec, store(records, environment)));
             return;
         }

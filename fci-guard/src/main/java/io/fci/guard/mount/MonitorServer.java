@@ -3,26 +3,34 @@ package io.fci.guard.mount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.RandomAccessFile;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// A process that runs the [MonitorAction] of one mount on request, so that a check needs no new JVM. It lives in the
 /// resource's cgroup, where it is frozen and killed with the group.
 ///
-/// The script `fci-file-system` writes `ID SUBJECT` to one named pipe and reads `ID STATUS REASON` from another. If the
-/// server has exited or serves another subject, the script runs the check itself.
+/// The script `fci-file-system` writes `PID SUBJECT` to one named pipe and reads `PID STATUS REASON` from another. If
+/// the server has exited or serves another subject, the script runs the check itself.
 ///
 /// @param prefix of the paths of the pipes and the pid file
 record MonitorServer(Path prefix) {
 
     static final String ACTION = "serve";
+    private static final int CLIENT_POLL_MILLIS = 200;
+    /// A JVM delays its exit by 300 ms while it has a child. The server inherits both ends of both pipes, so they
+    /// outlast each client, and keep a request that is written while its JVM starts.
+    private static final String DETACH = """
+            mkfifo -m 600 "$0.requests" "$0.replies"
+            exec 3<> "$0.requests" 4<> "$0.replies"
+            "$@" <&3 >&4 3>&- 4>&- &
+            printf %s $! > "$0.pid"
+            """;
 
     static MonitorServer of(Path records, String node, String group, String resource) {
         return new MonitorServer(records.resolve(group + "." + resource + "@" + node));
@@ -40,18 +48,13 @@ record MonitorServer(Path prefix) {
         return Path.of(prefix + ".pid");
     }
 
-    /// The server inherits both pipes, so it gets a request that is written while its JVM starts.
     void start(List<String> command) throws IOException {
         stop();
-        var made = Tool.run("mkfifo", List.of("-m", "600", requests().toString(), replies().toString()));
-        if (made.status() != 0) {
-            throw new IOException(made.output());
-        }
-        // Opening one end of a named pipe blocks until the other is open.
-        try (var _ = open(requests()); var _ = open(replies())) {
-            var server = new ProcessBuilder(command).redirectInput(requests().toFile())
-                    .redirectOutput(Redirect.appendTo(replies().toFile())).redirectError(Redirect.INHERIT).start();
-            Files.writeString(pidFile(), Long.toString(server.pid()));
+        var shell = new ArrayList<>(List.of("/bin/sh", "-ec", DETACH, prefix.toString()));
+        shell.addAll(command);
+        int status = new ProcessBuilder(shell).inheritIO().start().onExit().join().exitValue();
+        if (status != 0) {
+            throw new IOException("its shell exited with status " + status);
         }
     }
 
@@ -75,29 +78,38 @@ record MonitorServer(Path prefix) {
     }
 
     /// Runs until the process is killed.
-    void serve(String subject, MonitorAction check) throws IOException {
-        // With both ends open, the pipes outlast each client.
-        try (var in = open(requests());
-                var out = open(replies());
-                var lines = new BufferedReader(new InputStreamReader(new FileInputStream(in.getFD()), UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                String id = line.split(" ", 2)[0];
-                String answer = line.equals(id + " " + subject) ? answer(check) : "other";
-                out.write((id + " " + answer + "\n").getBytes(UTF_8));
+    static void serve(String subject, MonitorAction check) throws IOException {
+        var lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            String client = line.split(" ", 2)[0];
+            String answer = line.equals(client + " " + subject) ? answer(client, check) : "other";
+            System.out.writeBytes((client + " " + answer + "\n").getBytes(UTF_8));
+            System.out.flush();
+        }
+    }
+
+    /// The guard cancels a check by killing its client. The server then exits, which ends the check if anything can.
+    private static String answer(String client, MonitorAction check) {
+        var result = CompletableFuture.supplyAsync(() -> run(check), task -> Thread.ofPlatform().start(task));
+        while (true) {
+            String answer = result.copy().completeOnTimeout("", CLIENT_POLL_MILLIS, TimeUnit.MILLISECONDS).join();
+            if (!answer.isEmpty()) {
+                return answer;
+            }
+            if (!Files.exists(Path.of("/proc", client))) {
+                // A thread that is stuck in the kernel would keep the pipe open, and the next client waiting.
+                System.out.close();
+                Runtime.getRuntime().halt(1);
             }
         }
     }
 
-    private static String answer(MonitorAction check) {
+    private static String run(MonitorAction check) {
         try {
             check.run();
             return "passed";
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException | RuntimeException e) {
             return "failed " + FileSystemCommand.shortened(FileSystemCommand.reason(e));
         }
-    }
-
-    private static RandomAccessFile open(Path pipe) throws IOException {
-        return new RandomAccessFile(pipe.toFile(), "rw");
     }
 }
