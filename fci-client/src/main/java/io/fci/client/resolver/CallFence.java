@@ -22,7 +22,7 @@ final class CallFence implements ClientInterceptor {
     static final class Handle {
         private final Context.CancellableContext context;
         private volatile String waitingFor;
-        private volatile String brokenConnection;
+        private volatile String unanswered;
 
         private Handle(Context.CancellableContext context) {
             this.context = context;
@@ -41,15 +41,15 @@ final class CallFence implements ClientInterceptor {
             waitingFor = reason;
         }
 
-        /// @param description to report if the call is unavailable; null while its connection works
-        void brokenConnection(String description) {
-            brokenConnection = description;
+        /// @param description to report if the call is unavailable; null while an attempt is running
+        void unanswered(String description) {
+            unanswered = description;
         }
 
         private Status explain(Status status) {
-            var broken = brokenConnection;
-            if (broken != null && status.getCode() == Status.Code.UNAVAILABLE) {
-                return status.augmentDescription(broken);
+            var note = unanswered;
+            if (note != null && status.getCode() == Status.Code.UNAVAILABLE) {
+                return status.augmentDescription(note);
             }
             var reason = waitingFor;
             return reason != null && status.getCode() == Status.Code.DEADLINE_EXCEEDED

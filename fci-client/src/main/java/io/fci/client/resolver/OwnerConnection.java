@@ -63,7 +63,7 @@ final class OwnerConnection extends SubchannelPicker {
         var attempt = new Attempt(call);
         running.add(attempt);
         call.waitingFor(null);
-        call.brokenConnection(null);
+        call.unanswered(null);
         // A stream that is cancelled before it starts never reports that it closed.
         call.whenClosed(() -> running.remove(attempt));
         var status = fenced;
@@ -76,9 +76,15 @@ final class OwnerConnection extends SubchannelPicker {
     /// One stream of a call; gRPC's retries give a call several.
     private final class Attempt extends ClientStreamTracer {
         private final CallFence.Handle call;
+        private volatile boolean sent;
 
         Attempt(CallFence.Handle call) {
             this.call = call;
+        }
+
+        @Override
+        public void outboundHeaders() {
+            sent = true;
         }
 
         /// The response is complete, even if the application has not read it yet.
@@ -90,9 +96,9 @@ final class OwnerConnection extends SubchannelPicker {
         @Override
         public void streamClosed(Status status) {
             // Without trailers, the status is the transport's, which names no server.
-            if (running.remove(this) && fenced == null) {
-                call.brokenConnection("the connection to " + (peer.equals("it") ? "the instance" : peer)
-                        + " broke during the call, which may have taken effect");
+            if (running.remove(this) && sent && fenced == null) {
+                call.unanswered("the call to " + (peer.equals("it") ? "the instance" : peer)
+                        + " ended without a response, and may have taken effect");
             }
         }
     }

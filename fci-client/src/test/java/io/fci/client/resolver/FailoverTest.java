@@ -156,7 +156,7 @@ class FailoverTest extends ChannelFixture {
         address.close();
 
         assertThat(running.unavailable())
-                .endsWith("the connection to n1 (epoch 7) broke during the call, which may have taken effect");
+                .endsWith("the call to n1 (epoch 7) ended without a response, and may have taken effect");
     }
 
     @Test
