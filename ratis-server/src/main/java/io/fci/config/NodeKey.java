@@ -92,8 +92,9 @@ enum NodeKey {
     /// This node's private key for lease traffic, readable only by root. `fci init`, `fci join` and `fci migrate`
     /// create it. Default: `guard.key` beside this file.
     GUARD_KEY("guard_key"),
-    /// File with the shared secret that protects lease traffic. Generate it with `openssl rand -hex 32`. It must be
-    /// readable only by root. To rotate it, stop all nodes. Default: none.
+    /// Only for a [file-defined](older-clusters.md#file-defined-clusters) cluster: the file with the shared secret that
+    /// protects its lease traffic. Generate it with `openssl rand -hex 32`. It must be readable only by root. Default:
+    /// none.
     CLUSTER_KEY("cluster_key"),
     /// Allows running without TLS and without a cluster key. Use it only on a fully trusted network. It cannot be
     /// combined with `tls`. Default: `false`.

@@ -36,10 +36,10 @@ final class LocalMetrics {
         out.gauge("fci_raft_leader", "1 if this node is the leader.", flag(leadership.mine()));
         out.gauge("fci_raft_term", "Raft term; grows with every election.", leadership.term());
         out.histograms("fci_raft_commit_duration_seconds",
-                "Time from appending a log entry to applying it, measured on the leader.",
+                "Histogram of the time from appending a log entry to applying it, measured on the leader.",
                 Map.of(Labels.EMPTY, sources.commits()));
         out.histograms("fci_raft_fsync_duration_seconds",
-                "Time to write and sync the Raft log, on voters.",
+                "Histogram of the time to write and sync the Raft log, on voters.",
                 Map.of(Labels.EMPTY, sources.fsyncs()));
         sources.credentials().ifPresent(tls -> out.gauge("fci_certificate_expiry_timestamp_seconds",
                 "Unix time at which this node's certificate or its CA expires, whichever is first; only"
@@ -110,7 +110,7 @@ final class LocalMetrics {
                 methods.entrySet(), Map.Entry::getKey,
                 method -> method.getValue().active());
         out.histograms("fci_rpc_duration_seconds",
-                "Duration of API calls, without streams. Labels: method.",
+                "Histogram of the duration of API calls, without streams. Labels: method.",
                 methods.entrySet().stream().filter(method -> method.getValue().isUnary())
                         .collect(Collectors.toMap(Map.Entry::getKey, method -> method.getValue().latency())));
     }

@@ -38,10 +38,12 @@ final class SuspensionMetrics {
                 "Length of the suspensions that are over, whether the lease returned or not.",
                 totals.suspendedMillis() / 1e3);
         byReason(out, "fci_lease_losses_total",
-                "Final losses of this node's lease, which kill all its groups. Labels: reason.",
+                "Final losses of this node's lease, which kill all its groups, such as declared_lost."
+                        + " Labels: reason.",
                 List.of(LeaseLossReason.values()), totals.losses());
         byReason(out, "fci_guard_stopped_groups_total",
-                "Single groups that the guard stopped although the lease could return. Labels: reason.",
+                "Single groups that the guard stopped although the lease could return, such as not_suspendable,"
+                        + " limit_exceeded or handed_over. Labels: reason.",
                 List.of(GroupStopReason.values()), totals.stoppedGroups());
     }
 

@@ -45,7 +45,8 @@ public abstract sealed class LockCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "unlock", description = "Remove the lock from a resource.", footer = "  fci unlock orders/process")
+    @Command(name = "unlock", description = {"Remove the lock from a resource.",
+            "It rejects --for and --comment."}, footer = "  fci unlock orders/process")
     public static final class Off extends LockCommand {
         Off(Terminal terminal) {
             super(terminal, false);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 public final class ConnectionOptions {
     @Option(names = {"-e",
             "--endpoint"}, paramLabel = "HOST:PORT", split = ",", description = "Comma-separated nodes to contact, in order of preference. Default: $$FCI_ENDPOINTS, then"
-                    + " the nodes in /etc/fci/node.yaml, then 127.0.0.1:7400.")
+                    + " the members that this node knows, then 127.0.0.1:7400.")
     private String[] endpoints = System.getenv().getOrDefault("FCI_ENDPOINTS", "").split(",");
 
     @Option(names = "--tls-ca", paramLabel = "FILE", description = "CA certificates that verify the nodes. The three --tls options default to ca.pem,"

@@ -47,6 +47,9 @@ final class GroupFieldsPage {
                 .formatted(field.getName(), type(field), definition.getAsJsonObject("properties")
                         .getAsJsonObject(field.getName()).get("description").getAsString()))
                 .append('\n'));
+        type.getRealOneofs().forEach(choice -> section.append(choice.getFields().stream()
+                .filter(GroupFieldsPage::isListed).map(field -> "`" + field.getName() + "`")
+                .collect(Collectors.joining(", ", "\nSet exactly one of ", ".\n"))));
         return section.toString();
     }
 
