@@ -31,7 +31,8 @@ need_suites() {
     nginx:nginx-light redis-server:redis-server keepalived:keepalived ocf-tester:resource-agents psql:postgresql-client \
     mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
     mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver \
-    dnsmasq:dnsmasq-base unbound:unbound ansible-playbook:ansible-core bird:bird2 haproxy:haproxy || return
+    dnsmasq:dnsmasq-base unbound:unbound ansible-playbook:ansible-core bird:bird2 haproxy:haproxy \
+    mkdocs:mkdocs || return
   need_prometheus || return
   # The server's programs are not on the path.
   ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql
