@@ -9,7 +9,7 @@ plan_rotation() {
   local base
   base=$(change_base) || return
   rm -rf target/rotation && mkdir -p target/rotation || return
-  git diff --name-only --no-renames "$base" > target/rotation/changed || return
+  git diff --name-only --no-renames "$base" -- ':!*/package-info.java' > target/rotation/changed || return
   echo "always running the end-to-end classes for the changes since ${base:0:8}, and others while there is time"
   short_options=("-Drotation.start=${FCI_CI_START:-$(date +%s)}" "-Drotation.commit=$(git rev-parse HEAD)"
     -Drotation "-Dsafety.case=owner-leads-crash,launcher-killed,owner-mute,owner-deaf"

@@ -4,6 +4,34 @@
 /// Promise: the same seed gives the same run; what is judged is what the modelled machines run, not what the state says.
 /// Deliberately absent: threads, real clocks, sockets and Ratis; those are met by the tests that drive the programs. The twins
 /// of the guard's and the daemon's loops follow the same rules as the originals: who changes one changes the other.
+///
+/// The simulator runs the product's classes without their threads, among them `LeaseKeeper`, `Authorization`,
+/// `FreezeControl`, `GroupStops`, `PausableClock` and the core. It models the kernel with its two freezers, the
+/// network, the launcher and the log, and gives each machine two clocks, one of them slewed. No process may act after
+/// its successor has started, apart from the two exceptions (`docs/ownership.md`). Some runs begin with a fault that
+/// must end nothing, such as a common pause or a short clock stop. io_uring, systemd and lease files are not modelled.
+///
+/// Three runs in seven use a special `Outfit`: fencing devices that hang or lie, and manual power-off; watchdogs and
+/// unkillable processes; or drains, actions on single resources and duplicated reports.
+///
+/// One seed in six changes the members; `--membership` runs only those. Nodes enrol, join, are promoted and demoted by
+/// the real `VoterChangePlanner`, lose their lease by revocation, and are replaced or removed while the old machine
+/// keeps running. The modelled log needs a quorum of the voters that Raft follows. Daemons also fall behind or replay,
+/// and rosters and reports are lost or late. These runs check that:
+///
+/// - a witness runs nothing, and a removed machine gets no lease;
+/// - the quorum behind each lease overlaps every quorum of the present voters;
+/// - a change without faults stops no group;
+/// - once the faults end, every change settles or is given up, and the groups come back.
+///
+/// `--nodes 64` grows the cluster to that size, from five founders. Ratis, TLS and the second network path are not
+/// simulated.
+///
+/// One seed in twelve has flapping requirements; `--requirements` runs only those.
+///
+/// `--break RULE` disables one rule, and the simulator must then find the fault that the rule prevents. It makes the
+/// revealing situation more frequent than in ordinary runs. Regression seeds are in
+/// `ratis-server/src/test/resources/sim/seeds.txt`.
 @NullMarked
 package io.fci.sim;
 

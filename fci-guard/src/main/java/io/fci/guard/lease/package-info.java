@@ -8,4 +8,64 @@
 /// believes after it sent that renewal, plus the time in which everything of it ends, whatever the two clocks' rates.
 ///
 /// Deliberately absent: sockets, and how an effect is carried out on the machine.
+///
+/// ## Acceptors allow 10 s for a cold start
+///
+/// An acceptor waits 10 s before it suspects a lease holder from which it has never received a renewal. After a cold
+/// start, groups therefore return to their previous owners instead of the node that boots fastest.
+///
+/// - Rejected: a timer in the replicated state. It would need to know that all nodes are starting, which no replica
+///   sees.
+/// - Cost: if a node fails while another voter's guard restarts, the failover takes up to 10 s.
+///
+/// ## Acceptors use the holder's timeouts
+///
+/// Each renewal carries the holder's timeouts. If an acceptor used its own, one with profile `lan` would attest after
+/// 402 ms against a holder whose lease lasts 2 s.
+///
+/// ## A stalled acceptor delays its suspicions
+///
+/// A guard that was stalled for half of its shortest wait gives each holder two more renewal intervals, because their
+/// renewals may still be unread in its sockets.
+///
+/// - Rejected: a lower stall threshold. A busy machine would never suspect any node.
+///
+/// ## The lease thread sleeps until work is due
+///
+/// An alarm on the boot-time clock wakes the thread if the machine resumes after its deadline.
+///
+/// - Rejected: fewer deadline updates to the launcher, or a longer polling interval in it, while a group is open. The
+///   first shortens the lease, and the second lets a resumed machine run for longer.
+///
+/// A node renews early to fall into step with the first voter by name, so that one wake-up handles several datagrams.
+///
+/// ## An empty node relaxes its launcher's deadline
+///
+/// Without an open epoch, the launcher gets a deadline once a second, 2 s later than the lease's, and the gate is
+/// renewed three times per lease at most. Opening an epoch first waits until the lease thread has sent the exact
+/// deadline.
+///
+/// - Rejected: no deadline and a closed gate. The first group would wait for a thaw and a change of the rule set.
+///
+/// ## Refusals are sent and carry a clock reading
+///
+/// A machine that was frozen together with its clock detects this from the first reply of any acceptor, including one
+/// that has refused it. An acceptor whose own clock also stopped reveals nothing; the lease then expires by the stopped
+/// clock.
+///
+/// - Rejected: clock readings in acknowledgements only. The acceptors that noticed the freeze no longer acknowledge.
+/// - Rejected: giving up a held lease at the first refusal. One bad link would stop a node that still has quorum.
+/// - Rejected: the wall clock, which must not affect safety, and a hypervisor's clock page, which is not always
+///   available.
+///
+/// ## Only a node that can hold a lease gets an incarnation
+///
+/// A guard without a lease sends probes, and its daemon requests a new incarnation only while a quorum replies.
+/// Otherwise a node with a blocked lease port would repeatedly get its groups back.
+///
+/// - Rejected: a `GuardUp` flag that means "assign no groups". The log would fill with unusable incarnations.
+/// - Rejected: counting replies only from active acceptors. A cold start has none.
+/// - Rejected: exponential backoff. It would delay a node that has recovered.
+/// - Cost: with five or more nodes, a node that reaches all others, while they cannot reach each other, gets an
+///   incarnation but no lease until another link recovers.
 package io.fci.guard.lease;

@@ -1,4 +1,25 @@
 /// Decides which node fences which, when, and in which steps. The daemon runs the fence agents.
+///
+/// ## The leader proposes a self-reported stop only while it has quorum
+///
+/// It also first reports any other nodes that appear to be down. A proposal made without quorum would stay in the
+/// leader's log and commit when another node returns. The survivor's group could then go to a node that is dead but not
+/// yet declared lost. Until the cluster can prove that such a node is lost, it assigns no groups to it.
+///
+/// - Rejected: suspending all placement for a while. The node that has returned could take the groups.
+///
+/// ## A fencing confirmation names its attempt
+///
+/// The log rejects the confirmation if the devices have changed, the attempt was reassigned, or the node has begun a
+/// new incarnation.
+///
+/// - Cost: FCI sometimes discards a correct confirmation and repeats the fencing.
+///
+/// ## Fencing secrets are files on the nodes
+///
+/// - Rejected: encrypting them in the log. Every node would need the key next to the log.
+/// - Rejected: a separate store. It would be a second thing to replicate.
+/// - Rejected: environment variables. They are visible in `/proc`.
 @NullMarked
 package io.fci.core.fencing;
 
