@@ -8,7 +8,7 @@ public enum EventCode {
     /// being declared lost. Severity: info; warning if it had restarted with groups and nobody noticed, as after a
     /// power loss of all nodes.
     NODE_UP,
-    /// The cluster declared a node down. After a [common outage](events.md#interruptions), `LEASE_ENDED` replaces it.
+    /// The cluster declared a node down. After a [common outage](#interruptions), `LEASE_ENDED` replaces it.
     /// Severity: error; info for a drained node that shut down. WSFC: 1135.
     NODE_LOST,
     /// There is further proof that a lost node is down. Severity: info.
@@ -41,7 +41,7 @@ public enum EventCode {
     GUARD_SPEAKS,
     /// A node has no working daemon, for example because its log's disk is full. It
     /// [hands over](troubleshooting.md#a-node-without-a-working-daemon) the groups that another node can take.
-    /// `metadata.cause` gives the [cause](events.md#interruptions). Severity: error.
+    /// `metadata.cause` gives the [cause](#interruptions). Severity: error.
     NODE_UNATTENDED,
     /// Its daemon works again. Severity: info.
     NODE_ATTENDED,
@@ -165,7 +165,7 @@ public enum EventCode {
     RESOURCE_KEPT_OFFLINE,
     /// An operator requested it online again. Severity: info.
     RESOURCE_WANTED,
-    /// A resource failed. See [Failure causes](events.md#failure-causes). Severity: warning. WSFC: 1069.
+    /// A resource failed. See [Failure causes](#failure-causes). Severity: warning. WSFC: 1069.
     RESOURCE_FAILED,
     /// A resource is restarted on the same node. Severity: info.
     RESOURCE_RESTARTING,
