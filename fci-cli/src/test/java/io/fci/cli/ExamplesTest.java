@@ -36,7 +36,7 @@ class ExamplesTest {
     private static final Pattern CHOICE = Pattern.compile("[^\\s|]+(?:\\|[^\\s|]+)+");
     private static final Pattern MESSAGE = Pattern.compile("group_pb2\\.(\\w+)\\((.*)");
     private static final Pattern KEYWORD = Pattern.compile("(\\w+)=");
-    private static final List<String> END_OF_COMMAND = List.of("|", "&&", ">");
+    private static final List<String> END_OF_COMMAND = List.of("|", "&&", ">", ">>");
 
     @Test
     void everyCommandThatIsShownIsUnderstood() throws IOException {
