@@ -14,7 +14,8 @@ final class LimitValues {
         return PLACEHOLDER.matcher(template).replaceAll(found -> switch (value(found.group(1), found.group(2))) {
             case Duration time -> time.toSeconds() + " s";
             case Number number when found.group(3) != null -> bytes(number.longValue());
-            case Object number -> String.format(Locale.ROOT, "%,d", number);
+            case Number number -> String.format(Locale.ROOT, "%,d", number.longValue());
+            default -> throw new IllegalArgumentException(found.group() + " is no number and no duration");
         });
     }
 
