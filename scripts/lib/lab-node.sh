@@ -150,7 +150,8 @@ in_node() {
 guard_of() {
   local pid
   for pid in $(ip netns pids "fci-$1"); do
-    if tr '\0' ' ' 2> /dev/null < "/proc/$pid/cmdline" | grep -qE '/java .*/fci-guard-[0-9][^ ]*\.jar'; then
+    if tr '\0' ' ' 2> /dev/null < "/proc/$pid/cmdline" | grep -v FileSystemCommand \
+      | grep -qE '/java .*/fci-guard-[0-9][^ ]*\.jar'; then
       echo "$pid"
       return 0
     fi

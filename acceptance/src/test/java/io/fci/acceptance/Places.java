@@ -22,10 +22,14 @@ public final class Places {
 
     /// Of one group on the node, whatever its epoch.
     public static List<Long> ofGroup(String node, String group) {
+        return ofResource(node, group, "");
+    }
+
+    public static List<Long> ofResource(String node, String group, String resource) {
         var all = new ArrayList<Long>();
         for (var place : children(groupsCgroup(node))) {
             if (place.getFileName().toString().startsWith(group + ".")) {
-                all.addAll(processes(place));
+                all.addAll(processes(place.resolve(resource)));
             }
         }
         return all;

@@ -261,10 +261,10 @@ class PostgresIT {
         try (var ledger = new Ledger(lab, database.name(), database.psql())) {
             for (var signal : List.of("KILL", "STOP", "KILL", "STOP")) {
                 ledger.awaitRows(ROWS);
-                var processes = Places.ofGroup(before.owner(), Database.GROUP);
+                var processes = Places.ofResource(before.owner(), Database.GROUP, "db");
                 long struck = System.nanoTime();
                 processes.forEach(pid -> Shell.run(Map.of(), LIMIT, List.of("kill", "-" + signal, "" + pid)));
-                eventually("other processes", LIMIT, () -> Places.ofGroup(before.owner(), Database.GROUP),
+                eventually("other processes", LIMIT, () -> Places.ofResource(before.owner(), Database.GROUP, "db"),
                         now -> !now.isEmpty() && now.stream().noneMatch(processes::contains));
                 ledger.awaitRows(1);
                 figures.get(signal).add((System.nanoTime() - struck) / 1e6);
