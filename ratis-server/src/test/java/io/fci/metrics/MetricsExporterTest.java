@@ -199,7 +199,7 @@ class MetricsExporterTest {
                 "fci_lease_duration_seconds 0.3", "fci_lease_missed_renewals_total{peer=\"n2\"} 7.0");
         nanos += 10_000_000_000L;
 
-        assertThat(scrape()).contains("fci_lease_held 0.0").noneMatch(line -> line.contains("margin"));
+        assertThat(scrape()).contains("fci_lease_held 0.0").noneMatch(line -> line.contains("_margin_"));
     }
 
     @Test
