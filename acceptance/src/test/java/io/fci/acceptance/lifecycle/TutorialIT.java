@@ -36,7 +36,7 @@ class TutorialIT {
                 .results().toList();
         assertThat(steps).filteredOn(step -> step.group("power") != null).hasSize(2);
         try (var machines = DebianMachines.up()) {
-            machines.onAll("cp /packages/fci.deb /root/fci_0_all.deb");
+            machines.onAll("cp /packages/fci.deb /tmp/fci_0_all.deb");
             for (var step : steps) {
                 if (step.group("commands") != null) {
                     run(machines, step.group("node"), step.group("commands"));
@@ -55,7 +55,7 @@ class TutorialIT {
 
     private void run(DebianMachines machines, String where, String script) {
         node = where;
-        commands = "set -e; cd /root\n" + (script.contains("TOKEN")
+        commands = "set -e; cd /tmp\n" + (script.contains("TOKEN")
                 ? script.replace("TOKEN", output.lines().toList().getLast())
                 : script);
         if (node.equals("each machine")) {
