@@ -133,8 +133,8 @@ final class TeardownRehearsal {
             for (int epoch = 1; epoch <= TAKEOVERS; epoch++) {
                 lease.until(1, BootClock.now() + PATIENCE_NANOS);
                 var claim = new Claim(1, "REHEARSAL", epoch);
-                ask(executor, new HandsRequest.Open(claim));
-                ask(executor, new HandsRequest.AddAddress(claim, "ip", ADDRESS, 8, Optional.empty(), true, 2, 10));
+                ask(executor, new HandsRequest.OpenAndStart(new HandsRequest.Open(claim),
+                        List.of(new HandsRequest.AddAddress(claim, "ip", ADDRESS, 8, Optional.empty(), true, 2, 10))));
                 ask(executor, new HandsRequest.Tickle(claim, "ip", ADDRESS,
                         List.of(new HandsRequest.Tickle.Peer(0, ADDRESS, 0))));
                 ask(executor, new HandsRequest.CheckAddress(claim, "ip", ADDRESS));
@@ -170,7 +170,8 @@ final class TeardownRehearsal {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
         await("the takeover self-test did not finish", answer::isDone);
-        if (answer.join() instanceof HandsAnswer.Refused refused) {
+        var last = answer.join() instanceof HandsAnswer.Steps(var steps) ? steps.getLast().answer() : answer.join();
+        if (last instanceof HandsAnswer.Refused refused) {
             throw new IOException("the takeover self-test failed: " + refused.sentence());
         }
     }

@@ -377,7 +377,8 @@ public final class Monitor implements AutoCloseable {
                 work.over(ended);
                 firstStops.remove(ended.number());
                 closed |= closing.remove(ended.number());
-                upkeep.ended(ended.number(), ended.result(), ended.elapsedMillis(), journal.state(), now());
+                upkeep.ended(ended.number(), ended.result(), ended.elapsedMillis(), ended.earlierMillis(),
+                        journal.state(), now());
             }
             case Input.Exited exited when taking != 0 -> early.add(exited);
             case Input.Exited(var key, var resource, var main, var words, var advice) ->
@@ -443,10 +444,15 @@ public final class Monitor implements AutoCloseable {
 
     private void perform(Deed deed) {
         switch (deed) {
-            case Deed.Open(var number, var step) -> begin(number, step, () -> {
+            case Deed.Open(var number, var step, var starts) when starts.isEmpty() -> begin(number, step, () -> {
                 hands.open(Residents.claim(step), wire(step.terms()));
                 return Result.done();
             });
+            case Deed.Open open -> {
+                var group = new GroupStart(open, wire(open.step().terms()),
+                        open.starts().stream().map(start -> residents.begin(start, now())).toList(), hands, printed);
+                work.beginAll(group.numbers(), open.step().owned(), group::run);
+            }
             case Deed.Start start -> start(start);
             case Deed.Stop stop -> {
                 var agent = residents.agent(stop.step());

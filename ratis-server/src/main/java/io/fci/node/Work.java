@@ -5,11 +5,14 @@ import io.fci.resource.AgentFailed;
 import io.fci.time.PausableClock;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +36,12 @@ final class Work {
     }
 
     /// A step is over; to be handed back to [#over] on the monitor's thread.
-    record Ended(long number, Result result, long elapsedMillis) {}
+    ///
+    /// @param earlierMillis how long before the last step of its thread it ended
+    record Ended(long number, Result result, long elapsedMillis, long earlierMillis) {}
+
+    /// The result of one of several steps that share a thread, and its duration.
+    record Timed(Result result, long millis) {}
 
     /// @param ends called on the step's thread: hand over and return
     Work(PausableClock clock, Consumer<Ended> ends) {
@@ -57,11 +65,38 @@ final class Work {
                 }
                 return doing.run();
             });
-            ends.accept(new Ended(number, result.isFailure() && clock.pausedSince(mark) ? discarded(result) : result,
-                    (clock.monotonicNanos() - began.get()) / 1_000_000));
+            ends.accept(new Ended(number, unlessPaused(result, mark),
+                    (clock.monotonicNanos() - began.get()) / 1_000_000, 0));
         });
         threads.put(number, thread);
         thread.start();
+    }
+
+    /// Runs consecutive steps on one thread, so giving up one interrupts all.
+    ///
+    /// @param steps returns a result for each number
+    void beginAll(List<Long> numbers, Object what, Supplier<List<Timed>> steps) {
+        long mark = clock.pausedNanos();
+        var thread = Thread.ofVirtual().name("steps " + what).unstarted(() -> {
+            List<Timed> results;
+            try {
+                results = steps.get();
+            } catch (RuntimeException e) {
+                results = Collections.nCopies(numbers.size(), new Timed(internalError(what, e), 0));
+            }
+            long later = results.stream().mapToLong(Timed::millis).sum();
+            for (int i = 0; i < numbers.size(); i++) {
+                var step = results.get(i);
+                later -= step.millis();
+                ends.accept(new Ended(numbers.get(i), unlessPaused(step.result(), mark), step.millis(), later));
+            }
+        });
+        numbers.forEach(number -> threads.put(number, thread));
+        thread.start();
+    }
+
+    private Result unlessPaused(Result result, long mark) {
+        return result.isFailure() && clock.pausedSince(mark) ? discarded(result) : result;
     }
 
     /// A frozen process does not answer, and its address is gone, so the step is repeated without counting a failure.
@@ -70,7 +105,7 @@ final class Work {
                 + (failure.why().isEmpty() ? "" : ": " + failure.why()));
     }
 
-    private static Result result(Object what, Doing doing) {
+    static Result result(Object what, Doing doing) {
         try {
             return doing.run();
         } catch (AgentFailed e) {
@@ -80,9 +115,13 @@ final class Work {
         } catch (InterruptedException e) {
             return Refusals.of(Reason.TIMEOUT, "it was cancelled");
         } catch (RuntimeException e) {
-            LOG.error("Step failed with an internal error: subject={}", what, e);
-            return new Result.Failed("internal error: " + e, Optional.empty());
+            return internalError(what, e);
         }
+    }
+
+    private static Result internalError(Object what, RuntimeException e) {
+        LOG.error("Step failed with an internal error: subject={}", what, e);
+        return new Result.Failed("internal error: " + e, Optional.empty());
     }
 
     void giveUp(long number) {

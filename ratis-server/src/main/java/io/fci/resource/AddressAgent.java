@@ -8,6 +8,7 @@ import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
+import io.fci.transport.guard.ResourceStart;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,6 +56,22 @@ final class AddressAgent implements Agent {
         routes.apply();
         answerProbes();
         connections.endLast();
+    }
+
+    @Override
+    public Optional<ResourceStart> prepareStart() throws AgentFailed {
+        requireNetwork();
+        return Optional.of(new ResourceStart.OfAddress(resource, toAdd(care.start())));
+    }
+
+    @Override
+    public void finishStart(long pid) {
+        connections.endLast();
+    }
+
+    private Address toAdd(Next.Add add) {
+        return new Address(address(), kind.prefixLength(), kind.iface(), kind.conflictCheck() && add.asks(),
+                kind.announce().count(), Duration.ofMillis(kind.announce().intervalMillis()));
     }
 
     /// Placement ignores a node's networks for an address on a named interface, so only a failure moves its group.
@@ -139,10 +156,8 @@ final class AddressAgent implements Agent {
 
     private Next after(Next next) throws AgentFailed, HandsRefused, InterruptedException {
         return switch (next) {
-            case Next.Add(var asks) -> {
-                hands.addAddress(claim, resource, new Address(address(), kind.prefixLength(), kind.iface(),
-                        kind.conflictCheck() && asks, kind.announce().count(),
-                        Duration.ofMillis(kind.announce().intervalMillis())));
+            case Next.Add add -> {
+                hands.addAddress(claim, resource, toAdd(add));
                 yield care.done(clock.monotonicNanos());
             }
             case Next.Look() ->

@@ -79,7 +79,7 @@ public final class AddressCare {
         return askLater;
     }
 
-    public Next start() {
+    public Next.Add start() {
         mends.clear();
         phase = Phase.START;
         tries = 1;

@@ -4,6 +4,7 @@ import io.fci.core.state.HealthCheck;
 import io.fci.resource.health.HealthAnswer;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Remaining;
+import io.fci.transport.guard.ResourceStart;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,6 +21,18 @@ public interface Agent {
 
     /// Brings the resource online. When it returns, the resource serves.
     void start() throws AgentFailed, HandsRefused, InterruptedException;
+
+    /// With [#finishStart], replaces [#start] for the kinds in `QuickStarts`. Does not block.
+    ///
+    /// @return what the guard must do; empty: nothing
+    default Optional<ResourceStart> prepareStart() throws AgentFailed {
+        throw new IllegalStateException("this resource cannot be started together with its group");
+    }
+
+    /// The guard has performed the request of [#prepareStart].
+    ///
+    /// @param pid of the main process; 0 if it has none
+    default void finishStart(long pid) throws AgentFailed {}
 
     /// It runs since an earlier daemon started it, and is this one's to look after from now on. Does not block.
     ///

@@ -15,6 +15,7 @@ import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.MainProcess;
 import io.fci.transport.guard.Remaining;
+import io.fci.transport.guard.ResourceStart;
 import io.fci.transport.guard.Terms;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,10 +104,24 @@ final class ProcessAgent implements Agent {
             // A start that was interrupted may have done half of it.
             takeBack();
         }
+        finishStart(hands.spawn(claim, resource, mainProcess()));
+    }
+
+    @Override
+    public Optional<ResourceStart> prepareStart() {
+        return Optional.of(new ResourceStart.OfProcess(resource, mainProcess()));
+    }
+
+    @Override
+    public void finishStart(long pid) throws AgentFailed {
+        ending.expect(pid);
+        check();
+    }
+
+    private MainProcess mainProcess() {
         // Otherwise the stop command is part of the beginning, because it must also run after a kill.
         var stopCommand = outlivesProcesses ? List.<String>of() : ours(kind.stopCommand());
-        ending.expect(hands.spawn(claim, resource, program(kind.command()).withStopCommand(stopCommand)));
-        check();
+        return program(kind.command()).withStopCommand(stopCommand);
     }
 
     private MainProcess program(List<String> command) {

@@ -53,7 +53,7 @@ class FullNodeTest {
     void eachGroupIsReportedOnce() {
         var reports = new ArrayList<Command.ReportResource>();
         for (long now = 0; now < 500; now += 50) {
-            for (var deed : upkeep.round(stage.state(), now)) {
+            for (var deed : Deeds.separately(upkeep.round(stage.state(), now))) {
                 if (deed instanceof Deed.Begin begin) {
                     upkeep.ended(begin.number(), Result.done(), 0, stage.state(), now);
                 } else if (deed instanceof Deed.Tell(_, Command.ReportResource report)) {

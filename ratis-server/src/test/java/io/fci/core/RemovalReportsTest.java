@@ -63,7 +63,7 @@ class RemovalReportsTest {
         other.lease(OptionalLong.of(3));
         var starts = new ArrayList<Deed.Start>();
         for (int round = 0; round < 4; round++) {
-            for (var deed : other.round(state(), round)) {
+            for (var deed : Deeds.separately(other.round(state(), round))) {
                 if (deed instanceof Deed.Start start) {
                     starts.add(start);
                 } else if (deed instanceof Deed.Begin begin) {
@@ -89,7 +89,7 @@ class RemovalReportsTest {
         var revisions = new ArrayList<Long>();
         for (int round = 0; round < 8; round++) {
             now += 500;
-            for (var deed : upkeep.round(state, now)) {
+            for (var deed : Deeds.separately(upkeep.round(state, now))) {
                 if (deed instanceof Deed.Begin begin) {
                     upkeep.ended(begin.number(), deed instanceof Deed.Stop ? ofStops : DONE, 0, state, now);
                 } else if (deed instanceof Deed.Tell(var subject, Command.ReportResource report)) {

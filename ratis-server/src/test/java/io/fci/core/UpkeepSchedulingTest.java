@@ -58,7 +58,7 @@ class UpkeepSchedulingTest {
         State state = stage.state();
         var deeds = new ArrayList<Deed>();
         for (long end = now + 60_000; now < end; now += 500) {
-            for (var deed : upkeep.round(state, now)) {
+            for (var deed : Deeds.separately(upkeep.round(state, now))) {
                 deeds.add(deed);
                 if (deed instanceof Deed.Begin begin) {
                     upkeep.ended(begin.number(), deed instanceof Deed.Check check && check.asks().isPresent()

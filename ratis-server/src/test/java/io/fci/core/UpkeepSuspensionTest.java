@@ -266,7 +266,7 @@ class UpkeepSuspensionTest {
     private List<Deed> settle(Predicate<Deed> pending) {
         var deeds = new ArrayList<Deed>();
         for (int round = 0; round < 10; round++) {
-            for (var deed : upkeep.round(state(), now)) {
+            for (var deed : Deeds.separately(upkeep.round(state(), now))) {
                 deeds.add(deed);
                 if (deed instanceof Deed.Begin begin && !pending.test(deed)) {
                     end(begin, deed instanceof Deed.Check check && check.asks().isPresent()

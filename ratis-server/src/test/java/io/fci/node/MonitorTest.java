@@ -49,6 +49,16 @@ class MonitorTest {
     }
 
     @Test
+    void aCombinedStartThatTheGuardCouldNotFinishIsNoFailure() {
+        station.up();
+        station.hands.faults().refuseNext("addAddress", Reason.SYSTEM);
+        station.create().awaitOnline();
+        var owned = station.owned();
+        assertThat(station.hands.done()).endsWith("add 10.77.0.50 " + owned + " ip", "spawn " + owned + " web");
+        assertThat(reports()).containsExactly("ip online", "name online", "web online");
+    }
+
+    @Test
     void aMoveStopsDependentsFirstProvesItAndReleases() {
         station.up().create().awaitOnline();
         var owned = station.owned();
@@ -257,7 +267,6 @@ class MonitorTest {
         awaitFrozen("spawn");
         var owned = station.owned();
         long first = station.incarnation();
-        station.passUntil("the name is reported", () -> reports().contains("name online"));
         station.hands.beginLoss("a test");
         int told = station.journal.proposed().size();
         int done = station.hands.done().size();

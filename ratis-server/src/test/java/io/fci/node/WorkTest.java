@@ -8,11 +8,13 @@ import io.fci.time.ManualClock;
 import io.fci.time.PausableClock;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.HandsRefused.Reason;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class WorkTest {
@@ -30,7 +32,7 @@ class WorkTest {
         });
         clock.advance(30);
         goOn.countDown();
-        assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30));
+        assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30, 0));
     }
 
     @Test
@@ -39,7 +41,15 @@ class WorkTest {
             clock.advance(30);
             return Result.done();
         });
-        assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30));
+        assertThat(next()).isEqualTo(new Work.Ended(7, Result.done(), 30, 0));
+    }
+
+    @Test
+    void stepsThatShareAThreadKeepTheirOrderAndTimes() throws Exception {
+        work.beginAll(List.of(7L, 8L, 9L), "orders", () -> Stream.of(0, 50, 3)
+                .map(millis -> new Work.Timed(Result.done(), millis)).toList());
+        assertThat(List.of(next(), next(), next())).containsExactly(new Work.Ended(7, Result.done(), 0, 53),
+                new Work.Ended(8, Result.done(), 50, 3), new Work.Ended(9, Result.done(), 3, 0));
     }
 
     @Test

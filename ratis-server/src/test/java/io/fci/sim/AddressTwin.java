@@ -11,6 +11,7 @@ import io.fci.sim.AgentTwin.Asking;
 import io.fci.sim.AgentTwin.Doing;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /// Makes the requests of the real [AddressCare].
@@ -34,6 +35,15 @@ final class AddressTwin {
 
     Doing start() {
         return new Requests(care::start, care.leavesDoubt());
+    }
+
+    BiConsumer<HandsTwin.Arrival, HandsTwin.Reply> prepareStart(HandsTwin hands) {
+        boolean asks = care.start().asks();
+        return (arrival, reply) -> hands.addAddress(arrival, ip, asks, reply);
+    }
+
+    Result started() {
+        return new Result.Done(care.leavesDoubt(), Optional.empty());
     }
 
     Doing check() {

@@ -10,6 +10,8 @@ import io.fci.guard.protocol.HandsReason;
 import io.fci.node.Refusals;
 import io.fci.resource.ProcessStop;
 import io.fci.transport.guard.HandsRefused.Reason;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -70,6 +72,8 @@ final class AgentTwin {
     private final EpochKey key;
     private final ResourceSpec spec;
     private final Optional<AddressTwin> address;
+    /// The answer to a group's start may follow the exit of one of its processes.
+    private final List<Kernel.Process> exitedEarly = new ArrayList<>();
     private Kernel.@Nullable Process process;
     private boolean ended;
     private @Nullable Runnable onEnd;
@@ -118,6 +122,9 @@ final class AgentTwin {
     }
 
     boolean exited(Kernel.Process which) {
+        if (process == null) {
+            exitedEarly.add(which);
+        }
         if (process != which || ended) {
             return false;
         }
@@ -156,6 +163,25 @@ final class AgentTwin {
                 }
             };
         };
+    }
+
+    /// Its part of a [GroupStartTwin].
+    BiConsumer<HandsTwin.Arrival, HandsTwin.Reply> prepareStart(HandsTwin hands) {
+        if (spec.kind() instanceof ResourceKind.Program program) {
+            return world.failsToStart()
+                    ? (_, reply) -> reply.no(HandsReason.INVALID)
+                    : (arrival, reply) -> hands.spawn(arrival, spec, program, reply);
+        }
+        return address.map(it -> it.prepareStart(hands)).orElse((_, reply) -> reply.done());
+    }
+
+    Result finishStart(Optional<HandsReason> refused, Optional<Kernel.Process> started) {
+        if (address.isPresent()) {
+            return refused.isPresent() ? new Result.Deferred(true) : address.get().started();
+        }
+        process = started.orElse(null);
+        ended = started.filter(exitedEarly::contains).isPresent();
+        return ended ? FAILED : result(refused);
     }
 
     private void undo(Doing step, Runnable then) {

@@ -65,6 +65,10 @@ final class HandsTwin {
         void on(OpenEpoch open, Authorization authorization, Reply reply) throws IOException, RefusedException;
     }
 
+    /// A start that the guard has received, and may perform much later.
+    record Arrival(long incarnation, EpochKey of, ResourceName resource, Requester from,
+            PendingStarts.Start registration) {}
+
     private record Request(Supplier<Authorization> authority, Attempt attempt, Reply reply) {}
 
     private final World world;
@@ -162,7 +166,11 @@ final class HandsTwin {
     }
 
     private void perform(Claim claim, Optional<PendingStarts.Start> start, Reply reply, Attempt attempt) {
-        var from = requester();
+        perform(claim, requester(), start, reply, attempt);
+    }
+
+    private void perform(Claim claim, Requester from, Optional<PendingStarts.Start> start, Reply reply,
+            Attempt attempt) {
         submit(new Request(() -> authority(claim).forRequest(claim, from, start), (authorization, answer) -> {
             world.oracle.suspension.authorised(host, guard, claim);
             attempt.run(authorization, answer);
@@ -187,12 +195,17 @@ final class HandsTwin {
     }
 
     /// A later [#stop] of the resource cancels it.
-    private void start(long incarnation, EpochKey of, ResourceName resource, Reply reply, Work work) {
-        var start = pending.register(claim(incarnation, of), resource.value());
-        perform(claim(incarnation, of), Optional.of(start), (refused, process) -> {
-            start.answered();
-            reply.accept(refused, process);
-        }, inEpoch(of, work));
+    Arrival arrived(long incarnation, EpochKey of, ResourceName resource) {
+        return new Arrival(incarnation, of, resource, requester(),
+                pending.register(claim(incarnation, of), resource.value()));
+    }
+
+    private void start(Arrival start, Reply reply, Work work) {
+        perform(claim(start.incarnation(), start.of()), start.from(), Optional.of(start.registration()),
+                (refused, process) -> {
+                    start.registration().answered();
+                    reply.accept(refused, process);
+                }, inEpoch(start.of(), work));
     }
 
     private void stop(long incarnation, EpochKey of, ResourceName resource, Reply reply, Work work) {
@@ -226,11 +239,16 @@ final class HandsTwin {
     }
 
     void spawn(long incarnation, EpochKey of, ResourceSpec spec, ResourceKind.Program program, Reply answer) {
+        spawn(arrived(incarnation, of, spec.name()), spec, program, answer);
+    }
+
+    void spawn(Arrival arrival, ResourceSpec spec, ResourceKind.Program program, Reply answer) {
         var resource = spec.name();
-        start(incarnation, of, resource, answer, (it, _, reply) -> {
+        var of = arrival.of();
+        start(arrival, answer, (it, _, reply) -> {
             steps.requireFree(it, resource.value());
             if (program.outlivesProcesses()) {
-                var start = new HandsRequest.Spawn(claim(incarnation, of), resource.value(),
+                var start = new HandsRequest.Spawn(claim(arrival.incarnation(), of), resource.value(),
                         program.process().command(), Map.of(), Optional.empty(), Optional.empty());
                 cleanup.records.add(KernelCalls.epoch(of), start, program.process().stopCommand(),
                         Math.toIntExact(spec.policy().stopTimeoutMillis()));
@@ -369,8 +387,14 @@ final class HandsTwin {
 
     /// The wire is asked first, unless the last owner gave the address up; then the lease, then the kernel.
     void addAddress(long incarnation, EpochKey of, ResourceName resource, String ip, boolean ask, Reply answer) {
+        addAddress(arrived(incarnation, of, resource), ip, ask, answer);
+    }
+
+    void addAddress(Arrival arrival, String ip, boolean ask, Reply answer) {
         var address = InetAddress.ofLiteral(ip);
-        start(incarnation, of, resource, answer, (it, authorization, reply) -> {
+        var resource = arrival.resource();
+        var of = arrival.of();
+        start(arrival, answer, (it, authorization, reply) -> {
             if (!steps.isMissing(it, resource.value(), address)) {
                 reply.done();
                 return;

@@ -210,13 +210,8 @@ public final class MonitorTwin {
 
     private void perform(Deed deed) {
         switch (deed) {
-            case Deed.Open(var number, var s) -> begin(number, AgentTwin.Doing.of(daemon,
-                    (hands, reply) -> hands.open(s.incarnation(), s.owned(), wire(s.terms()), reply)));
-            case Deed.Start(var number, var s, _) -> {
-                var agent = new AgentTwin(world, daemon, s.incarnation(), s.owned(), s.resource(), s.vacated());
-                living.put(Subject.of(s), new Living(s.attempt(), agent));
-                begin(number, agent.start());
-            }
+            case Deed.Open open -> open(open);
+            case Deed.Start(var number, var s, _) -> begin(number, newAgent(s).start());
             case Deed.Stop(var number, var s, var allowed, _) -> begin(number, agent(s).stop(allowed));
             case Deed.Check(var number, var s, var asks) -> begin(number, asks.isPresent()
                     ? agent(s).ask(asks.get())
@@ -238,17 +233,39 @@ public final class MonitorTwin {
         return living.get(Subject.of(step)).agent();
     }
 
+    private AgentTwin newAgent(Step.Start s) {
+        var agent = new AgentTwin(world, daemon, s.incarnation(), s.owned(), s.resource(), s.vacated());
+        living.put(Subject.of(s), new Living(s.attempt(), agent));
+        return agent;
+    }
+
+    private void open(Deed.Open open) {
+        var doing = new GroupStartTwin(daemon, open, wire(open.step().terms()),
+                open.starts().stream().map(start -> newAgent(start.step())).toList());
+        work.put(open.number(), doing);
+        open.starts().forEach(start -> work.put(start.number(), doing));
+        long mark = daemon.timers.pausedNanos();
+        doing.begin(result -> {
+            finished(open.number(), result, mark);
+            for (int i = 0; i < open.starts().size(); i++) {
+                finished(open.starts().get(i).number(), doing.resultOf(i), mark);
+            }
+        });
+    }
+
     private void begin(long number, AgentTwin.Doing doing) {
         work.put(number, doing);
         long mark = daemon.timers.pausedNanos();
-        doing.begin(result -> {
-            boolean discarded = result.isFailure() && daemon.timers.pausedSince(mark)
-                    && world.keeps(Rule.TIMERS_PAUSE_WITH_THE_LEASE);
-            input(() -> {
-                work.remove(number);
-                upkeep.ended(number, discarded ? Refusals.of(Reason.NO_LEASE, "it overlapped a pause") : bent(result),
-                        1, daemon.replica.state(), now());
-            });
+        doing.begin(result -> finished(number, result, mark));
+    }
+
+    private void finished(long number, Result result, long mark) {
+        boolean discarded = result.isFailure() && daemon.timers.pausedSince(mark)
+                && world.keeps(Rule.TIMERS_PAUSE_WITH_THE_LEASE);
+        input(() -> {
+            work.remove(number);
+            upkeep.ended(number, discarded ? Refusals.of(Reason.NO_LEASE, "it overlapped a pause") : bent(result), 1,
+                    daemon.replica.state(), now());
         });
     }
 

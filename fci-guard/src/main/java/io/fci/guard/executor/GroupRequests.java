@@ -11,6 +11,7 @@ import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PendingStarts;
 import io.fci.guard.executor.ownership.Requester;
 import io.fci.guard.executor.ownership.SecretValues;
+import io.fci.guard.executor.ownership.StartBurst;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.executor.process.Examinations;
@@ -21,6 +22,8 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +34,7 @@ import java.util.function.Consumer;
 record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pending, DaemonChange daemonChange,
         AuthorizedSteps steps, StopSteps stops, ResourceStarts starts, StopActions stopActions,
         Examinations examinations, AddressControl addresses, CleanupRecords records, LeaseFiles leaseFiles,
-        Suspension suspension, FencingMechanisms fencing) {
+        Suspension suspension, FencingMechanisms fencing, StartBurst burst) {
     private static final int LOCK_SECONDS = 5;
     private static final HandsAnswer DONE = new HandsAnswer.Done();
 
@@ -52,14 +55,11 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
         switch (request) {
             case HandsRequest.Open r -> call.attempt((auth, reply) -> reply.accept(open(r, auth)));
             case HandsRequest.Close r -> call.closing().attempt((auth, reply) -> reply.accept(close(r.claim(), auth)));
-            case HandsRequest.Spawn r -> call.start(r.resource(), (open, auth, reply) -> {
-                starts.spawn(open, r, auth, reply);
-                suspension.started(open);
-            });
+            case HandsRequest.OpenAndStart r -> openAndStart(r, from, answer);
+            case HandsRequest.Start r -> start(r, pending.register(r.claim(), r.resource()), false, call);
             case HandsRequest.OpenTunnel r ->
-                call.start(r.resource(), (open, auth, reply) -> starts.openTunnel(open, r, auth, reply));
-            case HandsRequest.AddAddress r ->
-                call.start(r.resource(), done((open, auth) -> addresses.add(open, r, auth)));
+                call.start(pending.register(r.claim(), r.resource()),
+                        (open, auth, reply) -> starts.openTunnel(open, r, auth, reply));
             case HandsRequest.Signal r -> {
                 daemonChange.stopRequested(r.claim(), r.resource());
                 call.run(done((open, auth) -> steps.signal(open, r.resource(), r.signo(), auth)));
@@ -88,6 +88,30 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
         }
     }
 
+    private void openAndStart(HandsRequest.OpenAndStart request, Requester from, Consumer<HandsAnswer> answer) {
+        var sequence = new ArrayList<StepSequence.Step>(List.of(reply -> submit(request.open(), from, reply)));
+        var registrations = new ArrayList<PendingStarts.Start>();
+        for (var each : request.starts()) {
+            // Registered on arrival, so that a later stop also cancels a start whose turn has not come.
+            var registration = pending.register(each.claim(), each.resource());
+            registrations.add(registration);
+            sequence.add(reply -> start(each, registration, true, new Call(this, each.claim(), from, reply)));
+        }
+        StepSequence.run(sequence, authority.lease()::timerNanos,
+                answer.andThen(_ -> registrations.forEach(PendingStarts.Start::answered)));
+    }
+
+    private void start(HandsRequest.Start request, PendingStarts.Start registration, boolean combined, Call call) {
+        burst.requested();
+        call.start(registration, switch (request) {
+            case HandsRequest.AddAddress r -> done((open, auth) -> addresses.add(open, r, auth));
+            case HandsRequest.Spawn r -> (open, auth, reply) -> {
+                starts.spawn(open, r, combined, auth, reply);
+                suspension.started(open);
+            };
+        });
+    }
+
     private static Work done(Action action) {
         return (open, authorization, reply) -> {
             action.run(open, authorization);
@@ -98,8 +122,7 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
     /// One request on its way into the queue.
     private record Call(GroupRequests requests, Claim claim, Requester from, Consumer<HandsAnswer> answer) {
         /// A later [#stop] of the resource cancels it.
-        void start(String resource, Work work) {
-            var start = requests.pending().register(claim, resource);
+        void start(PendingStarts.Start start, Work work) {
             submit(Optional.of(start), within(work), answer.andThen(_ -> start.answered()));
         }
 

@@ -16,7 +16,6 @@ import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PendingStarts;
 import io.fci.guard.executor.ownership.Requester;
-import io.fci.guard.executor.ownership.StartBurst;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
 import io.fci.guard.executor.probe.Needs;
@@ -78,7 +77,6 @@ public final class GuardExecutor {
     private final EpochTable epochs = new EpochTable();
     private final Authority authority;
     private final RequestQueue queue;
-    private final StartBurst burst;
     private final AuthorizedSteps steps;
     private final StopSteps stops;
     private final CleanupRecords records;
@@ -100,7 +98,7 @@ public final class GuardExecutor {
         this.leaseFiles = leaseFiles;
         this.log = log;
         var chores = new Chores(log);
-        burst = chores.starts();
+        var burst = chores.starts();
         var launcherFiles = new LauncherFiles(run);
         var kills = new KillReports(epochs, launcherFiles, machine.freezers(), chores, this::report, log);
         authority = new Authority(lease, epochs, kills::readKillRecord);
@@ -136,7 +134,7 @@ public final class GuardExecutor {
                 new Services(machine.processes(), processes, reaper, chores, records, extensions, run, events, log),
                 new TunnelControl(machine.tunnels(), addresses, processes, steps), reaper, leaseFiles, kills, events);
         requests = new GroupRequests(queue, authority, new PendingStarts(), daemonChange, steps, stops, starts,
-                stopActions, examinations, addresses, records, leaseFiles, suspension, fencing);
+                stopActions, examinations, addresses, records, leaseFiles, suspension, fencing, burst);
 
         chores.every(KEEP_MILLIS, "keeper", () -> forEachOpen(addresses::keep));
         chores.every(KILL_RECORDS_MILLIS, "kill records", kills::poll);
@@ -179,9 +177,6 @@ public final class GuardExecutor {
             case HandsRequest.Claimed r -> {
                 // A superseded daemon must not even cancel a start.
                 if (from.isCurrent()) {
-                    if (r instanceof HandsRequest.Spawn || r instanceof HandsRequest.AddAddress) {
-                        burst.requested();
-                    }
                     requests.submit(r, from, reply);
                 } else {
                     reply.accept(Authorization.superseded().answer());

@@ -24,8 +24,7 @@ import java.util.function.Supplier;
 ///
 /// A held request has no thread and no lock: its attempt has failed and unwound, and it starts again with a new
 /// authorization when the lease resumes, the incarnation ends or the guard has stopped its group. So every request must
-/// be a sequence of steps that can be repeated up to the last one. One that starts several resources would skip those
-/// that it has already started.
+/// be a sequence of steps that can be repeated up to the last one.
 final class RequestQueue {
     /// Most of them wait for conflict probes when a node takes over hundreds of addresses: 50 ms for each.
     static final int THREADS = 128;

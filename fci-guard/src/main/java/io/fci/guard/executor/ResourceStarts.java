@@ -26,8 +26,9 @@ record ResourceStarts(ProcessControl processes, Services services, TunnelControl
         LeaseFiles leaseFiles, KillReports kills, Consumer<ToDaemon> events) {
     private static final int KILL = 9;
 
-    void spawn(OpenEpoch open, HandsRequest.Spawn request, Authorizer authorizer, Consumer<HandsAnswer> daemon)
-            throws IOException, RefusedException {
+    /// @param brief see [ProcessControl#spawn]
+    void spawn(OpenEpoch open, HandsRequest.Spawn request, boolean brief, Authorizer authorizer,
+            Consumer<HandsAnswer> daemon) throws IOException, RefusedException {
         var resource = request.resource();
         // A refused start throws, and so leaves the stop command of a running process in place.
         Consumer<HandsAnswer> reply = spawned -> {
@@ -39,7 +40,7 @@ record ResourceStarts(ProcessControl processes, Services services, TunnelControl
                 ending);
         switch (request.beginning()) {
             case HandsRequest.Started() -> {
-                var child = processes.spawn(open, request, leaseFile, it -> it, authorizer);
+                var child = processes.spawn(open, request, leaseFile, it -> it, authorizer, brief);
                 reply.accept(new HandsAnswer.Spawned(child.pid()));
                 reaper.watch(child, processes.afterEscapeCheck(open.id(), resource,
                         ending -> exited(open, resource, child, child.pid(), ending)));

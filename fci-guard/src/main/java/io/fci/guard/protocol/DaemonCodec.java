@@ -128,6 +128,8 @@ public final class DaemonCodec {
         switch (answer) {
             case HandsAnswer.Done _ -> out.tag(1);
             case HandsAnswer.Spawned a -> out.tag(2).i64(a.pid());
+            case HandsAnswer.Steps a ->
+                out.tag(6).list(a.steps(), (each, step) -> answer(each.i64(step.millis()), step.answer()));
             case HandsAnswer.Checked a -> out.tag(3).flag(a.present());
             case HandsAnswer.Seen a -> out.tag(51).text(a.answers()).text(a.remembered());
             case HandsAnswer.Examined a -> out.tag(52).i32(a.status()).i32(a.signal()).flag(a.late()).text(a.said());
@@ -140,7 +142,17 @@ public final class DaemonCodec {
     }
 
     private static HandsAnswer answer(Unpacker in) throws WireException {
-        return switch (in.tag()) {
+        int tag = in.tag();
+        return tag == 6 ? new HandsAnswer.Steps(in.list(DaemonCodec::step)) : singleAnswer(tag, in);
+    }
+
+    private static HandsAnswer.Step step(Unpacker in) throws WireException {
+        long millis = in.i64();
+        return new HandsAnswer.Step(singleAnswer(in.tag(), in), millis);
+    }
+
+    private static HandsAnswer singleAnswer(int tag, Unpacker in) throws WireException {
+        return switch (tag) {
             case 1 -> new HandsAnswer.Done();
             case 2 -> new HandsAnswer.Spawned(in.i64());
             case 3 -> new HandsAnswer.Checked(in.flag());

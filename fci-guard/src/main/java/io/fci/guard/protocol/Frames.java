@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.List;
 
 /// A message on the stream socket: its length in four bytes, then the bytes.
 public final class Frames {
     /// Both ends come from one release; anything else is a mistake of installation, said at once.
-    public static final int VERSION = 11;
+    public static final int VERSION = 12;
 
     /// No message is larger: command line and environment of one process fit many times over.
     public static final int LIMIT = 256 * 1024;
@@ -24,6 +25,13 @@ public final class Frames {
     /// The message with its length, for one that is sent again and again.
     public static ByteBuffer framed(byte[] message) {
         return ByteBuffer.allocate(4 + message.length).putInt(message.length).put(message).flip();
+    }
+
+    /// Writes the messages with one system call, so that the reader wakes once.
+    public static void write(WritableByteChannel channel, List<byte[]> messages) throws IOException {
+        var frames = ByteBuffer.allocate(messages.stream().mapToInt(message -> 4 + message.length).sum());
+        messages.forEach(message -> frames.putInt(message.length).put(message));
+        write(channel, frames.flip());
     }
 
     /// Writes what is left of `frame` whole.

@@ -3,6 +3,7 @@ package io.fci.guard.protocol;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalInt;
 
 /// [ToGuard] as bytes and back.
@@ -51,6 +52,8 @@ public final class GuardCodec {
                         r.roster());
             case HandsRequest.TakeOver r -> out.tag(12).i64(r.incarnation()).i32(r.from());
             case HandsRequest.Open r -> r.terms().write(claim(out.tag(2), r.claim()));
+            case HandsRequest.OpenAndStart r ->
+                r.open().terms().write(claim(out.tag(13).list(r.starts(), GuardCodec::request), r.claim()));
             case HandsRequest.Spawn r -> {
                 spawn(out.tag(3), r);
                 // Not part of an Examine, whose format the cleanup records of an earlier release share.
@@ -92,12 +95,30 @@ public final class GuardCodec {
         }
     }
 
+    private static HandsRequest.Start start(Unpacker in) throws WireException {
+        return start(in.tag(), in);
+    }
+
+    private static HandsRequest.Start start(int tag, Unpacker in) throws WireException {
+        return switch (tag) {
+            case 3 -> spawn(in).withStopCommand(in.list(Unpacker::text));
+            case 6 -> new HandsRequest.AddAddress(claim(in), in.text(), address(in), in.i32(), in.optionalText(),
+                    in.flag(), in.i32(), in.i32());
+            default -> throw new WireException("start of an unknown kind");
+        };
+    }
+
     private static HandsRequest request(Unpacker in) throws WireException {
-        return switch (in.tag()) {
+        int tag = in.tag();
+        return switch (tag) {
             case 1 -> new HandsRequest.Adopt(in.uuid(), in.i64(), in.i64(), RosterCodec.read(in));
             case 12 -> new HandsRequest.TakeOver(in.i64(), in.i32());
             case 2 -> new HandsRequest.Open(claim(in), GroupTerms.read(in));
-            case 3 -> spawn(in).withStopCommand(in.list(Unpacker::text));
+            case 3, 6 -> start(tag, in);
+            case 13 -> {
+                List<HandsRequest.Start> starts = in.list(GuardCodec::start);
+                yield new HandsRequest.OpenAndStart(new HandsRequest.Open(claim(in), GroupTerms.read(in)), starts);
+            }
             case 96 -> {
                 int limit = in.i32();
                 yield new HandsRequest.Examine(spawn(in), limit);
@@ -107,8 +128,6 @@ public final class GuardCodec {
             case 98 -> new HandsRequest.Undo(claim(in), in.text(), in.i32());
             case 4 -> new HandsRequest.Signal(claim(in), in.text(), in.i32());
             case 5 -> new HandsRequest.Kill(claim(in), in.text());
-            case 6 -> new HandsRequest.AddAddress(claim(in), in.text(), address(in), in.i32(), in.optionalText(),
-                    in.flag(), in.i32(), in.i32());
             case 7 -> new HandsRequest.RemoveAddress(claim(in), in.text(), address(in), in.flag());
             case 8 -> new HandsRequest.CheckAddress(claim(in), in.text(), address(in));
             case 88 -> new HandsRequest.SetRoutes(claim(in), in.text(), RouteSet.read(in));

@@ -11,6 +11,16 @@ public sealed interface HandsAnswer {
 
     record Spawned(long pid) implements HandsAnswer {}
 
+    /// The answers to the steps of a [HandsRequest.OpenAndStart] that were attempted. Only the last can be a refusal.
+    record Steps(List<Step> steps) implements HandsAnswer {
+        public Steps {
+            steps = List.copyOf(steps);
+        }
+    }
+
+    /// @param millis how long the step took, including its wait for a thread
+    record Step(HandsAnswer answer, long millis) {}
+
     record Checked(boolean present) implements HandsAnswer {}
 
     /// Where a node sees an address, as hardware addresses like `02:00:00:00:00:01`.

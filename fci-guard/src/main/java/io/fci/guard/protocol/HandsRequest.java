@@ -75,13 +75,35 @@ public sealed interface HandsRequest {
         }
     }
 
+    /// A request that starts one resource, and can be part of an [OpenAndStart].
+    sealed interface Start extends Claimed {
+        String resource();
+    }
+
+    /// Opens the epoch, then performs the starts in order until one is refused. Each step is authorised, held and
+    /// cancelled like a request of its own. A start whose files do not answer at once is refused with BUSY.
+    /// Answered with [HandsAnswer.Steps].
+    record OpenAndStart(Open open, List<Start> starts) implements Claimed {
+        public OpenAndStart {
+            starts = List.copyOf(starts);
+            if (starts.stream().anyMatch(start -> !start.claim().equals(open.claim()))) {
+                throw new IllegalArgumentException("a start belongs to another epoch than " + open.claim());
+            }
+        }
+
+        @Override
+        public Claim claim() {
+            return open.claim();
+        }
+    }
+
     /// Starts the main process of a resource. `env` is the whole environment apart from PATH, which is always the
     /// system's unless given. `user`: a name or a numeric uid. Output is appended to the resource's bounded log.
     ///
     /// @param stopCommand asks the process to exit if the guard hands its group over; empty: it gets its signal. Unlike
     ///        the command of [Completed], it never runs after a kill
     record Spawn(Claim claim, String resource, List<String> argv, Map<String, String> env, Optional<String> user,
-            Optional<String> directory, Beginning beginning, Terms terms, List<String> stopCommand) implements Claimed {
+            Optional<String> directory, Beginning beginning, Terms terms, List<String> stopCommand) implements Start {
         public Spawn(Claim claim, String resource, List<String> argv, Map<String, String> env, Optional<String> user,
                 Optional<String> directory, Beginning beginning, Terms terms) {
             this(claim, resource, argv, env, user, directory, beginning, terms, List.of());
@@ -294,7 +316,7 @@ public sealed interface HandsRequest {
     ///
     /// @param interfaceName or a network that the interface is in ("10.78.0.0/24")
     record AddAddress(Claim claim, String resource, InetAddress address, int prefix, Optional<String> interfaceName,
-            boolean probe, int announceCount, int announceIntervalMillis) implements Claimed {
+            boolean probe, int announceCount, int announceIntervalMillis) implements Start {
         public AddAddress {
             NameShape.check("resource", resource);
             place(address, prefix, interfaceName);

@@ -11,6 +11,7 @@ import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.linux.Self;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Profile;
 import java.nio.file.Files;
@@ -102,6 +103,15 @@ class HangingStorageTest {
         for (var each : many) {
             assertThat(sentence(each)).containsAnyOf("timed out checking for", "too many file checks");
         }
+    }
+
+    @Test
+    void aCombinedStartLeavesOneThatHangsToItsOwnRequest() throws Exception {
+        var starts = List.<HandsRequest.Start>of(ExecutorFixture.program(ORDERS, "slow", new HandsRequest.Started(),
+                storage.resolve("slow").toString()));
+        var answer = perform(new HandsRequest.OpenAndStart(new HandsRequest.Open(ORDERS), starts));
+        var steps = ((HandsAnswer.Steps) answer.get(60, TimeUnit.SECONDS)).steps();
+        assertThat(ExecutorFixture.refusal(steps.getLast().answer())).isEqualTo(HandsReason.BUSY);
     }
 
     @Test

@@ -75,6 +75,9 @@ class LeaseWithdrawalTest {
     private static final List<Case> LEASED = List.of(
             new Case("Open", _ -> List.of(), HandsRequest.Open::new),
             new Case("Open again", HandsRequest.Open::new),
+            new Case("OpenAndStart", claim -> new HandsRequest.OpenAndStart(new HandsRequest.Open(claim),
+                    List.of(new HandsRequest.AddAddress(claim, "ip", VIP, 24, Optional.empty(), true, 1, 10),
+                            program(claim, "r", new HandsRequest.Started(), "/bin/sleep", "1000")))),
             new Case("Close", HandsRequest.Close::new),
             new Case("Spawn", LeaseWithdrawalTest::process),
             new Case("Spawn, notifying", claim -> sleeper(claim, new HandsRequest.Notified(0))),
@@ -216,7 +219,7 @@ class LeaseWithdrawalTest {
             answer = guard.send(test.request().apply(claim), () -> {
                 step(AUTHORIZATION);
                 return true;
-            });
+            }).thenApply(all -> all instanceof HandsAnswer.Steps(var parts) ? parts.getLast().answer() : all);
         }
 
         /// Other threads, such as the one that keeps addresses alive, are tested below.

@@ -57,6 +57,20 @@ class PendingStartsTest {
     }
 
     @Test
+    void aStopCancelsAStartWhoseTurnHasNotCome() {
+        var stopped = new CompletableFuture<Void>();
+        var starts = send(new HandsRequest.OpenAndStart(new HandsRequest.Open(CLAIM),
+                List.of(spawn(new HandsRequest.Started()), ExecutorFixture.shell(CLAIM, "later", "true"))),
+                stopped::join);
+        succeed(new HandsRequest.Kill(CLAIM, "data"));
+        stopped.complete(null);
+        var steps = ((HandsAnswer.Steps) starts.join()).steps();
+        assertThat(steps).as("nothing is attempted after a refusal").hasSize(2);
+        assertRefused(steps.getLast().answer(), HandsReason.NOT_RUNNING);
+        succeed(new HandsRequest.Close(CLAIM));
+    }
+
+    @Test
     void theCleanupRecordStaysWhileItsProgramIsBeingLaunched() {
         var launching = new CompletableFuture<Void>();
         var resume = new CompletableFuture<Void>();

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -159,7 +160,13 @@ class WirePropertyTest {
         var examine = spawn.map(program -> (HandsRequest) new HandsRequest.Examine((HandsRequest.Spawn) program, 7));
         Arbitrary<HandsRequest> stoppable = Combinators.combine(spawn, texts().list().ofMinSize(1).ofMaxSize(3))
                 .as((program, command) -> ((HandsRequest.Spawn) program).withStopCommand(first(command)));
-        return Arbitraries.oneOf(adopt, spawn, stoppable, examine, add, probe, tunnel,
+        Arbitrary<HandsRequest> combined = Combinators.combine(Arbitraries.oneOf(add, stoppable), groupTerms(),
+                Arbitraries.integers().between(0, 2)).as((request, terms, count) -> {
+                    var start = (HandsRequest.Start) request;
+                    return new HandsRequest.OpenAndStart(new HandsRequest.Open(start.claim(), terms),
+                            Collections.nCopies(count, start));
+                });
+        return Arbitraries.oneOf(adopt, spawn, stoppable, combined, examine, add, probe, tunnel,
                 Combinators.combine(claims(), groupTerms()).as(HandsRequest.Open::new),
                 claims().map(HandsRequest.Left::new),
                 names().map(ProbeRequest.FindLinkFault::new).map(HandsRequest.Inspect::new),
@@ -230,7 +237,7 @@ class WirePropertyTest {
                 .combine(counts(), reasons(), texts(),
                         Combinators.combine(texts(), longs()).as(TeardownStep::new).list().ofMaxSize(5))
                 .as(ToDaemon.TornDown::new);
-        Arbitrary<HandsAnswer> answers = Arbitraries.oneOf(Arbitraries.just(new HandsAnswer.Done()),
+        Arbitrary<HandsAnswer> single = Arbitraries.oneOf(Arbitraries.just(new HandsAnswer.Done()),
                 longs().map(HandsAnswer.Spawned::new), longs().map(HandsAnswer.Left::new),
                 Arbitraries.of(true, false).map(HandsAnswer.Checked::new),
                 Combinators.combine(claims().list().ofMaxSize(3), kept().list().ofMaxSize(3),
@@ -240,6 +247,8 @@ class WirePropertyTest {
                 Combinators.combine(names().optional(), names().optional()).as(HandsAnswer.Seen::new),
                 Combinators.combine(Arbitraries.of(HandsReason.class), texts(),
                         Arbitraries.maps(names(), texts()).ofMaxSize(3)).as(HandsAnswer.Refused::new));
+        Arbitrary<HandsAnswer> answers = Arbitraries.oneOf(single, Combinators.combine(single, longs())
+                .as(HandsAnswer.Step::new).list().ofMaxSize(3).map(HandsAnswer.Steps::new));
         return Arbitraries.oneOf(welcome, torn, Arbitraries.just(new ToDaemon.Alive()),
                 Arbitraries.just(new ToDaemon.Superseded()), counts().map(ToDaemon.ShutDown::new),
                 Combinators.combine(Arbitraries.of(true, false), names().list()).as(ToDaemon.Reach::new),

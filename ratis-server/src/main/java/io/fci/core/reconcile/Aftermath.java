@@ -32,11 +32,12 @@ final class Aftermath {
     /// A step that is over, and its end still means something.
     ///
     /// @param elapsedMillis how long it took
+    /// @param earlierMillis how long ago it ended
     /// @param orders of now
     /// @param knowsExtendedStops whether every node can read the report of such a stop
     /// @param combinesStarts whether every node can read a report of several starts
-    record Ended(Result result, long elapsedMillis, Orders orders, boolean knowsExtendedStops, boolean combinesStarts,
-            long now) {}
+    record Ended(Result result, long elapsedMillis, long earlierMillis, Orders orders, boolean knowsExtendedStops,
+            boolean combinesStarts, long now) {}
 
     void of(Step step, Ended ended) {
         var key = step.owned();
@@ -46,7 +47,8 @@ final class Aftermath {
                 if (ended.result() instanceof Result.Done) {
                     held.opened = true;
                     held.terms = Optional.of(s.terms());
-                } else {
+                } else if (held.resources.values().stream().noneMatch(Picture.Resource::isBeingCancelled)) {
+                    // After a cancellation, a stop or a move is waiting.
                     again(Subject.of(s), "open", ended);
                 }
             });
@@ -71,6 +73,8 @@ final class Aftermath {
     }
 
     private void started(Step.Start s, Picture.Resource r, Ended ended) {
+        r.began = ended.now() - ended.earlierMillis() - ended.elapsedMillis();
+        r.epochUnconfirmed = !picture.held(s.owned()).orElseThrow().opened;
         switch (ended.result()) {
             case Result.Done(var doubt, _) -> {
                 boolean ready = r.unwanted || s.resource().asked().isEmpty();
@@ -86,6 +90,11 @@ final class Aftermath {
                 }
             }
             case Result.Answered _,Result.Forced _ -> throw new IllegalStateException("a start ended with " + ended);
+            case Result.Deferred(var attempted) -> {
+                r.enter(attempted ? Phase.BROKEN : Phase.IDLE, ended.now());
+                // The log has not heard of its start.
+                r.toldStopped = true;
+            }
             case Result.Failed _ -> notStarted(s, r, ended, false);
             case Result.Refused(var consequence, _, _) -> notStarted(s, r, ended, consequence.saysNothing());
         }
@@ -96,7 +105,8 @@ final class Aftermath {
         var subject = Subject.of(key, r.spec.name());
         var report = report(held, key, r, new Command.Report.Online(), ended.elapsedMillis());
         if (ended.combinesStarts()) {
-            reports.tellStart(subject, report, !expectsQuickStarts(held, key, ended.orders()), ended.now());
+            reports.tellStart(subject, report, !expectsQuickStarts(held, key, ended.orders()),
+                    ended.now() - ended.earlierMillis());
         } else {
             reports.tell(subject, report, ended.now());
         }
@@ -134,7 +144,9 @@ final class Aftermath {
     }
 
     private void stopped(Step.Stop s, Picture.Resource r, Ended ended) {
-        if (ended.result().ended()) {
+        // The guard cancels a resource's starts when its stop arrives, even if their epoch is not open yet.
+        boolean neverOpened = r.epochUnconfirmed && ended.result().cause().equals(Optional.of("NOT_RUNNING"));
+        if (ended.result().ended() || neverOpened) {
             r.enter(Phase.IDLE, ended.now());
             boolean wasStuck = r.stuckSince != 0;
             r.stuckSince = 0;
@@ -178,7 +190,7 @@ final class Aftermath {
             case Result.Done(_, var mended) -> mended.filter(_ -> r.phase == Phase.RUNNING && !r.unwanted)
                     .ifPresent(what -> tell(s.owned(), r, new Command.Report.Mended(what), ended.elapsedMillis(),
                             ended.now()));
-            case Result.Forced _ -> throw new IllegalStateException("a check stops nothing");
+            case Result.Forced _,Result.Deferred _ -> throw new IllegalStateException("a check ended with " + ended);
             case Result.Answered(var passed, var words) -> {
                 if (passed && r.ended.isEmpty() && !(asked.orElseThrow().way() instanceof HealthCheck.Itself)) {
                     r.excused = false;

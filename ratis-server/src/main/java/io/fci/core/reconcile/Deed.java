@@ -3,6 +3,7 @@ package io.fci.core.reconcile;
 import io.fci.core.command.Command;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.HealthCheck;
+import java.util.List;
 import java.util.Optional;
 
 /// What is to be done for a machine to become what is ordered, without waiting for any of it.
@@ -14,7 +15,12 @@ public sealed interface Deed {
         Step step();
     }
 
-    record Open(long number, Step.Open step) implements Begin {}
+    /// @param starts begin with it, and are performed in this order. Each has a result of its own.
+    record Open(long number, Step.Open step, List<Start> starts) implements Begin {
+        public Open {
+            starts = List.copyOf(starts);
+        }
+    }
 
     /// @param group without what is not to be here: a resource that was told of it would count on it
     record Start(long number, Step.Start step, GroupSpec group) implements Begin {}

@@ -44,9 +44,11 @@ final class Picture {
     static final class Resource {
         final ResourceSpec spec;
         final int attempt;
-        final long began;
         final Checkup checkup;
+        long began;
         Phase phase;
+        /// It was started together with the opening of its epoch, whose outcome is unknown.
+        boolean epochUnconfirmed;
         boolean failed;
         boolean checking;
         /// If it turns out to have stopped, that was planned or happened in maintenance, and is no failure.
@@ -78,6 +80,10 @@ final class Picture {
             this.checkup = new Checkup(now);
             this.phase = Phase.STARTING;
             this.since = now;
+        }
+
+        boolean isBeingCancelled() {
+            return unwanted && phase == Phase.STARTING;
         }
 
         void enter(Phase next, long now) {

@@ -151,6 +151,8 @@ public final class Reconcile {
     /// @param specified what is known of the resources by now: what they depend on may have changed since they were started
     private static void stop(List<Step> steps, EpochKey key, Held held, List<ResourceSpec> specified) {
         if (held.busy()) {
+            held.resources().keySet().stream().filter(name -> held.is(name, Phase.STARTING))
+                    .forEach(name -> steps.add(new Step.Cancel(key, held.incarnation(), name)));
             return;
         }
         var specs = new TreeMap<ResourceName, ResourceSpec>();

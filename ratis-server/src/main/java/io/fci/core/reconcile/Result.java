@@ -11,6 +11,11 @@ public sealed interface Result {
     /// A stop that succeeded only by killing what had not exited in time.
     record Forced() implements Result {}
 
+    /// One of the [Deed.Open#starts] did not take place. That is no failure: it is started by a step of its own.
+    ///
+    /// @param attempted something of it may be left, and is stopped first
+    record Deferred(boolean attempted) implements Result {}
+
     /// The resource is not what it should be; `why` is a sentence for people.
     ///
     /// @param cause for programs, if the guard had one
@@ -55,7 +60,7 @@ public sealed interface Result {
     default boolean ended() {
         return switch (this) {
             case Done _,Forced _,Answered _ -> true;
-            case Failed _ -> false;
+            case Failed _,Deferred _ -> false;
             case Refused(var consequence, _, _) -> consequence == Consequence.OVER;
         };
     }
@@ -63,7 +68,7 @@ public sealed interface Result {
     /// Whether it counts against the resource.
     default boolean isFailure() {
         return switch (this) {
-            case Done _,Forced _ -> false;
+            case Done _,Forced _,Deferred _ -> false;
             case Answered(var passed, _) -> !passed;
             case Failed _ -> true;
             case Refused(var consequence, _, _) -> !consequence.saysNothing();
@@ -73,7 +78,7 @@ public sealed interface Result {
     /// The word for programs why it was not done.
     default Optional<String> cause() {
         return switch (this) {
-            case Done _,Forced _,Answered _ -> Optional.empty();
+            case Done _,Forced _,Answered _,Deferred _ -> Optional.empty();
             case Failed(_, var cause) -> cause;
             case Refused(_, var word, _) -> Optional.of(word);
         };
@@ -82,7 +87,7 @@ public sealed interface Result {
     /// Why it was not done; empty when it was.
     default String why() {
         return switch (this) {
-            case Done _,Forced _,Answered _ -> "";
+            case Done _,Forced _,Answered _,Deferred _ -> "";
             case Failed(var why, _) -> why;
             case Refused(_, _, var why) -> why;
         };

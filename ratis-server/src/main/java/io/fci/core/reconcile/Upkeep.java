@@ -127,6 +127,11 @@ public final class Upkeep {
 
     /// What began under that number is over.
     public void ended(long number, Result result, long elapsedMillis, State state, long now) {
+        ended(number, result, elapsedMillis, 0, state, now);
+    }
+
+    /// @param earlierMillis how long its result has waited for the later [Deed.Open#starts]
+    public void ended(long number, Result result, long elapsedMillis, long earlierMillis, State state, long now) {
         underWay.end(number).ifPresent(step -> {
             var group = step.owned().group();
             agenda.news(group);
@@ -136,7 +141,7 @@ public final class Upkeep {
                 underWay.rest(Subject.whole(step.owned()), now + REASON_WAIT_MILLIS);
                 return;
             }
-            aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, orders(state, group),
+            aftermath.of(step, new Aftermath.Ended(result, elapsedMillis, earlierMillis, orders(state, group),
                     Feature.EXTENDED_STOPS.isIn(state), Feature.COMBINED_STARTS.isIn(state), now));
         });
     }
@@ -430,12 +435,16 @@ public final class Upkeep {
         var key = step.owned();
         switch (step) {
             case Step.Open s -> {
+                var quick = orders.groups().stream()
+                        .filter(order -> order.key().equals(key) && order.run() && picture.held(key).isEmpty())
+                        .flatMap(order -> QuickStarts.of(order).stream()).toList();
                 var held = picture.hold(key, s.incarnation());
                 held.busy = !held.opened;
                 held.terms = Optional.empty();
-                deeds.add(new Deed.Open(underWay.begin(s), s));
+                deeds.add(new Deed.Open(underWay.begin(s), s,
+                        quick.stream().map(each -> start(orders, each, now)).toList()));
             }
-            case Step.Start s -> start(orders, s, now);
+            case Step.Start s -> deeds.add(start(orders, s, now));
             case Step.Cancel _ -> {
                 // It has ended by itself, and its end is about to be taken in.
             }
@@ -473,14 +482,14 @@ public final class Upkeep {
         }
     }
 
-    private void start(Orders orders, Step.Start s, long now) {
+    private Deed.Start start(Orders orders, Step.Start s, long now) {
         var key = s.owned();
         var order = orders.groups().stream().filter(o -> o.key().equals(key)).findFirst().orElseThrow();
         var group = order.spec().withResources(order.spec().resources().stream()
                 .filter(each -> !order.resources().get(each.name()).off()).toList());
         picture.held(key).orElseThrow().resources.put(s.resource().name(),
                 new Picture.Resource(s.resource(), s.attempt(), now));
-        deeds.add(new Deed.Start(underWay.begin(s), s, group));
+        return new Deed.Start(underWay.begin(s), s, group);
     }
 
     /// Something about the same subject is under way, or it rests: the step comes again when that is over. A start that is

@@ -267,6 +267,27 @@ public final class GuardLink implements Hands, AutoCloseable {
     }
 
     @Override
+    public List<ResourceStart.Outcome> openAndStart(GroupClaim claim, GroupTerms terms, List<ResourceStart> starts)
+            throws HandsRefused {
+        final List<HandsAnswer.Step> steps;
+        try {
+            steps = call(() -> new HandsRequest.OpenAndStart(new HandsRequest.Open(claim.wire(), terms),
+                    starts.stream().map(start -> wire(claim, start)).toList()), HandsAnswer.Steps.class).steps();
+        } catch (HandsRefused e) {
+            if (e.reason() != HandsRefused.Reason.INVALID) {
+                throw e;
+            }
+            // Nothing was sent. The starts may fit into a message each, and an invalid one gets its own refusal.
+            return Hands.super.openAndStart(claim, terms, starts);
+        }
+        checked(steps.getFirst().answer());
+        return steps.stream().skip(1).map(step -> new ResourceStart.Outcome(
+                step.answer() instanceof HandsAnswer.Spawned(var pid) ? pid : 0,
+                step.answer() instanceof HandsAnswer.Refused refused ? Optional.of(refusal(refused)) : Optional.empty(),
+                step.millis())).toList();
+    }
+
+    @Override
     public long spawn(GroupClaim claim, String resource, MainProcess process) throws HandsRefused {
         return call(() -> wire(claim, resource, process), HandsAnswer.Spawned.class).pid();
     }
@@ -327,9 +348,7 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     @Override
     public void addAddress(GroupClaim claim, String resource, Address address) throws HandsRefused {
-        call(() -> new HandsRequest.AddAddress(claim.wire(), resource, address.address(), address.prefix(),
-                address.interfaceName(), address.probe(), address.announcements(),
-                Math.toIntExact(address.announcePause().toMillis())));
+        call(() -> wire(claim, new ResourceStart.OfAddress(resource, address)));
     }
 
     @Override
@@ -439,10 +458,13 @@ public final class GuardLink implements Hands, AutoCloseable {
 
     private static HandsAnswer checked(HandsAnswer answer) throws HandsRefused {
         if (answer instanceof HandsAnswer.Refused refused) {
-            throw new HandsRefused(HandsRefused.Reason.valueOf(refused.reason().name()), refused.sentence(),
-                    refused.facts());
+            throw refusal(refused);
         }
         return answer;
+    }
+
+    private static HandsRefused refusal(HandsAnswer.Refused answer) {
+        return new HandsRefused(HandsRefused.Reason.valueOf(answer.reason().name()), answer.sentence(), answer.facts());
     }
 
     private static <A extends HandsAnswer> A expect(Class<A> type, HandsAnswer answer) throws HandsRefused {
@@ -575,6 +597,15 @@ public final class GuardLink implements Hands, AutoCloseable {
             }
         }
         events.received(message);
+    }
+
+    private static HandsRequest.Start wire(GroupClaim claim, ResourceStart start) {
+        return switch (start) {
+            case ResourceStart.OfProcess(var resource, var process) -> wire(claim, resource, process);
+            case ResourceStart.OfAddress(var resource, var address) -> new HandsRequest.AddAddress(claim.wire(),
+                    resource, address.address(), address.prefix(), address.interfaceName(), address.probe(),
+                    address.announcements(), Math.toIntExact(address.announcePause().toMillis()));
+        };
     }
 
     static HandsRequest.Spawn wire(GroupClaim claim, String resource, MainProcess process) {

@@ -8,6 +8,7 @@ import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToGuard;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,34 @@ public interface Hands {
     /// machine without a guard has no use for them.
     default void open(GroupClaim claim, GroupTerms terms) throws HandsRefused {
         open(claim);
+    }
+
+    /// Opens the claim, then performs the starts in order until one is refused. A guard gets a single request for that.
+    ///
+    /// @return the outcomes of the starts that were attempted; only the last can be a refusal
+    /// @throws HandsRefused if the claim was not opened, or the outcome of all steps is unknown
+    default List<ResourceStart.Outcome> openAndStart(GroupClaim claim, GroupTerms terms, List<ResourceStart> starts)
+            throws HandsRefused {
+        open(claim, terms);
+        var outcomes = new ArrayList<ResourceStart.Outcome>();
+        for (var start : starts) {
+            long began = System.nanoTime();
+            long pid = 0;
+            var refusal = Optional.<HandsRefused>empty();
+            try {
+                switch (start) {
+                    case ResourceStart.OfAddress(var resource, var address) -> addAddress(claim, resource, address);
+                    case ResourceStart.OfProcess(var resource, var process) -> pid = spawn(claim, resource, process);
+                }
+            } catch (HandsRefused e) {
+                refusal = Optional.of(e);
+            }
+            outcomes.add(new ResourceStart.Outcome(pid, refusal, (System.nanoTime() - began) / 1_000_000));
+            if (refusal.isPresent()) {
+                break;
+            }
+        }
+        return outcomes;
     }
 
     /// Starts the main process and answers its process id; [GuardEvents#exited] reports its end. Output is appended to

@@ -36,6 +36,11 @@ public final class HandsRefused extends Exception {
         /// The connection to the guard ended or there is none: maybe done.
         UNREACHABLE;
 
+        /// Whether the guard may have performed the request.
+        public boolean isUncertain() {
+            return this == TIMEOUT || this == UNREACHABLE;
+        }
+
         /// Nothing can be concluded about what the request was for: the incarnation is over, and the loss of the lease
         /// follows, or the guard had no time.
         public boolean saysNothing() {

@@ -3,6 +3,8 @@ package io.fci.transport.guard;
 import io.fci.guard.protocol.Frames;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
@@ -12,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 /// end everything of this node because one agent ran into its deadline.
 final class Outgoing {
     private static final int WAITING = 1_024;
+    private static final int MAX_BATCH = 16;
     private static final byte[] END = {};
 
     private final SocketChannel channel;
@@ -54,8 +57,11 @@ final class Outgoing {
 
     private void write() {
         try {
-            for (byte[] next = queue.take(); next != END; next = queue.take()) {
-                Frames.write(channel, next);
+            for (boolean last = false; !last;) {
+                var batch = new ArrayList<>(List.<byte[]>of(queue.take()));
+                queue.drainTo(batch, MAX_BATCH - 1);
+                last = batch.contains(END);
+                Frames.write(channel, last ? batch.subList(0, batch.indexOf(END)) : batch);
             }
         } catch (IOException e) {
             end();

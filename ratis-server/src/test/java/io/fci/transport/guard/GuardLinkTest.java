@@ -27,6 +27,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,38 @@ class GuardLinkTest {
         assertThat(first.get(30, TimeUnit.SECONDS)).isEqualTo(4711L);
         assertThat(one.request()).isInstanceOfSatisfying(HandsRequest.Spawn.class,
                 spawn -> assertThat(spawn.user()).contains("nobody"));
+    }
+
+    @Test
+    void aGroupStartsWithOneRequest() throws Exception {
+        var call = async(() -> link.openAndStart(ORDERS, GroupTerms.KILL_AT_EXPIRY,
+                List.of(process("a", 1), process("b", 1), process("c", 1))));
+        var sent = request();
+        assertThat(((HandsRequest.OpenAndStart) sent.request()).starts()).map(HandsRequest.Start::resource)
+                .containsExactly("a", "b", "c");
+        send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Steps(List.of(
+                new HandsAnswer.Step(new HandsAnswer.Done(), 1), new HandsAnswer.Step(new HandsAnswer.Spawned(4711), 2),
+                new HandsAnswer.Step(new HandsAnswer.Refused(HandsReason.INVALID, "no program", Map.of()), 3)))));
+        assertThat((List<?>) call.get(30, TimeUnit.SECONDS)).map(ResourceStart.Outcome.class::cast)
+                .map(each -> each.pid() + " " + each.refusal().map(HandsRefused::reason) + " " + each.millis())
+                .containsExactly("4711 Optional.empty 2", "0 Optional[INVALID] 3");
+    }
+
+    @Test
+    void startsThatExceedOneMessageAreSentSeparately() throws Exception {
+        var call = async(() -> link.openAndStart(ORDERS, GroupTerms.KILL_AT_EXPIRY,
+                List.of(process("a", 3), process("b", 3))));
+        for (var type : List.of(HandsRequest.Open.class, HandsRequest.Spawn.class, HandsRequest.Spawn.class)) {
+            var sent = request();
+            assertThat(sent.request()).isInstanceOf(type);
+            send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Spawned(4711)));
+        }
+        assertThat((List<?>) call.get(30, TimeUnit.SECONDS)).hasSize(2);
+    }
+
+    private static ResourceStart process(String resource, int longWords) {
+        return new ResourceStart.OfProcess(resource, new MainProcess(Collections.nCopies(longWords, "x".repeat(60_000)),
+                Map.of(), Optional.empty(), Optional.empty()));
     }
 
     @Test

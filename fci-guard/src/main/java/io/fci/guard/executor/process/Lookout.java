@@ -63,12 +63,25 @@ public final class Lookout {
     ///
     /// @param subject equal for those who look for the same
     public Map<String, String> look(Object subject, Look look) throws IOException, RefusedException {
+        return await(join(subject, look));
+    }
+
+    /// Like [#look], but refused with BUSY if the answer does not come soon.
+    public Map<String, String> lookBriefly(Object subject, Look look) throws IOException, RefusedException {
+        try {
+            return within(SOON_NANOS, join(subject, look));
+        } catch (TimeoutException e) {
+            throw new RefusedException(HandsReason.BUSY, "a file check is taking long");
+        }
+    }
+
+    private Looking join(Object subject, Look look) {
         var next = new Looking(new CompletableFuture<>(), new AtomicReference<>(""), clock.getAsLong());
         var first = underWay.putIfAbsent(subject, next);
         if (first == null) {
             begin(subject, next, look);
         }
-        return await(first == null ? next : first);
+        return first == null ? next : first;
     }
 
     private void begin(Object subject, Looking looking, Look look) {

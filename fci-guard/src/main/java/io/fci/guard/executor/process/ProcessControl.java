@@ -70,10 +70,16 @@ public final class ProcessControl {
     /// @param as what is known as the main process of the resource
     public Child spawn(OpenEpoch open, HandsRequest.Spawn request, Path leaseFile,
             Function<Child, Signalable> as, Authorizer authorizer) throws IOException, RefusedException {
+        return spawn(open, request, leaseFile, as, authorizer, false);
+    }
+
+    /// @param brief other starts are waiting for this one, so slow storage is a refusal with BUSY
+    public Child spawn(OpenEpoch open, HandsRequest.Spawn request, Path leaseFile, Function<Child, Signalable> as,
+            Authorizer authorizer, boolean brief) throws IOException, RefusedException {
         var of = open.id();
         var user = user(request.user());
         var warnings = new CopyOnWriteArrayList<String>();
-        var given = given(request, warnings);
+        var given = given(request, warnings, brief);
         var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
         var invocation = command(request, user, given);
         var output = outputs.prepare(of.group(), request.resource());
@@ -282,15 +288,15 @@ public final class ProcessControl {
     /// What a program is given besides the usual. Files go before what was specified, and what the guard and the daemon say goes before both.
     /// Refused when a file is missing that it needs: whoever starts it would only say that there is no such file.
     public Map<String, String> given(HandsRequest.Spawn request) throws IOException, RefusedException {
-        return given(request, new CopyOnWriteArrayList<>());
+        return given(request, new CopyOnWriteArrayList<>(), false);
     }
 
     /// @param warnings about the environment files; filled by another thread
-    private Map<String, String> given(HandsRequest.Spawn request, List<String> warnings)
+    private Map<String, String> given(HandsRequest.Spawn request, List<String> warnings, boolean brief)
             throws IOException, RefusedException {
         var program = request.argv().getFirst();
         var files = request.terms().environmentFiles();
-        var said = lookout.look(List.of(program, request.directory(), files), at -> {
+        Lookout.Look look = at -> {
             at.accept(program);
             requireProgram(program);
             if (request.directory().isPresent()) {
@@ -307,7 +313,9 @@ public final class ProcessControl {
                 }));
             }
             return variables;
-        });
+        };
+        var subject = List.of(program, request.directory(), files);
+        var said = brief ? lookout.lookBriefly(subject, look) : lookout.look(subject, look);
         var given = new TreeMap<>(request.env());
         said.forEach((name, value) -> {
             if (!name.startsWith("FCI_") && !OF_SERVICES.contains(name)) {
