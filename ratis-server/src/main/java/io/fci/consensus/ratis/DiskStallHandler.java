@@ -94,6 +94,10 @@ final class DiskStallHandler implements DiskWatch.Listener {
         }
     }
 
+    boolean needsResponse() {
+        return isStalled() || ended.get().isPresent();
+    }
+
     /// Blocks for a few seconds at most.
     void respond() {
         ended.getAndSet(Optional.empty()).ifPresent(this::finish);

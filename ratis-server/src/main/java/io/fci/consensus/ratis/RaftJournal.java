@@ -217,7 +217,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         // Before there is a replica: one whose disk stops within its start may lead already.
         scheduler.watchEvery(DiskWatch.EVERY_MILLIS, new DiskWatch(config.data(), diskProbe::attempt, fatal, stalls));
         scheduler.watchEvery(DiskStallHandler.EVERY_MILLIS, stalls::checkLeadership);
-        scheduler.stallEvery(DiskStallHandler.EVERY_MILLIS, stalls::respond);
+        scheduler.stallEvery(DiskStallHandler.EVERY_MILLIS, stalls::needsResponse, stalls::respond);
         try {
             lock = DataLock.take(config.data());
             role.start(firstVote);
@@ -229,7 +229,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
             throw e;
         }
         maintenance.scheduleOn(scheduler, stalls::isStalled);
-        scheduler.peersEvery(Reconnecting.EVERY_MILLIS, this::followLeader);
+        scheduler.connectionsEvery(Reconnecting.EVERY_MILLIS, this::followLeader);
         scheduler.peersEvery(OneWay.EVERY_MILLIS, oneWay);
         scheduler.peersEvery(LostLogs.EVERY_MILLIS, lostLogs);
         scheduler.watchEvery(LogPositions.POLL_MILLIS, () -> positions.poll(nodesToPoll()));

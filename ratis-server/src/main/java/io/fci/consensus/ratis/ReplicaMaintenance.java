@@ -36,7 +36,7 @@ final class ReplicaMaintenance {
                 role.checkProgress();
             }
         });
-        scheduler.peersEvery(Reconnecting.EVERY_MILLIS, onServer(server -> server.reconnecting().run()));
+        scheduler.connectionsEvery(Reconnecting.EVERY_MILLIS, onServer(server -> server.reconnecting().run()));
         scheduler.storageEvery(CommitRecord.EVERY_MILLIS, onServer(server -> server.commitRecord().run()));
         // On the same thread as the two tasks below, so that it never deletes a log that they use.
         scheduler.storageEvery(RoleSwitch.EVERY_MILLIS, role);
