@@ -28,21 +28,31 @@ final class Netlink implements AutoCloseable {
     private static final int ANSWER_MILLIS = 1_000;
 
     private final Descriptor socket;
-    private final Arena arena = Arena.ofShared();
+    private final Arena arena;
     /// As large as `in`: a route that was read may be sent back.
-    private final MemorySegment out = arena.allocate(65_536, 8);
-    private final MemorySegment in = arena.allocate(65_536, 8);
-    private final ByteBuffer writing = out.asByteBuffer().order(ByteOrder.nativeOrder());
-    private final ByteBuffer reading = in.asByteBuffer().order(ByteOrder.nativeOrder());
+    private final MemorySegment out;
+    private final MemorySegment in;
+    private final ByteBuffer writing;
+    private final ByteBuffer reading;
     private int sequence;
 
-    private Netlink(Descriptor socket) {
+    private Netlink(Descriptor socket, Arena arena) {
+        this.arena = arena;
+        out = arena.allocate(65_536, 8);
+        in = arena.allocate(65_536, 8);
+        writing = out.asByteBuffer().order(ByteOrder.nativeOrder());
+        reading = in.asByteBuffer().order(ByteOrder.nativeOrder());
         this.socket = socket;
     }
 
     /// @param protocol of the kernel's part that is spoken to
     static Netlink open(int protocol) throws SystemCallException {
-        return new Netlink(Sockets.open(AF_NETLINK, Sockets.RAW, protocol));
+        return new Netlink(Sockets.open(AF_NETLINK, Sockets.RAW, protocol), Arena.ofShared());
+    }
+
+    /// For the calling thread only. Closing a shared arena inspects every thread of the JVM.
+    static Netlink openConfined(int protocol) throws SystemCallException {
+        return new Netlink(Sockets.open(AF_NETLINK, Sockets.RAW, protocol), Arena.ofConfined());
     }
 
     /// From now on it hears of changes.

@@ -66,6 +66,11 @@ public final class RouteNetlink implements AutoCloseable {
         return new RouteNetlink(Netlink.open(ROUTE));
     }
 
+    /// For a few requests of the calling thread.
+    public static RouteNetlink openConfined() throws SystemCallException {
+        return new RouteNetlink(Netlink.openConfined(ROUTE));
+    }
+
     /// What a [#monitor] heard, each in its order.
     ///
     /// @param removed addresses that went away

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The TCP connections of this machine, over sock_diag. Safe for use by several threads, one at a time.
+/// The TCP connections of this machine, over sock_diag. Only for the thread that opened it.
 public final class TcpSockets implements AutoCloseable {
     private static final int SOCK_DIAG = 4;
     /// TCPDIAG_GETSOCK: the newer request has to name a family.
@@ -36,13 +36,13 @@ public final class TcpSockets implements AutoCloseable {
     }
 
     public static TcpSockets open() throws SystemCallException {
-        return new TcpSockets(Netlink.open(SOCK_DIAG));
+        return new TcpSockets(Netlink.openConfined(SOCK_DIAG));
     }
 
     /// Ends every connection whose end here is `address`: both sides see a reset. EOPNOTSUPP where the kernel cannot do it.
     ///
     /// @return how many there were
-    public synchronized int destroy(InetAddress address) throws SystemCallException {
+    public int destroy(InetAddress address) throws SystemCallException {
         int destroyed = 0;
         for (var identity : of(address)) {
             netlink.begin(DESTROY, Netlink.REQUEST_ACK).put(identity.family()).put((byte) TCP).putShort((short) 0)
@@ -80,7 +80,7 @@ public final class TcpSockets implements AutoCloseable {
     }
 
     /// Whether somebody listens who would get connections to that port of `address` on any interface, if this machine had the address.
-    public synchronized boolean listens(InetAddress address, int port) throws SystemCallException {
+    public boolean listens(InetAddress address, int port) throws SystemCallException {
         var found = new AtomicBoolean();
         // The kernel tells of this port only.
         var body = ByteBuffer.allocate(4 + ID_LENGTH + 8).putShort(4, (short) port).order(ByteOrder.nativeOrder())

@@ -129,7 +129,7 @@ public final class ResourceProbes {
     /// An address on `lo` is not a second copy: load balancers with direct routing put it there on every server.
     private static Optional<String> address(String literal) throws IOException {
         var wanted = InetAddress.ofLiteral(literal);
-        try (var netlink = RouteNetlink.open()) {
+        try (var netlink = RouteNetlink.openConfined()) {
             for (var local : netlink.addresses()) {
                 if (local.address().equals(wanted) && !local.marked() && local.linkIndex() != LOOPBACK_INDEX) {
                     return netlink.link(local.linkIndex()).map(link -> "has the address " + literal
@@ -142,7 +142,7 @@ public final class ResourceProbes {
     }
 
     private static Optional<String> linkFault(String name) throws IOException {
-        try (var netlink = RouteNetlink.open()) {
+        try (var netlink = RouteNetlink.openConfined()) {
             return netlink.links().stream().filter(link -> link.isCalled(name)).findFirst().map(Link::cutOff)
                     .orElseGet(() -> Optional.of("interface " + name + " does not exist"));
         }
