@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +64,13 @@ final class Machine {
         }
     }
 
-    static void write(Path file, String text) {
+    static void append(Path file, String text) {
+        write(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    static void write(Path file, String text, OpenOption... options) {
         try {
-            Files.writeString(file, text);
+            Files.writeString(file, text, options);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -85,7 +85,7 @@ final class PeersBench implements Runnable {
         targets.ratioAtMost("FCI vm: host lost while the owner leads, ms, against lan while it does not",
                 new Cell(Outage.measure(LEADER_LOST), "FCI vm"), lan, 1.6);
         var move = Outage.measure(LATER_MOVE);
-        for (var fci : List.of("FCI lan", "FCI fast")) {
+        for (var fci : List.of("FCI vm", "FCI lan", "FCI fast")) {
             targets.ratioAtMost(fci + ": later move of an address alone, ms, against keepalived",
                     new Cell(move, fci + ADDRESS_ONLY), new Cell(move, KEEPALIVED), 1.0);
             targets.ratioAtMost(fci + ": later move with a process, ms, against keepalived", new Cell(move, fci),

@@ -32,6 +32,7 @@ final class SoakBench implements Runnable {
     }
 
     private final Duration length;
+    private final String profile;
     private final List<Gauge> gauges = new ArrayList<>();
     /// RSS hides a leak that fits into the heap. These force a collection, so they are read only twice.
     private final List<Gauge> heaps = new ArrayList<>();
@@ -39,12 +40,13 @@ final class SoakBench implements Runnable {
 
     SoakBench(Options options) {
         length = Duration.ofMinutes(options.number("--minutes", 60));
+        profile = options.oneOf("--profile", "vm", "lan", "fast", "relaxed");
     }
 
     @Override
     public void run() {
         Service.install();
-        Testbed.withFci(3, "lan", this::soak);
+        Testbed.withFci(3, profile, this::soak);
         printTable();
         var growing = trends().entrySet().stream().filter(each -> each.getValue().verdict() == Trend.Verdict.GROWS)
                 .map(each -> each.getKey().name).toList();
@@ -161,11 +163,12 @@ final class SoakBench implements Runnable {
         }
         System.out.printf(Locale.ROOT, """
 
-                Three nodes, profile lan, %d online groups with a TCP and an exec check, and a lasting watch per node.
+                Three nodes, profile %s, %d online groups with a TCP and an exec check, and a lasting watch per node.
                 %d rounds in %d min, each with %d moves, %d writes, and a new watch and a scrape per node.
                 The first half is warm-up. A window has up to %d rounds; a live heap is a single reading.
                 No false failover.
-                """, SoakLoad.GROUPS, rounds, length.toMinutes(), SoakLoad.MOVES_PER_ROUND, SoakLoad.WRITES_PER_ROUND,
+                """, profile, SoakLoad.GROUPS, rounds, length.toMinutes(), SoakLoad.MOVES_PER_ROUND,
+                SoakLoad.WRITES_PER_ROUND,
                 WINDOW);
     }
 
