@@ -20,4 +20,10 @@
 /// - Rejected: a replay window on disk. Leases would wait for the disk.
 /// - Rejected: certificates or DTLS. The handshake would stall the guard, and its retransmission timers start at 1 s.
 /// - Rejected: timestamps. The wall clock must not affect safety.
+///
+/// ## Guards have their own keys
+///
+/// Each guard has an X25519 key, and the log lists the public keys. Two guards seal their datagrams with a secret that
+/// only they can compute, so a removed node cannot speak for a member. Every new key or address starts a session with a
+/// fresh random ID.
 package io.fci.guard.crypto;

@@ -68,4 +68,43 @@
 /// - Rejected: exponential backoff. It would delay a node that has recovered.
 /// - Cost: with five or more nodes, a node that reaches all others, while they cannot reach each other, gets an
 ///   incarnation but no lease until another link recovers.
+///
+/// ## Details of the protocol
+///
+/// `docs/ownership.md` has the numbered steps and the safety argument, and `io.fci.guard.executor.suspension` has the
+/// rules S1 to S15. `io.fci.core.rules.NodeRules` decides which entries the log accepts. Only readings of the same
+/// machine's clock are ever compared.
+///
+/// - Step 3: the lease counts from the send time, so an acknowledgement that is delayed by one second grants one second
+///   less.
+/// - Step 4: if an acceptor's clock has advanced more than the guard's between two replies, the guard's clock has
+///   stopped; no network delay can have that effect. Nothing inside a frozen VM can detect the stop sooner. No later
+///   acknowledgement revives an ended incarnation.
+/// - Step 5: during a suspension, requests wait.
+/// - Step 7: if the silent node is the leader's own, the daemon of one acceptor asks instead, and immediately starts an
+///   election. An acceptor that has received a renewal meanwhile keeps acknowledging. Attesting without being asked
+///   would be equally safe, and the model checker lets any node ask at any time.
+/// - Evidence names acceptor incarnations, because an acceptor keeps its refusals only in memory. Each `GuardUp`
+///   carries a fresh ID. A new acceptor treats every node as just renewed, so a cold start does not mark every node as
+///   lost.
+/// - Holders renew only to voters, and only voters send SILENT, so lease traffic grows linearly with the members. A new
+///   voter gives the holders up to 2 s to start renewing before it suspects them.
+/// - With two network paths, every message travels on both, and each reply returns on the path of its request.
+///   Acknowledgements count per node, so losing one path costs a lease no time. A guard reports a path as failed when
+///   datagrams arrive only on the other one for the duration of a lease. The daemon then moves its connections, and
+///   warns after 6 s.
+///
+/// ## Slewed clocks get earlier deadlines
+///
+/// A time service speeds up or slows down every clock except the raw one: chrony by up to 8.3%, and `adjtimex` allows
+/// 10.05%. The launcher, kernel timers and a group's processes have only slewed clocks, so `Steering` gives them
+/// deadlines that are safe at any of these rates:
+///
+/// - The launcher (`/proc/uptime`): early enough to leave half of the reaction time at the slowest rate. Anything that
+///   starts later finds the launcher's freezer set.
+/// - The gate (kernel timers): 89.95% of the remaining lease, minus 20 ms for timer latency.
+/// - Lease files and `CheckOwnership` (`CLOCK_BOOTTIME`): 89.95% of the remaining lease.
+///
+/// The guard detects a virtualised `/proc/uptime` (lxcfs) at startup, converts the launcher's deadlines, and reports it
+/// in the node's status.
 package io.fci.guard.lease;
