@@ -41,18 +41,18 @@ final class Results {
     void add(String measure, String subject, double value) {
         cells.computeIfAbsent(new Cell(measure, subject), _ -> new ArrayList<>()).add(value);
         System.err.println(subject + ": " + measure + ": " + Samples.figure(value));
-        record(measure, subject, Double.toString(value));
+        record("sample", measure, subject, Double.toString(value));
     }
 
     /// Says why a sample cannot be compared. Its cell is then left out of this table's ratios.
     void flaw(String measure, String subject, String flaw) {
         flaws.computeIfAbsent(new Cell(measure, subject), _ -> new ArrayList<>()).add(flaw);
         System.err.println(subject + ": " + measure + ": " + flaw);
-        record(measure, subject, flaw);
+        record("flaw", measure, subject, flaw);
     }
 
     /// `scripts/bench/report.py` reads this file.
-    private static void record(String... fields) {
+    static void record(String... fields) {
         Optional.ofNullable(System.getenv("FCI_BENCH_SAMPLES"))
                 .ifPresent(file -> Machine.append(Path.of(file), String.join("\t", fields) + "\n"));
     }

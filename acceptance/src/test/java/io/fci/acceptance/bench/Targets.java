@@ -46,7 +46,10 @@ final class Targets {
         return (met ? "met" : "**missed**") + (flawed ? ", with flawed samples" : "");
     }
 
-    private void row(String... cells) {
-        rows.append("| ").append(String.join(" | ", cells)).append(" |\n");
+    private void row(String name, String measured, String reference, String ratio, String target, String result) {
+        rows.append("| ").append(String.join(" | ", name, measured, reference, ratio, target, result)).append(" |\n");
+        if (!ratio.equals("-")) {
+            Results.record("target", name, ratio, target, result);
+        }
     }
 }
