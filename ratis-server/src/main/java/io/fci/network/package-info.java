@@ -24,6 +24,12 @@
 /// ## Address eligibility is computed, not stored
 ///
 /// Whether a node can host an address depends on the node and on its current networks.
+///
+/// ## Announcements and routes give way to a failover
+///
+/// While a node starts dozens of resources, all but the first two announcements of an address wait for up to 5 s.
+/// Routes are added after their address and removed before it. At lease expiry the address goes first, so that its
+/// routes cannot delay that.
 @NullMarked
 package io.fci.network;
 

@@ -20,6 +20,15 @@
 /// - Rejected: encrypting them in the log. Every node would need the key next to the log.
 /// - Rejected: a separate store. It would be a second thing to replicate.
 /// - Rejected: environment variables. They are visible in `/proc`.
+///
+/// ## Sequence
+///
+/// 1. The log entry that declares a node lost reassigns its groups with the policy `lease`. If another group waits for
+///    fencing, the same entry names the node that runs the agents, and the level. If that node is lost too, the entry
+///    for its loss names a replacement.
+/// 2. The target counts as off only if all devices of the level report off and its lease has expired. After a failed
+///    attempt, the next level is tried at once.
+/// 3. One log entry records the confirmation and reassigns the waiting groups.
 @NullMarked
 package io.fci.core.fencing;
 
