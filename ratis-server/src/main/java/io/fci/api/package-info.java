@@ -1,14 +1,14 @@
 /// The public API on a node: gRPC services over the journal. The only user of gRPC's server side for it.
 ///
 /// Promise: any node answers any call; an answer to a change means that a majority has it; every failure is one sentence
-/// with a stable reason, made in one place. Deliberately absent: decisions about groups (the core makes them), knowledge of
-/// who leads beyond telling it, and roles per caller (with TLS, every certificate of the authority may do everything).
+/// with a stable reason, made in one place. Deliberately absent: decisions about groups (the core makes them), and
+/// knowledge of who leads beyond telling it.
 ///
 /// ## Request IDs are part of the replicated state
 ///
 /// The state stores each request ID with the revision, operation and version of its first response. It does not store
-/// the group itself, because 10,000 groups of 480 kB would not fit. Nor does it store rejections: they changed nothing,
-/// so a caller can fix the cause and use the ID again.
+/// the group itself, because 10,000 groups of 480 kB would not fit. Nor does it store rejections, unless the caller
+/// asks for a final answer: they changed nothing, so a caller can fix the cause and use the ID again.
 ///
 /// - Rejected: the Ratis retry cache. It is in memory only and expires after 60 s.
 ///
