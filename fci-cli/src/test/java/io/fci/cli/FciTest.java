@@ -182,7 +182,7 @@ class FciTest {
         cluster.slow = true;
         assertThat(fci("move", "orders", "n2")).isZero();
         assertThat(out.toString())
-                .containsPattern("waiting for orders/process on n1: SIGINT 1[0-9]s ago, killed in 4[0-9]s\n")
+                .containsPattern("waiting for orders/process on n1: SIGINT ordered 1[0-9]s ago, kill due in 4[0-9]s\n")
                 .contains("orders is on n2.");
     }
 

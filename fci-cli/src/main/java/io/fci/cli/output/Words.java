@@ -45,14 +45,14 @@ public final class Words {
                 : "");
     }
 
-    /// "SIGTERM 12s ago, killed in 48s".
+    /// "SIGTERM ordered 12s ago, kill due in 48s".
     static String of(Stop stop) {
         var now = Instant.now();
         var left = Duration.between(now, instant(stop.getForced()));
-        return stop.getSignal() + " " + DurationText.ago(Duration.between(instant(stop.getSince()), now)) + " ago, "
-                + (left.isPositive()
-                        ? "killed in " + DurationText.ago(left)
-                        : "being killed unless it has asked for more time");
+        return stop.getSignal() + " ordered " + DurationText.ago(Duration.between(instant(stop.getSince()), now))
+                + " ago, " + (left.isPositive()
+                        ? "kill due in " + DurationText.ago(left)
+                        : "kill due now unless it has asked for more time");
     }
 
     private static Instant instant(Timestamp time) {

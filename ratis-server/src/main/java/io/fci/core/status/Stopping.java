@@ -86,13 +86,13 @@ public record Stopping(ResourceName resource, OptionalInt signal, Moment since, 
         return signal.isPresent() ? StopSignals.name(signal.getAsInt()) : "stop command";
     }
 
-    /// "process: SIGTERM 12 s ago, killed in 48 s".
+    /// "process: SIGTERM ordered 12 s ago, kill due in 48 s". The log does not know when the node has acted.
     ///
     /// @param now cluster time in milliseconds
     public String words(long now) {
         long ago = Math.max(0, now - since.clusterTime());
-        return resource + ": " + request() + " " + ago / 1_000 + " s ago, " + (ago < allowedMillis
-                ? "killed in " + Times.about(allowedMillis - ago)
-                : "being killed unless it has asked for more time");
+        return resource + ": " + request() + " ordered " + ago / 1_000 + " s ago, " + (ago < allowedMillis
+                ? "kill due in " + Times.about(allowedMillis - ago)
+                : "kill due now unless it has asked for more time");
     }
 }
