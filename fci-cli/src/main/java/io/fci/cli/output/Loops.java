@@ -36,8 +36,10 @@ public final class Loops {
     public static String kindOf(Event event) {
         var resource = event.getMetadataOrDefault("resource", "");
         boolean identified = OF_WHOLE_SUBJECT.contains(event.getReason()) || !resource.isEmpty();
+        // Only the text tells one failure of a resource from another.
+        var failure = event.getReason().equals("RESOURCE_FAILED") ? event.getMessage().replaceAll("[0-9]+", "") : "";
         return String.join(" ", event.getReason(), event.getSubject(), event.getNode(), resource,
-                event.getMetadataOrDefault("cause", ""), identified ? "" : event.getMessage());
+                event.getMetadataOrDefault("cause", ""), identified ? failure : event.getMessage());
     }
 
     public static String kindOf(Operation operation) {

@@ -55,6 +55,14 @@ class LoopsTest {
     }
 
     @Test
+    void differentFailuresOfAResourceAreNoLoop() {
+        for (var reason : List.of("has become read-only", "is not mounted", "is not mounted")) {
+            happens("groups/a", 1, "data failed: /srv/data " + reason, of("data", "RESOURCE_FAILED"));
+        }
+        assertThat(told()).hasSize(3);
+    }
+
+    @Test
     void eachNodeHasItsOwnLine() {
         for (var node : List.of("n1", "n2", "n3", "n4")) {
             happens("groups/a", 1, "node " + node + " could not start group a");
