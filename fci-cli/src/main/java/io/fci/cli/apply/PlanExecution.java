@@ -11,6 +11,7 @@ import io.fci.client.OperationFailedException;
 import io.fci.client.OperationHandle;
 import io.fci.client.Operations;
 import io.fci.client.WaitTimedOutException;
+import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import io.fci.v1.GroupStatus;
@@ -93,8 +94,15 @@ final class PlanExecution {
             }
             return failure;
         } catch (FciException e) {
-            return Optional.of(new ApplyPlan.Problem(current, ExitCode.of(e), e.getMessage()));
+            return Optional.of(new ApplyPlan.Problem(current, ExitCode.of(e), explain(e)));
         }
+    }
+
+    /// The server's advice to allow disruption is for a single update; this run may have been given that option.
+    private static String explain(FciException e) {
+        return e.reason() == ErrorReason.ERROR_REASON_WOULD_DISRUPT
+                ? e.getMessage().replaceFirst(";.*", "") + "; that was not in the plan, so apply the files again"
+                : e.getMessage();
     }
 
     private void takeOver(UnfinishedChanges.Change change) {
