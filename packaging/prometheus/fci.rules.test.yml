@@ -14,7 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: fci, severity: critical}
             exp_annotations:
-              summary: No node that answers has a quorum, so all groups are stopped.
+              summary: No node that answers has a quorum, so all groups are suspended or stopped.
               runbook: docs/troubleshooting.md#fcinoquorum
 
   - name: clusters in one job are kept apart
@@ -28,7 +28,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: fci, severity: critical, cluster: east}
             exp_annotations:
-              summary: No node that answers has a quorum, so all groups are stopped.
+              summary: No node that answers has a quorum, so all groups are suspended or stopped.
               runbook: docs/troubleshooting.md#fcinoquorum
 
   - name: failed scrapes

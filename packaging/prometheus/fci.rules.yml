@@ -11,7 +11,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No node that answers has a quorum, so all groups are stopped."
+          summary: "No node that answers has a quorum, so all groups are suspended or stopped."
           runbook: docs/troubleshooting.md#fcinoquorum
 
       - alert: FciClusterUnreachable
