@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Incidents that users of other cluster managers have reported, by the numbers of docs/replication.md. Each test
+/// Incidents that users of other cluster managers have reported, by the numbers of the package `io.fci.core.replication`. Each test
 /// leaves three copies in sync, and every acknowledged row there.
 @TestMethodOrder(MethodOrderer.MethodName.class)
 @Tag("agents")
