@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Incidents that users of other cluster managers have reported, by the numbers of the package `io.fci.core.replication`. Each test
-/// leaves three copies in sync, and every acknowledged row there.
+/// Incidents that users of other cluster managers have reported, by the numbers of the package
+/// `io.fci.core.replication`. Each test leaves three copies in sync, and every acknowledged row there.
 @TestMethodOrder(MethodOrderer.MethodName.class)
 @Tag("agents")
 class DatabaseIncidentsIT {
