@@ -59,8 +59,11 @@ TABLES: dict[str, tuple[Names, Names]] = {
         "Writes per second": "64 clients: writes a second",
         "Median latency, ms": "64 clients: median latency, ms"}),
 }
-CHART = [("failover", 0), ("moves", 0), ("idle", 0), ("idle", 1), ("postgres", 0), ("writes", 0)]
-PANEL_WIDTH, PANEL_HEIGHT, LABEL_WIDTH, BAR_WIDTH, BAR_PITCH = 400, 160, 100, 270, 24
+# The title of each panel, with its table and row.
+CHART = {"Host crash, ms": ("failover", 0), "Planned move, ms": ("moves", 0), "Idle node, % of one CPU": ("idle", 0),
+         "Idle node, MB": ("idle", 1), "PostgreSQL failover, ms": ("postgres", 0),
+         "API writes per second (more is better)": ("writes", 0)}
+PANEL_WIDTH, PANEL_HEIGHT, LABEL_WIDTH, BAR_WIDTH, BAR_PITCH = 410, 160, 100, 270, 24
 
 
 @dataclass
@@ -140,9 +143,9 @@ def panel(title: str, bars: dict[str, float]) -> str:
 def chart(cells: Cells) -> str:
     parts = [f'<svg xmlns="http://www.w3.org/2000/svg" width="{2 * PANEL_WIDTH}" height="{3 * PANEL_HEIGHT}"'
              ' font-family="sans-serif" font-size="13">\n<rect width="100%" height="100%" fill="white"/>']
-    for index, (name, row) in enumerate(CHART):
+    for index, (title, (name, row)) in enumerate(CHART.items()):
         subjects, measures = TABLES[name]
-        title, recorded = list(measures.items())[row]
+        recorded = list(measures.values())[row]
         bars = {label: statistics.median(cells[recorded, subject].values) for label, subject in subjects.items()}
         parts.append(f'<g transform="translate({index % 2 * PANEL_WIDTH} {index // 2 * PANEL_HEIGHT})">\n'
                      f'{panel(title, bars)}\n</g>')
