@@ -46,11 +46,13 @@ final class Netlink implements AutoCloseable {
     }
 
     /// @param protocol of the kernel's part that is spoken to
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena.
     static Netlink open(int protocol) throws SystemCallException {
         return new Netlink(Sockets.open(AF_NETLINK, Sockets.RAW, protocol), Arena.ofShared());
     }
 
     /// For the calling thread only. Closing a shared arena inspects every thread of the JVM.
+    @SuppressWarnings("MustBeClosedChecker")
     static Netlink openConfined(int protocol) throws SystemCallException {
         return new Netlink(Sockets.open(AF_NETLINK, Sockets.RAW, protocol), Arena.ofConfined());
     }
