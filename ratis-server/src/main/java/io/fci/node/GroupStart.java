@@ -41,7 +41,7 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, Hands ha
         try {
             var outcomes = hands.openAndStart(claim, terms, requests).iterator();
             results.add(new Work.Timed(Result.done(), 0));
-            for (int i = 0; i < prepared.size(); i++) {
+            for (int i = 0; i < prepared.size() && (prepared.get(i).isEmpty() || outcomes.hasNext()); i++) {
                 var outcome = prepared.get(i).isPresent() ? outcomes.next() : NO_REQUEST;
                 results.add(new Work.Timed(finish(agents.get(i), prepared.get(i), outcome), outcome.millis()));
                 if (outcome.refusal().isPresent()) {

@@ -278,7 +278,8 @@ public final class GuardLink implements Hands, AutoCloseable {
                 throw e;
             }
             // Nothing was sent. The starts may fit into a message each, and an invalid one gets its own refusal.
-            return Hands.super.openAndStart(claim, terms, starts);
+            open(claim, terms);
+            return List.of();
         }
         checked(steps.getFirst().answer());
         return steps.stream().skip(1).map(step -> new ResourceStart.Outcome(

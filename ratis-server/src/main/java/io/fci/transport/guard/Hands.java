@@ -94,7 +94,8 @@ public interface Hands {
         open(claim);
     }
 
-    /// Opens the claim, then performs the starts in order until one is refused. A guard gets a single request for that.
+    /// Opens the claim, then performs the starts in order until one is refused. A guard gets a single request for that,
+    /// and measures each start. The caller repeats those that were not attempted.
     ///
     /// @return the outcomes of the starts that were attempted; only the last can be a refusal
     /// @throws HandsRefused if the claim was not opened, or the outcome of all steps is unknown
@@ -103,7 +104,6 @@ public interface Hands {
         open(claim, terms);
         var outcomes = new ArrayList<ResourceStart.Outcome>();
         for (var start : starts) {
-            long began = System.nanoTime();
             long pid = 0;
             var refusal = Optional.<HandsRefused>empty();
             try {
@@ -114,7 +114,7 @@ public interface Hands {
             } catch (HandsRefused e) {
                 refusal = Optional.of(e);
             }
-            outcomes.add(new ResourceStart.Outcome(pid, refusal, (System.nanoTime() - began) / 1_000_000));
+            outcomes.add(new ResourceStart.Outcome(pid, refusal, 0));
             if (refusal.isPresent()) {
                 break;
             }

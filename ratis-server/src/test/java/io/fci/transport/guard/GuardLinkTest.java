@@ -114,15 +114,13 @@ class GuardLinkTest {
     }
 
     @Test
-    void startsThatExceedOneMessageAreSentSeparately() throws Exception {
+    void startsThatExceedOneMessageAreLeftToRequestsOfTheirOwn() throws Exception {
         var call = async(() -> link.openAndStart(ORDERS, GroupTerms.KILL_AT_EXPIRY,
                 List.of(process("a", 3), process("b", 3))));
-        for (var type : List.of(HandsRequest.Open.class, HandsRequest.Spawn.class, HandsRequest.Spawn.class)) {
-            var sent = request();
-            assertThat(sent.request()).isInstanceOf(type);
-            send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Spawned(4711)));
-        }
-        assertThat((List<?>) call.get(30, TimeUnit.SECONDS)).hasSize(2);
+        var sent = request();
+        assertThat(sent.request()).isInstanceOf(HandsRequest.Open.class);
+        send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Done()));
+        assertThat((List<?>) call.get(30, TimeUnit.SECONDS)).isEmpty();
     }
 
     private static ResourceStart process(String resource, int longWords) {
