@@ -81,6 +81,19 @@ class DatabaseIncidentsIT {
         db.await("another node serves", copies -> copies.isOnline() && !copies.owner().equals(node));
     }
 
+    /// Kills the primary's server, and keeps it from starting until a standby is chosen. One that is back in time has
+    /// the most data, and is rightly promoted again.
+    ///
+    /// @return the chosen standby
+    private String killPrimary() {
+        var file = "/etc/postgresql/" + db.version + "/main/conf.d/broken.conf";
+        db.sh(primary,
+                "echo 'work_mem = = 4MB' > " + file + "; kill -KILL $(head -n 1 " + db.data + "/postmaster.pid)");
+        var chosen = db.await("a standby is chosen", copies -> List.of(first, second).contains(copies.owner())).owner();
+        db.sh(primary, "rm " + file);
+        return chosen;
+    }
+
     private CompletableFuture<Shell.Ran> waitingCommit(long row) {
         List.of(first, second).forEach(DatabaseIncidentsIT::cutReplication);
         var commit = db.insertLater(primary, row);
@@ -227,9 +240,8 @@ class DatabaseIncidentsIT {
             eventually("the clone has begun", GroupCopies.LIMIT,
                     () -> lab.onNode(second, "test", "-e", db.data + ".fci/rebuild/backup_label").code(),
                     code -> code == 0);
-            db.signalServer(primary, "KILL");
-            assertThat(db.await("another node serves", copies -> copies.isOnline() && !copies.owner().equals(primary))
-                    .owner()).isEqualTo(first);
+            assertThat(killPrimary()).isEqualTo(first);
+            assertThat(db.await("it serves", GroupCopies::isOnline).owner()).isEqualTo(first);
             restoreReplication(second);
             db.sql(first, "drop table bulk");
         });
@@ -251,9 +263,7 @@ class DatabaseIncidentsIT {
         incident(() -> {
             var timeline = "select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)";
             List.of(primary, first, second).forEach(DatabaseIncidentsIT::cutReplication);
-            db.signalServer(primary, "KILL");
-            var promoted = db.await("a standby is chosen", copies -> List.of(first, second).contains(copies.owner()))
-                    .owner();
+            var promoted = killPrimary();
             db.awaitSql(promoted, "not pg_is_in_recovery()");
             var taken = db.sql(promoted, timeline);
             db.cutPower(List.of(promoted));
@@ -279,7 +289,7 @@ class DatabaseIncidentsIT {
             List.of(first, second).forEach(node -> eventually(node + " takes the timeline as its target",
                     GroupCopies.LIMIT, () -> lab.fci("logs", "db", "--node", node).out(),
                     log -> log.contains("new target timeline is " + (timeline + 1))));
-            db.signalServer(primary, "KILL");
+            killPrimary();
             awaitOwnerOtherThan(primary);
             var owner = db.awaitComplete().owner();
             assertThat(db.sh(owner, "cat $(ls " + db.data + "/pg_wal/*.history | tail -n 1)")).doesNotContain("FF/0");
@@ -305,9 +315,8 @@ class DatabaseIncidentsIT {
             var inode = "stat -c %i " + db.data + "/PG_VERSION";
             var before = db.sh(primary, inode);
             var commit = waitingCommit(13);
-            db.signalServer(primary, "KILL");
+            killPrimary();
             commit.join();
-            db.await("a standby is chosen", copies -> List.of(first, second).contains(copies.owner()));
             List.of(first, second).forEach(DatabaseIncidentsIT::restoreReplication);
             db.awaitComplete();
             assertThat(hasRow(primary, 13)).isFalse();
@@ -432,7 +441,7 @@ class DatabaseIncidentsIT {
         incident(() -> {
             var file = "/etc/postgresql/" + db.version + "/main/conf.d/typo.conf";
             List.of(first, second).forEach(node -> db.sh(node, "echo 'work_mem = = 4MB' > " + file));
-            db.signalServer(primary, "KILL");
+            killPrimary();
             awaitOwnerOtherThan(primary);
             db.await("the status says so", copies -> copies.says("its configuration has an error"));
             List.of(first, second).forEach(node -> db.sh(node, "rm " + file));
