@@ -96,6 +96,22 @@ class AddressesIT {
         }
     }
 
+    @Test
+    void aClientWhoseFirstAnswerIsLostLearnsOfACrashToo() {
+        var address = holding("lossy", 69);
+        var owner = lab.online("lossy").owner();
+        try (var reader = reportedReader(address, owner)) {
+            lab.onClient("nft", "add table ip lossy; add chain ip lossy out { type filter hook output priority 0; };"
+                    + " add rule ip lossy out ip daddr " + address + " tcp dport " + HELD
+                    + " numgen inc mod 1000 == 0 counter drop").orFail();
+            lab.kill(owner);
+            assertThat(JsonParser.parseString(reader.line()).getAsJsonObject().get("how").getAsString())
+                    .isEqualTo("reset");
+            assertThat(lab.onClient("nft", "list table ip lossy").orFail().out()).contains("packets 1 ");
+        }
+        onlineElsewhere("lossy", owner);
+    }
+
     /// After a crash, the next owner can reset only a connection that it was told of.
     private Tool reportedReader(String address, String owner) {
         var standbys = lab.plan.others(owner);
