@@ -325,8 +325,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
 
     private static String ifLost(State state, Group group, NodeName owner, List<NodeName> order, long now) {
         var failed = GroupStates.of(state, group) == GroupState.FAILED ? retries(state, group, now) + "; " : "";
+        var stuck = GroupStates.stuck(group).map(name -> "it waits until " + name + " can be stopped; ").orElse("");
         var stops = quorumRisk(state);
-        return failed + goesBack(state, group, now) + (Majority.pillars(state).contains(owner)
+        return stuck + failed + goesBack(state, group, now) + (Majority.pillars(state).contains(owner)
                 ? stops
                 : "if " + owner + " is lost, " + takenOver(group, owner, order) + (stops.isEmpty() ? "" : "; " + stops))
                 + (group.spec().startsByItself() ? budget(state, group, now) : "");
