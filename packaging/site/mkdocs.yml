@@ -6,6 +6,8 @@ use_directory_urls: false
 strict: true
 theme: {name: null, custom_dir: theme}
 plugins: []
+# Otherwise every numbered list starts at 1, and references to its steps are wrong.
+markdown_extensions: [sane_lists]
 hooks: [site_hooks.py]
 nav:
   - Start:

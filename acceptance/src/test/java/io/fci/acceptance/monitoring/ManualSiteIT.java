@@ -27,6 +27,8 @@ class ManualSiteIT {
             browser.await(":target", "Rotate the CA");
             // A fenced block within a list item.
             browser.await("#rotate-the-ca ~ ol li pre", "openssl req -x509");
+            browser.open(site.resolve("ownership.html").toUri().toString());
+            browser.await("ol[start='6'] li", "sends SILENT");
             assertThat(browser.consoleErrors()).isEmpty();
         }
     }
