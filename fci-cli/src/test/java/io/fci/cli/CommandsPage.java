@@ -74,9 +74,11 @@ final class CommandsPage {
         String name = argument instanceof OptionSpec option
                 ? Stream.of(option.names()).map(each -> "`" + each + "`").collect(Collectors.joining(", "))
                         + (option.arity().max() == 0 ? "" : " " + value)
-                : value;
+                : value + (argument.isMultiValue() ? "..." : "");
+        // Picocli also marks one of several alternatives as required.
+        String required = argument.required() && argument.group() == null ? " Required." : "";
         return "| " + (name + " | ").replaceAll("\\|(?! $)", "\\\\|")
-                + sentences(argument.description()).replace("|", "\\|") + " |\n";
+                + sentences(argument.description()).replace("|", "\\|") + required + " |\n";
     }
 
     private static String sentences(String[] lines) {
