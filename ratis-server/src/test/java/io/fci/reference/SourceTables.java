@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class SourceTables {
     private static final Path SOURCES = Path.of("src/main/java");
     private static final Pattern CONSTANT = Pattern
-            .compile("((?: +///.*\n)+) +([A-Z_]+)(?:\\((?:\"(.*)\"|Severity\\.(\\w+))\\))?[,;]?\n");
+            .compile("((?: +///.*\n)+) +([A-Z_0-9]+)(?:\\((?:\"(.*)\"|Severity\\.(\\w+))\\))?[,;]?\n");
     private static final Pattern METRIC = Pattern
             .compile("\"((?:fci|jvm|process)_\\w+)\",\\s*(\"[^\"]*\"(?:\\s*\\+ \"[^\"]*\")*)");
 

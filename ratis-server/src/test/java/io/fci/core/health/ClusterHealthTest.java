@@ -132,5 +132,6 @@ class ClusterHealthTest {
         var manual = Files.readString(Path.of("../docs/health.md"));
         assertThat(ProblemCode.values()).allSatisfy(code -> assertThat(manual)
                 .containsPattern("(?i)\\| `" + code + "` \\| " + code.severity() + " \\|"));
+        assertThat(NodeWarning.Kind.values()).allSatisfy(kind -> assertThat(manual).contains("| `" + kind + "` |"));
     }
 }
