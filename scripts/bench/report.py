@@ -86,6 +86,11 @@ def figure(value: float) -> str:
     return f"{value:,.0f}" if value >= 100 or value == 0 else f"{value:.1f}" if value >= 1 else f"{value:.2f}"
 
 
+def built_commit() -> str:
+    """Not the checkout's commit, because this script changes the documentation."""
+    return Path("dist/lib/commit").read_text().strip()
+
+
 def measure(directory: Path, step: str) -> None:
     samples = directory / f"{step}.tsv"
     if not samples.exists():
@@ -94,6 +99,8 @@ def measure(directory: Path, step: str) -> None:
         with open(directory / f"{step}.md", "w") as output:
             subprocess.run(["scripts/bench/run", *STEPS[step].split(), "--no-build"], check=True, stdout=output,
                            env={**os.environ, "FCI_BENCH_SAMPLES": str(unfinished.resolve())})
+        if built_commit() != directory.name:
+            sys.exit(f"report: dist/ was rebuilt during the run; build {directory.name} again to continue")
         unfinished.rename(samples)
 
 
@@ -118,6 +125,9 @@ def markdown(header: list[str], rows: list[list[str]]) -> str:
 
 
 def table(cells: Cells, subjects: Names, measures: Names) -> str:
+    for name in measures.values():
+        if not any((name, subject) in cells for subject in subjects.values()):
+            sys.exit(f"report: no benchmark has recorded '{name}'")
     return markdown(["", *subjects], [[label, *(str(cells.get((name, subject), "")) for subject in subjects.values())]
                                       for label, name in measures.items()])
 
@@ -153,8 +163,7 @@ def chart(cells: Cells) -> str:
 
 
 def main() -> None:
-    # The commit that dist/ was built from; this script changes the documentation.
-    commit = Path("dist/lib/commit").read_text().strip()
+    commit = built_commit()
     if commit.endswith("-dirty"):
         sys.exit("report: commit your changes first, so that the page describes one commit")
     directory = Path("target/bench", commit)
@@ -165,10 +174,11 @@ def main() -> None:
     blocks = {name: table(cells, *names) for name, names in TABLES.items()}
     blocks["targets"] = markdown(["Figure", "Ratio", "Target", "Result"], targets)
     blocks["machine"] = (directory / "crash.md").read_text().splitlines()[-1]
+    svg = chart(cells)
     page = DOCS / "performance.md"
     page.write_text(re.sub(r"(<!-- measured: (\S+) -->\n).*?(<!-- end measured -->)",
                            lambda old: f"{old[1]}\n{blocks[old[2]]}\n\n{old[3]}", page.read_text(), flags=re.S))
-    (DOCS / "performance.svg").write_text(chart(cells))
+    (DOCS / "performance.svg").write_text(svg)
 
 
 if __name__ == "__main__":
