@@ -61,6 +61,10 @@ public final class DrainCommand implements Callable<Integer> {
                     .setMaxParallel(parallel)
                     .setRequestId(options.requestId())
                     .setValidateOnly(options.dryRun()));
+            if (options.dryRun() && !keepGroups) {
+                terminal.note("A valid drain can still fail. 'fci simulate --drain " + ShortNames.of(node)
+                        + "' shows where the groups would go.");
+            }
             if (handle.isEmpty()) {
                 terminal.line(options.dryRun()
                         ? "The request is valid. Nothing was changed."

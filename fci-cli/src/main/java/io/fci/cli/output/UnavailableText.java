@@ -34,8 +34,11 @@ public final class UnavailableText {
         } else if (error instanceof NotDoneException) {
             lines.add("This request was not applied.");
         }
+        var local = command.findOption("--local");
         lines.add("next: 'fci status' " + (noQuorum ? "names the missing voters" : "shows whether there is a quorum")
-                + (command.findOption("--local") == null ? "" : "; --local reads a node's last known state"));
+                + (local == null || Boolean.TRUE.equals(local.getValue())
+                        ? ""
+                        : "; --local reads a node's last known state"));
         return String.join("\n", lines);
     }
 }

@@ -152,6 +152,12 @@ class NodeCommandTest {
     }
 
     @Test
+    void aDryRunOfADrainDoesNotPromiseItsSuccess() {
+        assertThat(fci(NOBODY, "drain", "n1", "--dry-run")).isZero();
+        assertThat(err.toString()).contains("fci simulate --drain n1");
+    }
+
+    @Test
     void aNodeCanKeepWhatItHas() {
         assertThat(fci(NOBODY, "drain", "n1", "--keep-groups")).isZero();
         assertThat(asked(DrainNodeRequest.class).getFirst().getKeepGroups()).isTrue();

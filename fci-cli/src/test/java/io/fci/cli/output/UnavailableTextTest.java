@@ -7,6 +7,7 @@ import io.fci.client.UnavailableException;
 import io.fci.v1.ErrorReason;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -30,6 +31,15 @@ class UnavailableTextTest {
         assertThat(text(new MaybeDoneException("long", "id-7"), "--request-id")).contains("--request-id id-7");
         assertThat(text(new MaybeDoneException("long", "id-7"), "--prune")).contains("may still have been applied")
                 .doesNotContain("id-7", "--local");
+    }
+
+    @Test
+    void adviceDoesNotRepeatAnOptionThatWasGiven() {
+        var error = new UnavailableException("long");
+        error.addSuppressed(new UnavailableException("n2: cut off", ErrorReason.ERROR_REASON_NO_QUORUM, Map.of()));
+        var command = CommandSpec.create().addOption(OptionSpec.builder("--local").build());
+        new CommandLine(command).parseArgs("--local");
+        assertThat(UnavailableText.of(error, command, () -> false)).endsWith("names the missing voters");
     }
 
     @Test
