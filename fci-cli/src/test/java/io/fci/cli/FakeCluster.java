@@ -161,6 +161,7 @@ public final class FakeCluster implements AutoCloseable {
     public volatile Optional<StatusRuntimeException> refusal = Optional.empty();
     /// Becomes the refusal once a watch has begun.
     public volatile Optional<StatusRuntimeException> refusalAfterWatch = Optional.empty();
+    public volatile Optional<StatusRuntimeException> refusalUntilLocalRead = Optional.empty();
 
     /// What operations end as.
     public volatile Operation ended = operation(Operation.State.STATE_SUCCEEDED);
@@ -332,8 +333,12 @@ public final class FakeCluster implements AutoCloseable {
         if (withholdAnswer.getAndSet(false)) {
             return;
         }
-        if (refusal.isPresent() && !local) {
-            caller.onError(refusal.get());
+        if (local) {
+            refusalUntilLocalRead = Optional.empty();
+        }
+        var error = refusal.or(() -> refusalUntilLocalRead);
+        if (error.isPresent() && !local) {
+            caller.onError(error.get());
         } else {
             caller.onNext(answer);
             caller.onCompleted();

@@ -284,6 +284,13 @@ class FciTest {
     }
 
     @Test
+    void aFailedCreateSaysThatTheGroupExists() {
+        cluster.ended = FakeCluster.operation(Operation.State.STATE_FAILED);
+        assertThat(fci("create", "orders", "--process", "/bin/false")).isEqualTo(9);
+        assertThat(err.toString()).contains("process did not start (the group exists");
+    }
+
+    @Test
     void anOperationThatFailsOrGoesOnHasItsOwnExitCode() {
         cluster.ended = FakeCluster.operation(Operation.State.STATE_FAILED);
         assertThat(fci("move", "orders")).isEqualTo(9);
@@ -402,6 +409,15 @@ class FciTest {
                 .containsSubsequence("LAST KNOWN STATE", "orders  online");
         assertThat(err.toString()).startsWith("error: ").contains("alone").doesNotContain("\tat ");
         assertThat(fci("status", "--local")).isZero();
+    }
+
+    @Test
+    @Tag("thorough")
+    void aLeaderThatIsSlowForAMomentIsNotReportedAsALostQuorum() {
+        cluster.refusalUntilLocalRead = Optional
+                .of(FakeCluster.refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, "the commit timed out"));
+        assertThat(fci("status")).isZero();
+        assertThat(out.toString()).startsWith("DEGRADED");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.fci.client.Watch;
 import io.fci.client.WatchEvent;
 import io.fci.v1.ClusterHealth;
 import io.fci.v1.ClusterHealth.Verdict;
+import io.fci.v1.ErrorReason;
 import io.fci.v1.GetGroupRequest;
 import io.fci.v1.Group;
 import io.fci.v1.ObjectKind;
@@ -119,11 +120,12 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int run(Duration budget) {
         try (var client = connection.open(budget)) {
-            return watch ? watch(client) : once(client);
+            return watch ? watch(client) : once(client, budget.compareTo(timeout) < 0);
         }
     }
 
-    private int once(FciClient client) {
+    /// @param hurried whether the client has less time than the caller allows
+    private int once(FciClient client, boolean hurried) {
         if (local) {
             return show(read(client, Consistency.CONSISTENCY_LOCAL, true), ExitCode.OK);
         }
@@ -133,7 +135,12 @@ public final class StatusCommand implements Callable<Integer> {
             if (!e.reasonIsQuorum()) {
                 throw e;
             }
-            int code = show(read(client, Consistency.CONSISTENCY_LOCAL, false), ExitCode.UNAVAILABLE);
+            var known = read(client, Consistency.CONSISTENCY_LOCAL, false);
+            // A leader that is slow for a moment has not lost its quorum.
+            if (hurried && e.reason() == ErrorReason.ERROR_REASON_NO_LEADER && !known.header().getLeader().isEmpty()) {
+                return run(timeout);
+            }
+            int code = show(known, ExitCode.UNAVAILABLE);
             terminal.error(e.getMessage());
             return code;
         }
@@ -240,7 +247,7 @@ public final class StatusCommand implements Callable<Integer> {
     /// A cluster that does not answer is something to keep watching.
     private void paint(FciClient client) {
         try {
-            once(client);
+            once(client, false);
         } catch (UnavailableException e) {
             terminal.error(e.getMessage());
         }
