@@ -5,6 +5,7 @@ import io.fci.config.MemberFile;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeFile;
 import io.fci.config.NodeFileException;
+import io.fci.consensus.ratis.storage.DataSetup;
 import io.fci.guard.crypto.ClusterKey;
 import io.fci.guard.crypto.GuardKey;
 import io.fci.guard.crypto.KeyException;
@@ -62,6 +63,13 @@ final class ConfigurationCheck {
         if (config.managed()) {
             managed(config.inEra(ClusterEra.stored(config.data())));
         }
+        // Other users may not read the data directory.
+        if (Files.isReadable(ClusterEra.supersededFile(config.data()))) {
+            var stored = config.inEra(ClusterEra.stored(config.data()));
+            if (ClusterEra.isSuperseded(stored)) {
+                errors.add(ClusterEra.supersededText(stored));
+            }
+        }
         certificates(config);
         if (config.dns().update().isPresent()) {
             dnsKey(config.dns().update().get().keyFile());
@@ -82,6 +90,10 @@ final class ConfigurationCheck {
     private void managed(NodeConfig config) throws IOException {
         if (MemberFile.isRemoved(config)) {
             errors.add(MemberFile.removedText(config));
+        }
+        var setup = new DataSetup(config);
+        if (setup.lacksCluster()) {
+            errors.add(setup.lacksClusterText());
         }
         config.security().tls().flatMap(NodeConfig.Tls::caKey).filter(Files::notExists).ifPresent(key -> warnings
                 .add("tls.ca_key " + key + " does not exist, so this node can neither sign nor renew certificates"));

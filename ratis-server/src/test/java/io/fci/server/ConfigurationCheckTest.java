@@ -2,6 +2,7 @@ package io.fci.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.config.ClusterEra;
 import io.fci.transport.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,6 +44,20 @@ class ConfigurationCheckTest {
     }
 
     @Test
+    void aNodeThatARecoveryLeftOutWouldNotStart() throws IOException, InterruptedException {
+        var config = check("{n1: 127.0.0.1}", "insecure: true").config().orElseThrow();
+        Files.writeString(ClusterEra.supersededFile(Files.createDirectory(config.data())), config.peerId() + "\n");
+        assertThat(check("{n1: 127.0.0.1}", "insecure: true").errors()).singleElement().asString()
+                .contains("recovered without node n1");
+    }
+
+    @Test
+    void aManagedNodeWithoutDataWouldNotStart() throws IOException, InterruptedException {
+        assertThat(check("address: 127.0.0.1\ninsecure: true").errors()).singleElement().asString()
+                .contains("belongs to no cluster");
+    }
+
+    @Test
     @Tag("thorough")
     void theTlsKeyIsCheckedAsTheOwnerOfTheDataDirectory() throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
@@ -61,15 +76,18 @@ class ConfigurationCheckTest {
     }
 
     private ConfigurationCheck.Report check(String nodes, String more) throws IOException, InterruptedException {
+        return check("nodes: " + nodes + "\n" + more);
+    }
+
+    private ConfigurationCheck.Report check(String more) throws IOException, InterruptedException {
         var text = """
                 cluster: {name: lab, id: 2f1c52e0-6d3b-4c0a-9a55-0e6f3f9d7a10}
                 node: n1
-                nodes: %s
                 data: DIR/data
                 run: /run/fci
                 zone: fci.test
                 self_fence: kill
-                """.formatted(nodes) + more;
+                """ + more;
         var file = Files.writeString(directory.resolve("node.yaml"), text.replace("DIR", directory.toString()));
         return ConfigurationCheck.of(chmod(file, "rw-r--r--"));
     }
