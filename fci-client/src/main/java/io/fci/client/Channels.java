@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// node failed. Calls share one connection. Streams and long polls use others, so they never make a call wait.
 /// Thread-safe.
 final class Channels implements AutoCloseable {
-    /// A node's limit. gRPC queues further streams without any sign.
+    /// Within the limit of a node of any release. gRPC queues further streams without any sign.
     private static final int MAX_STREAMS_PER_CONNECTION = 100;
 
     /// A channel that is not ready after this time, or after a longer connect timeout, starts over with a new socket.

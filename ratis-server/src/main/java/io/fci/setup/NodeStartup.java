@@ -45,7 +45,8 @@ final class NodeStartup {
                     + " fci.service, and " + NodeLayout.DEFAULT.file() + ". Add --no-start, then run: " + byHand());
         }
         if (running.isPresent() && running.get().isActive()) {
-            throw Kind.PRECONDITION.because("FCI is running on this machine; stop it first: systemctl stop fci");
+            throw Kind.PRECONDITION.because("FCI is running on this machine, so it is a node already. Only if you"
+                    + " mean to set it up anew, stop it first: systemctl stop fci");
         }
     }
 

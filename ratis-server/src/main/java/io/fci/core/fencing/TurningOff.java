@@ -112,7 +112,7 @@ public final class TurningOff {
     }
 
     public static String unknownPlug(NodeName target) {
-        return "its plug is off and has never been seen on, so it may not be the plug of " + target;
+        return "its plug is off and was not seen on at its last test, so it may not be the plug of " + target;
     }
 
     private Step confirmed(boolean on, boolean wanted) {

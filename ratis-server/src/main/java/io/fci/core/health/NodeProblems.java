@@ -120,7 +120,7 @@ final class NodeProblems {
         duplicates.stream().map(Report::text).distinct()
                 .forEach(text -> add(ProblemCode.DUPLICATE_NODE,
                         since(duplicates.stream().filter(each -> each.text().equals(text)).findFirst().orElseThrow()),
-                        text, "turn the copy off; to use it, empty its data directory and join it under another name"));
+                        text, "turn the copy off, or delete its node file and data and join it under another name"));
     }
 
     /// One problem, however many nodes report the path.

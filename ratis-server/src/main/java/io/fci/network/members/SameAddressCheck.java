@@ -38,8 +38,8 @@ final class SameAddressCheck {
         while ((hasFormerAddress && Files.exists(marker)) || answers(formerMac)) {
             DurableFiles.write(marker, new byte[0]);
             LOG.error("This machine is a copy of a node at the same address, and stays out of the cluster. Turn it off,"
-                    + " or empty its data directory and join it under another name and address. If it is the only"
-                    + " machine with this data, remove the marker: node={} address={} original_mac={} marker={}",
+                    + " or delete its node file and data and join it under another name and address. If it is the"
+                    + " only machine with this data, remove the marker: node={} address={} original_mac={} marker={}",
                     config.node(),
                     config.address().getHostAddress(), formerMac, marker);
             while (Files.exists(marker)) {

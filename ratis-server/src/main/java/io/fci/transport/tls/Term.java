@@ -26,7 +26,7 @@ record Term(long endMillis) {
     /// @param file where a new one is to be put
     Optional<String> concern(String whose, Path file, long nowMillis) {
         return ended(nowMillis)
-                .map(ended -> whose + " " + ended + ": other nodes refuse new connections; install a new one as "
+                .map(ended -> whose + " " + ended + ": new connections can be refused; install a new one as "
                         + file)
                 .or(() -> endMillis - nowMillis < WARNING.toMillis()
                         ? Optional.of(whose + " " + this + "; install a new one as " + file + " before then")

@@ -179,7 +179,7 @@ class FenceAgentsTest {
         devices().turnOff(order(device), members.n1(), () -> true);
         members.tested(device, Optional.of("no route to host"));
         assertThatThrownBy(() -> devices().turnOff(order(device), members.n1(), () -> true)).hasMessage(
-                "device ipmi: its plug is off and has never been seen on, so it may not be the plug of n1");
+                "device ipmi: its plug is off and was not seen on at its last test, so it may not be the plug of n1");
         Files.writeString(scripts.directory.resolve("power"), "on\n");
         devices().turnOff(order(device), members.n1(), () -> true);
         assertThat(members.seenOn).containsExactly(device);

@@ -35,9 +35,9 @@
 ///   signal handler runs after the takeover.
 /// - **S9.** A killed group gets a new epoch, even if its incarnation resumes. The launcher records a kill before it
 ///   kills, and the guard closes that epoch. Without this rule, a lease file or a fencing token that was final returns.
-/// - **S10.** A refusal ends a suspended lease. A voter change waits for a suspended holder (L2), and a recovered
-///   cluster for the longest limit. A held lease that one voter refuses is replaced gracefully. Without this rule, a
-///   lease returns after the voters that knew it are gone.
+/// - **S10.** A refusal by an acceptor that has acknowledged the incarnation ends a suspended lease. A voter change
+///   waits for a suspended holder (L2), and a recovered cluster for the longest limit. A held lease that one voter
+///   refuses is replaced gracefully. Without this rule, a lease returns after the voters that knew it are gone.
 /// - **S11.** An acceptor that hears no quorum sends neither SILENT nor ATTEST about a live incarnation until it has
 ///   heard one for 2 s, or for 6 s in total since the holder's last renewal. A gap of less than half of D' is no
 ///   outage. Without this rule, the links heal one by one, and the owner is declared lost just before it returns.
