@@ -287,7 +287,7 @@ class FciTest {
     void aFailedCreateSaysThatTheGroupExists() {
         cluster.ended = FakeCluster.operation(Operation.State.STATE_FAILED);
         assertThat(fci("create", "orders", "--process", "/bin/false")).isEqualTo(9);
-        assertThat(err.toString()).contains("process did not start (the group exists");
+        assertThat(err.toString()).contains("process did not start (the group was created");
     }
 
     @Test

@@ -106,25 +106,28 @@ public final class StatusCommand implements Callable<Integer> {
     /// A refusal or a lost quorum shows within the short limit. Only a slow answer is worth the long one.
     private int run() {
         if (timeout.compareTo(PATIENCE) <= 0) {
-            return run(timeout);
+            return run(timeout, false);
         }
         try {
-            return run(PATIENCE);
+            return run(PATIENCE, true);
         } catch (UnavailableException e) {
+            if (e.reason() == ErrorReason.ERROR_REASON_NO_LEADER) {
+                return run(timeout.minus(PATIENCE), false);
+            }
             if (Status.fromThrowable(e).getCode() != Status.Code.DEADLINE_EXCEEDED) {
                 throw e;
             }
-            return run(timeout);
+            return run(timeout, false);
         }
     }
 
-    private int run(Duration budget) {
+    private int run(Duration budget, boolean hurried) {
         try (var client = connection.open(budget)) {
-            return watch ? watch(client) : once(client, budget.compareTo(timeout) < 0);
+            return watch ? watch(client) : once(client, hurried);
         }
     }
 
-    /// @param hurried whether the client has less time than the caller allows
+    /// @param hurried whether a second attempt with more time can follow
     private int once(FciClient client, boolean hurried) {
         if (local) {
             return show(read(client, Consistency.CONSISTENCY_LOCAL, true), ExitCode.OK);
@@ -138,7 +141,7 @@ public final class StatusCommand implements Callable<Integer> {
             var known = read(client, Consistency.CONSISTENCY_LOCAL, false);
             // A leader that is slow for a moment has not lost its quorum.
             if (hurried && e.reason() == ErrorReason.ERROR_REASON_NO_LEADER && !known.header().getLeader().isEmpty()) {
-                return run(timeout);
+                throw e;
             }
             int code = show(known, ExitCode.UNAVAILABLE);
             terminal.error(e.getMessage());

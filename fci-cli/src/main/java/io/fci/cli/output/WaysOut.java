@@ -52,7 +52,7 @@ public final class WaysOut {
     /// What has to be done first.
     private static String before(FciException refusal, String command) {
         if (command.equals("create") && refusal instanceof OperationFailedException) {
-            return "the group exists: see fci explain GROUP, or remove it with fci delete";
+            return "the group was created: see fci explain GROUP, or remove it with fci delete --force";
         }
         boolean removes = command.equals("remove");
         var problem = refusal.metadata().getOrDefault("problem", "");
