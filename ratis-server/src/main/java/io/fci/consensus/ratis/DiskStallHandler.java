@@ -20,6 +20,8 @@ final class DiskStallHandler implements DiskWatch.Listener {
     /// Ratis may be unable to step down, for example while it logs to the same disk.
     static final int STEP_DOWN_CHECKS = 40;
 
+    /// The election that follows this node's stall can defeat the first attempts.
+    static final int MAX_REPORT_ATTEMPTS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallHandler.class);
 
     /// This node's part in the cluster. No method may wait for the disk.
@@ -34,7 +36,9 @@ final class DiskStallHandler implements DiskWatch.Listener {
         boolean othersCommit() throws InterruptedException;
 
         /// Has the other nodes record the warning. Bounded in time.
-        void report(String why);
+        ///
+        /// @return whether they did
+        boolean report(String why);
     }
 
     private final Path directory;
@@ -48,6 +52,7 @@ final class DiskStallHandler implements DiskWatch.Listener {
     // Used by the thread of respond() only.
     private boolean announced;
     private long aloneNotBefore;
+    private int reportAttemptsLeft;
     // Used by the thread of checkLeadership() only.
     private int checksAsLeader;
 
@@ -116,7 +121,10 @@ final class DiskStallHandler implements DiskWatch.Listener {
         } else if (isAlone()) {
             alone = true;
             listener.stalledAlone(why.get());
-            membership.report(why.get());
+            reportAttemptsLeft = MAX_REPORT_ATTEMPTS;
+        }
+        if (alone && reportAttemptsLeft > 0) {
+            reportAttemptsLeft = membership.report(why.get()) ? 0 : reportAttemptsLeft - 1;
         }
     }
 

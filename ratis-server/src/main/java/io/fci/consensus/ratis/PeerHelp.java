@@ -51,19 +51,23 @@ final class PeerHelp {
     }
 
     /// Has the others put on record what is wrong here. Takes a little more than a second at most.
-    void report(String why) {
+    ///
+    /// @return whether they did
+    boolean report(String why) {
         var node = state.get().node(config.node());
         if (node.isEmpty()) {
-            return;
+            return false;
         }
         var concerns = Stream.concat(Stream.of(why), node.get().concerns().stream()).distinct().toList();
         var report = Proposal.of(new Command.ReportConcerns(config.node(), node.get().life().last(), concerns));
         try (var own = peers.forwarder()) {
-            if (!new LastWord(peers.voters(), own::ask, clock).decided(report, LAST_WORD)) {
-                LOG.warn("Could not report a local problem to the other nodes: problem={}", why);
+            if (new LastWord(peers.voters(), own::ask, clock).decided(report, LAST_WORD)) {
+                return true;
             }
+            LOG.warn("Could not report a local problem to the other nodes: problem={}", why);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return false;
     }
 }

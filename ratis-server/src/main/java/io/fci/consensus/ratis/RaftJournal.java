@@ -575,8 +575,8 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         }
 
         @Override
-        public void report(String why) {
-            help.report(why);
+        public boolean report(String why) {
+            return help.report(why);
         }
     }
 }

@@ -47,7 +47,8 @@ final class ReplicaMaintenance {
         scheduler.peersEvery(Birthmark.ALIVE_MILLIS, unlessCatchingUp(() -> marker.alive(clock.wallMillis())));
         scheduler.peersEvery(LeaderWatch.EVERY_MILLIS, unlessCatchingUp(new LeaderWatch(role::leadership, () -> {
             var server = role.server();
-            return server.isPresent() && help.fed(server.get());
+            // The stall is the cause, and another leader would not help.
+            return !diskStalled.getAsBoolean() && server.isPresent() && help.fed(server.get());
         }, clock)));
     }
 

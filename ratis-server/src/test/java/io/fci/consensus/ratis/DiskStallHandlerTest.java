@@ -27,6 +27,7 @@ class DiskStallHandlerTest {
         private boolean leads;
         private boolean canStepDown = true;
         private boolean othersCommit;
+        private int failingReports;
 
         @Override
         public boolean blocksOthers() {
@@ -44,8 +45,9 @@ class DiskStallHandlerTest {
         }
 
         @Override
-        public void report(String why) {
+        public boolean report(String why) {
             reports.add(why);
+            return reports.size() > failingReports;
         }
     }
 
@@ -93,6 +95,22 @@ class DiskStallHandlerTest {
         assertThat(told).containsExactly("stalled", "alone", "alone", "recovered 5 alone");
         assertThat(member.reports).containsExactly(WHY);
         assertThat(handler.ownStall()).isEmpty();
+    }
+
+    @Test
+    void aReportThatMeetsAnElectionIsRepeated() {
+        member.othersCommit = true;
+        member.failingReports = 2;
+        pass(10_000);
+        assertThat(member.reports).containsExactly(WHY, WHY, WHY);
+    }
+
+    @Test
+    void aReportIsNotRepeatedWithoutEnd() {
+        member.othersCommit = true;
+        member.failingReports = Integer.MAX_VALUE;
+        pass(10_000);
+        assertThat(member.reports).hasSize(DiskStallHandler.MAX_REPORT_ATTEMPTS);
     }
 
     @Test
