@@ -184,6 +184,7 @@ class ValidateIT {
     @Order(5)
     @Tag("full")
     void aBadlyInstalledNode() throws IOException {
+        long incarnation = lab.await("n3 is up", SOON, seen -> seen.node("n3").up()).node("n3").incarnation();
         lab.kill("n3");
         Files.writeString(lab.nodeFile("n3"), Files.readString(lab.nodeFile("n3")).replace("fci.test", "other.test")
                 + "lease: {renew_ms: 200, lease_ms: 990, reaction_ms: 300}\n");
@@ -193,6 +194,9 @@ class ValidateIT {
                 data);
         try {
             lab.start("n3");
+            // With copied data, the daemon restarts once it has caught up, and that start needs the space too.
+            lab.await("n3 has rejoined", SOON.multipliedBy(2),
+                    seen -> seen.node("n3").up() && seen.node("n3").incarnation() > incarnation);
             shell("fallocate", "-l", "120M", data + "/filler");
             shell("chrt", "--other", "--pid", "0", pid("n3", "fci-launcher"));
             finds(List.of(), "failure clock.offset n1 -> n3", "failure clock.rate n1 -> n3",
