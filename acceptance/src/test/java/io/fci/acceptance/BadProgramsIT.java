@@ -57,8 +57,12 @@ class BadProgramsIT {
 
     /// A group of one resource.
     private void create(Map<String, Object> resource) throws IOException {
+        create(resource, HASTY);
+    }
+
+    private void create(Map<String, Object> resource, Map<String, String> policy) throws IOException {
         var whole = new java.util.TreeMap<String, Object>(resource);
-        whole.putAll(Map.of("id", "it", "policy", HASTY));
+        whole.putAll(Map.of("id", "it", "policy", policy));
         var file = Files.createDirectories(lab.file("groups")).resolve(NAME + ".json");
         Files.writeString(file, new Gson().toJson(Map.of("name", NAME, "spec", Map.of("resources", List.of(whole)))));
         lab.fci("create", "-f", file.toString(), "--no-wait").orFail();
@@ -128,8 +132,11 @@ class BadProgramsIT {
     void whoeverPrintsVeryMuchTakesNoMemoryAndItsLastWordsAreTheReason() throws IOException {
         var before = memory();
         var much = "head -c 104857600 /dev/zero | tr '\\0' x; echo; echo the end; exit 3";
+        // The failed start quotes the check, which must have printed everything by then.
+        var patient = new java.util.TreeMap<>(HASTY);
+        patient.put("start_timeout", "15s");
         create(Map.of("process", Map.of("command", shell("sleep 1000")), "checks",
-                List.of(Map.of("exec", Map.of("command", shell(much)), "timeout", "60s", "failures", 1_000))));
+                List.of(Map.of("exec", Map.of("command", shell(much)), "timeout", "60s", "failures", 1_000))), patient);
         eventually("the last words of a check are told", LIMIT, this::history,
                 said -> said.contains("exits with 3: ...") && said.contains("the end"));
         lab.fci("delete", NAME, "--force").orFail();
