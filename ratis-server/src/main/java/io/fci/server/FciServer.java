@@ -22,12 +22,12 @@ import io.fci.consensus.ratis.RaftJournal;
 import io.fci.consensus.ratis.leader.LeaderDuties;
 import io.fci.consensus.ratis.settings.CannotStart;
 import io.fci.core.Cluster;
+import io.fci.core.placement.CertificateStatus;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeWarning;
 import io.fci.core.state.NodeWarning.Kind;
-import io.fci.core.state.Sorted;
 import io.fci.dns.server.DnsAnswers;
 import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
@@ -443,7 +443,7 @@ public final class FciServer implements AutoCloseable {
 
     private LeadershipTransfer transfer(Shared shared, Losses losses) {
         return new LeadershipTransfer(config.node(), shared.journal(), shared.journal(), losses::unheard,
-                () -> shared.credentials().map(Credentials::validPeersIfExpired).orElse(Sorted.empty()), clock,
+                () -> shared.credentials().map(Credentials::status).orElse(CertificateStatus.NO_TLS), clock,
                 shared.journal().patience());
     }
 

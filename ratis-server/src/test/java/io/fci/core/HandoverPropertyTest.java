@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
+import io.fci.core.placement.CertificateStatus;
 import io.fci.core.placement.Handover;
 import io.fci.core.placement.Handover.Follower;
 import io.fci.core.placement.Handover.Reason;
@@ -19,7 +20,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -52,7 +55,7 @@ class HandoverPropertyTest {
             var follower = view.followers().get(wish.to());
             assertThat(follower.heardMillisAgo()).isBetween(0L, PATIENCE - 1);
             assertThat(follower.behind()).isLessThanOrEqualTo(100);
-            if (view.validCertificates().containsKey(wish.to())) {
+            if (view.certificates().ownExpired() && view.certificates().validPeers().containsKey(wish.to())) {
                 // Any such follower is better than a leader that no node can reconnect to.
                 return;
             }
@@ -188,12 +191,12 @@ class HandoverPropertyTest {
         });
         // The same over the lease plane.
         var doubting = silent();
-        doubting.put(a, new TreeSet<>(java.util.Set.of(b)));
+        doubting.put(a, new TreeSet<>(Set.of(b)));
         var all = new TreeMap<>(Map.of(b, new Follower(10, 0), c, new Follower(10, 0)));
         assertThat(Handover.wish(new View(state, a, false, all, doubting, PATIENCE)).map(Wish::to))
                 .contains(c);
         // Nobody hears it better: all stays as it is.
-        doubting.put(c, new TreeSet<>(java.util.Set.of(b)));
+        doubting.put(c, new TreeSet<>(Set.of(b)));
         assertThat(Handover.wish(new View(state, a, false, all, doubting, PATIENCE))).isEmpty();
     }
 
@@ -204,17 +207,49 @@ class HandoverPropertyTest {
         var c = new NodeName("c");
         var followers = new TreeMap<>(Map.of(b, new Follower(10, 0), c, new Follower(10, 0)));
         var valid = new TreeMap<>(Map.of(c, 60_000L));
-        var view = new View(state, new NodeName("a"), false, valid, followers, silent(), PATIENCE);
+        var view = new View(state, new NodeName("a"), false, new CertificateStatus(true, valid, new TreeSet<>()),
+                followers, silent(), PATIENCE);
         assertThat(Handover.wish(view)).as("b has expired too").isEmpty();
         valid.put(b, 60_000L);
-        assertThat(Handover.wish(view))
-                .contains(new Wish(b, Reason.CERTIFICATE_EXPIRED, "its certificate has expired"));
+        assertThat(Handover.wish(view)).as("all follow, and two voters would survive no failure").isEmpty();
         followers.put(b, new Follower(60_000, 0));
-        assertThat(Handover.wish(view).map(Wish::reason)).as("b is down")
-                .isNotEqualTo(Optional.of(Reason.CERTIFICATE_EXPIRED));
+        assertThat(Handover.wish(view)).as("b is down").isEmpty();
         valid.put(b, 1_000L);
         assertThat(Handover.wish(view)).as("b runs, and refuses the leader")
                 .contains(new Wish(c, Reason.CERTIFICATE_EXPIRED, "its certificate has expired"));
+    }
+
+    @Example
+    void aLeaderWithAnExpiredCertificateHandsOverAtOnceIfTheOtherVotersSurviveAFailure() {
+        var state = CommandSequences.allUp(5).end();
+        for (var node : List.of("d", "e")) {
+            state = withVoter(state, new NodeName(node), false);
+        }
+        var healthy = healthy(state, new NodeName("a"));
+        var valid = new TreeMap<NodeName, Long>();
+        healthy.followers().keySet().forEach(node -> valid.put(node, 60_000L));
+        var view = with(healthy, new CertificateStatus(true, valid, new TreeSet<>()));
+        assertThat(Handover.wish(view).map(Wish::reason)).contains(Reason.CERTIFICATE_EXPIRED);
+        valid.pollFirstEntry();
+        assertThat(Handover.wish(view)).as("three of five").isEmpty();
+    }
+
+    @Property(edgeCases = EdgeCasesMode.NONE)
+    void aLeaderWithoutAValidSuccessorLeavesOnlyIfItCannotLead(@ForAll("histories") History history,
+            @ForAll long seed) {
+        var view = with(view(history.end(), new Random(seed)),
+                new CertificateStatus(true, new TreeMap<>(), new TreeSet<>()));
+        assertThat(Handover.wish(view).map(Wish::reason).stream()).isSubsetOf(Reason.GUARD_QUIET, Reason.NOT_UP);
+    }
+
+    @Example
+    void aFollowerWithAnExpiredCertificateCausesNoTransfer() {
+        var view = healthy(CommandSequences.allUp(3).end(), new NodeName("a"));
+        var b = new NodeName("b");
+        view.followers().put(b, new Follower(60_000, 0));
+        assertThat(Handover.wish(view).map(Wish::reason)).contains(Reason.DEAF);
+        assertThat(Handover.wish(with(view, new CertificateStatus(false, new TreeMap<>(), new TreeSet<>(Set.of(b))))))
+                .isEmpty();
     }
 
     /// The properties are worth only as much as the wishes that they see.
@@ -226,6 +261,11 @@ class HandoverPropertyTest {
                 .forEach(history -> Handover.wish(view(history.value().end(), random))
                         .ifPresent(wish -> seen.add(wish.reason())));
         assertThat(seen).containsExactlyInAnyOrder(Reason.values());
+    }
+
+    private static View with(View view, CertificateStatus certificates) {
+        return new View(view.state(), view.self(), view.guardQuiet(), certificates, view.followers(), view.silent(),
+                view.patienceMillis());
     }
 
     private static long groups(State state, NodeName node) {
@@ -260,22 +300,21 @@ class HandoverPropertyTest {
             }
         }
         boolean guardQuiet = random.nextInt(6) == 0;
-        var seen = random.nextInt(4) == 0 ? withWitness(state, voters.get(random.nextInt(voters.size()))) : state;
+        var seen = random.nextInt(4) == 0 ? withVoter(state, voters.get(random.nextInt(voters.size())), true) : state;
         var valid = new TreeMap<NodeName, Long>();
-        if (random.nextInt(8) == 0) {
-            followers.keySet().stream().filter(_ -> random.nextInt(5) > 0)
-                    .forEach(voter -> valid.put(voter, random.nextLong(60_000)));
-        }
-        return new View(seen, self, guardQuiet, valid, followers, silent, PATIENCE);
+        followers.keySet().stream().filter(_ -> random.nextInt(5) > 0)
+                .forEach(voter -> valid.put(voter, random.nextLong(20_000)));
+        var certificates = new CertificateStatus(random.nextInt(5) == 0, valid, new TreeSet<>());
+        return new View(seen, self, guardQuiet, certificates, followers, silent, PATIENCE);
     }
 
-    /// The generated histories have no joins, so they contain no witness.
-    private static State withWitness(State state, NodeName name) {
+    /// The generated histories have no joins, so they contain no witness and no promoted node.
+    private static State withVoter(State state, NodeName name, boolean witness) {
         var node = state.node(name).orElseThrow();
         var host = node.membership();
         var nodes = new TreeMap<>(state.nodes());
-        nodes.put(name, node.withMembership(new Node.Membership(name, host.addresses(), host.voter(),
-                host.secondAddresses(), true, host.keys(), host.joinRevision(), host.raftSince())));
+        nodes.put(name, node.withMembership(new Node.Membership(name, host.addresses(), true,
+                host.secondAddresses(), witness, host.keys(), host.joinRevision(), OptionalLong.of(0))));
         return new State(state.clusterId(), state.revision(), state.clusterTime(), state.featureLevel(), nodes,
                 state.groups(), state.operations(), state.requests(), state.events(), state.access(),
                 state.membership());

@@ -9,6 +9,7 @@ import io.fci.core.Beginning;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.placement.CertificateStatus;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -105,8 +106,8 @@ public final class Station implements AutoCloseable {
                 new NodeLife.Surroundings(() -> true,
                         incarnation -> losses.endedMillis(N1, incarnation), OptionalLong.empty(), _ -> true),
                 faults::add);
-        transfer = new LeadershipTransfer(N1, journal, journal, losses::unheard, Sorted::empty, clock,
-                Duration.ofMillis(675));
+        transfer = new LeadershipTransfer(N1, journal, journal, losses::unheard, () -> CertificateStatus.NO_TLS,
+                clock, Duration.ofMillis(675));
         departure = new Departure(N1, journal, hands, monitor, clock);
         followers = new Followers(N1, journal, journal, Duration.ofMillis(675));
         news.tell(monitor, life, losses, transfer, followers, new Timekeeper(journal, clock),

@@ -23,7 +23,26 @@ final class Certificates {
                 "the certificate of a node ends that is to get the group, and is renewed", Owner.FOLLOWS, Outcome.OWN,
                 Certificates::ends).withCertificates(),
                 Case.of("leader-certificate-ends", "the leader's certificate expires, while another node restarts",
-                        Owner.FOLLOWS, Outcome.OWN, Certificates::endsOnLeader).withCertificates());
+                        Owner.FOLLOWS, Outcome.OWN, Certificates::endsOnLeader).withCertificates(),
+                Case.of("expired-leader-owner-crash", "the leader's certificate expires, then the owner crashes",
+                        Owner.FOLLOWS, Outcome.MOVES, Certificates::ownerCrashesUnderExpiredLeader).withCertificates());
+    }
+
+    /// Only the leader's old connections keep a quorum for the failover.
+    private static void ownerCrashesUnderExpiredLeader(Scene scene) {
+        certify(scene.lab, scene.leader, MOMENT_SECONDS);
+        awaitExpiry(scene.lab, scene.leader);
+        scene.staysFor(Duration.ofSeconds(5));
+        scene.strike();
+        scene.lab.kill(scene.owner);
+        scene.answeredAfter(scene.before.epoch());
+        certify(scene.lab, scene.leader, 90 * DAY_SECONDS);
+    }
+
+    private static void awaitExpiry(Lab lab, String node) {
+        eventually("the certificate of " + node + " expires", SOON, () -> lab.onNode(node,
+                Lab.program("fcid").toString(), "--check", "--config", lab.nodeFile(node).toString()).err(),
+                said -> said.contains(" expired on "));
     }
 
     /// A node that restarts has to connect to the leader, and refuses an expired certificate.
@@ -33,9 +52,7 @@ final class Certificates {
         long life = lab.seen().node(other).incarnation();
         certify(lab, scene.leader, MOMENT_SECONDS);
         lab.threeNodes("kill", other);
-        eventually("the leader's certificate expires", SOON, () -> lab.onNode(scene.leader,
-                Lab.program("fcid").toString(), "--check", "--config", lab.nodeFile(scene.leader).toString()).err(),
-                said -> said.contains(" expired on "));
+        awaitExpiry(lab, scene.leader);
         lab.threeNodes("start", other);
         lab.await(other + " rejoins", SOON.multipliedBy(2), seen -> seen.node(other).incarnation() > life);
         certify(lab, scene.leader, 90 * DAY_SECONDS);

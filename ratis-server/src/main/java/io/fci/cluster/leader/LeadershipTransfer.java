@@ -2,6 +2,7 @@ package io.fci.cluster.leader;
 
 import io.fci.consensus.Elections;
 import io.fci.consensus.Journal;
+import io.fci.core.placement.CertificateStatus;
 import io.fci.core.placement.Handover;
 import io.fci.core.state.NodeName;
 import io.fci.time.Clock;
@@ -21,22 +22,21 @@ public final class LeadershipTransfer {
     private final Journal journal;
     private final Elections elections;
     private final Supplier<SortedMap<NodeName, SortedSet<NodeName>>> silent;
-    private final Supplier<SortedMap<NodeName, Long>> validCertificates;
+    private final Supplier<CertificateStatus> certificates;
     private final Clock clock;
     private final Duration patience;
     private Handover handover = Handover.NONE;
 
     /// @param silent by acceptor: of whom it says that it does not hear them
-    /// @param validCertificates as in [Handover.View]
     /// @param patience how long a follower may say nothing before it counts as not heard
     public LeadershipTransfer(NodeName self, Journal journal, Elections elections,
             Supplier<SortedMap<NodeName, SortedSet<NodeName>>> silent,
-            Supplier<SortedMap<NodeName, Long>> validCertificates, Clock clock, Duration patience) {
+            Supplier<CertificateStatus> certificates, Clock clock, Duration patience) {
         this.self = self;
         this.journal = journal;
         this.elections = elections;
         this.silent = silent;
-        this.validCertificates = validCertificates;
+        this.certificates = certificates;
         this.clock = clock;
         this.patience = patience;
     }
@@ -49,7 +49,7 @@ public final class LeadershipTransfer {
             return;
         }
         handover = handover.look(new Handover.View(journal.state(), self, guardQuiet.isPositive(),
-                validCertificates.get(), elections.followers(), silent.get(), patience.toMillis()), now);
+                certificates.get(), elections.followers(), silent.get(), patience.toMillis()), now);
         var due = handover.due(now);
         if (due.isPresent()) {
             handover = handover.tried(now);

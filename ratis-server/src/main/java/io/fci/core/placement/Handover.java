@@ -2,7 +2,6 @@ package io.fci.core.placement;
 
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.List;
@@ -77,18 +76,16 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
     /// What a leader sees.
     ///
     /// @param guardQuiet its own guard does not speak
-    /// @param validCertificates empty unless its own certificate has expired. Then the members that have shown one that
-    ///     is still valid, with the milliseconds since they last did
     /// @param followers the other voters
     /// @param silent by acceptor: of whom it says at present that it does not hear them
     /// @param patienceMillis a follower that did not answer for this long is not heard; some elections' worth
-    public record View(State state, NodeName self, boolean guardQuiet, SortedMap<NodeName, Long> validCertificates,
+    public record View(State state, NodeName self, boolean guardQuiet, CertificateStatus certificates,
             SortedMap<NodeName, Follower> followers, SortedMap<NodeName, SortedSet<NodeName>> silent,
             long patienceMillis) {
-        /// Of a leader whose certificate is accepted.
+        /// Of a leader without TLS.
         public View(State state, NodeName self, boolean guardQuiet, SortedMap<NodeName, Follower> followers,
                 SortedMap<NodeName, SortedSet<NodeName>> silent, long patienceMillis) {
-            this(state, self, guardQuiet, Sorted.empty(), followers, silent, patienceMillis);
+            this(state, self, guardQuiet, CertificateStatus.NO_TLS, followers, silent, patienceMillis);
         }
     }
 
@@ -122,14 +119,14 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
 
     /// What would be better than the present leader, whenever it is followed.
     public static Optional<Wish> wish(View view) {
-        boolean expired = canReplaceExpiredLeader(view);
+        boolean validOnly = canReplaceExpiredLeader(view);
+        boolean urgent = mustReplaceExpiredLeader(view);
         var best = view.followers()
                 .keySet()
                 .stream()
+                .filter(node -> !validOnly || view.certificates().validPeers().containsKey(node))
                 // A follower cannot rejoin through a leader whose certificate it refuses, so it need not be up.
-                .filter(node -> isVoter(view.state(), node) && (expired
-                        ? follows(view, node) && view.validCertificates().containsKey(node)
-                        : fit(view, node)))
+                .filter(node -> isVoter(view.state(), node) && (urgent ? follows(view, node) : fit(view, node)))
                 .min(Comparator.<NodeName, Boolean>comparing(node -> !fit(view, node))
                         .thenComparing(node -> view.state().isWitness(node))
                         .thenComparingLong(node -> view.state().groups().countMovableOn(node))
@@ -141,16 +138,18 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
         if (view.guardQuiet()) {
             return Optional.of(Reason.GUARD_QUIET);
         }
-        if (canReplaceExpiredLeader(view)) {
+        if (mustReplaceExpiredLeader(view)) {
             return Optional.of(Reason.CERTIFICATE_EXPIRED);
         }
         if (!stays(view.state(), view.self())) {
             return Optional.of(Reason.NOT_UP);
         }
-        if (!unheard(view).isEmpty()) {
+        boolean expired = view.certificates().ownExpired();
+        if (!unheard(view).isEmpty() && (!expired || canReplaceExpiredLeader(view))) {
             return Optional.of(Reason.DEAF);
         }
-        if (view.state().isWitness(to)) {
+        // No successor could connect to an expired leader, and a preference is not worth the loss of a voter.
+        if (expired || view.state().isWitness(to)) {
             return Optional.empty();
         }
         if (view.state().isWitness(view.self())) {
@@ -189,29 +188,50 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
     /// Only if the running voters with valid certificates are a quorum. Otherwise the cluster depends on the leader's
     /// old connections.
     private static boolean canReplaceExpiredLeader(View view) {
-        var voters = view.followers().keySet().stream().filter(node -> isVoter(view.state(), node)).toList();
-        long able = voters.stream().filter(view.validCertificates()::containsKey)
-                .filter(node -> follows(view, node) || view.validCertificates().get(node) < RECENT_HANDSHAKE_MILLIS)
-                .count();
-        return 2 * able > voters.size() + 1;
+        return view.certificates().ownExpired() && isQuorum(view, validVoters(view).size());
+    }
+
+    /// The transfer costs the cluster this voter. That is worthwhile only if another voter is locked out meanwhile, or
+    /// if the rest still survives a failure.
+    private static boolean mustReplaceExpiredLeader(View view) {
+        if (!canReplaceExpiredLeader(view)) {
+            return false;
+        }
+        var valid = validVoters(view);
+        return valid.stream().anyMatch(node -> !isHeard(view, node)) || isQuorum(view, valid.size() - 1);
+    }
+
+    /// The other voters that run and have a valid certificate.
+    private static List<NodeName> validVoters(View view) {
+        var valid = view.certificates().validPeers();
+        return view.followers().keySet().stream().filter(node -> isVoter(view.state(), node) && valid.containsKey(node))
+                .filter(node -> follows(view, node) || valid.get(node) < RECENT_HANDSHAKE_MILLIS).toList();
+    }
+
+    private static boolean isQuorum(View view, int count) {
+        return 2L * count > 1 + view.followers().keySet().stream().filter(node -> isVoter(view.state(), node)).count();
     }
 
     private static boolean follows(View view, NodeName node) {
-        var follower = view.followers().get(node);
-        return follower.heardMillisAgo() >= 0 && follower.heardMillisAgo() < view.patienceMillis()
-                && follower.behind() <= BEHIND;
+        return isHeard(view, node) && view.followers().get(node).behind() <= BEHIND;
+    }
+
+    private static boolean isHeard(View view, NodeName node) {
+        long millisAgo = view.followers().get(node).heardMillisAgo();
+        return millisAgo >= 0 && millisAgo < view.patienceMillis();
     }
 
     /// Nodes that are up although the leader hears nothing of them, over Raft or over the lease plane: a majority does, or
     /// they would be lost.
     private static SortedSet<NodeName> unheard(View view) {
         var unheard = new TreeSet<>(doubts(view, view.self()));
-        view.followers().forEach((node, follower) -> {
-            boolean silent = follower.heardMillisAgo() < 0 || follower.heardMillisAgo() >= view.patienceMillis();
+        for (var node : view.followers().keySet()) {
+            // Every other leader would refuse an expired certificate too.
+            boolean silent = !isHeard(view, node) && !view.certificates().expiredPeers().contains(node);
             if (silent && isVoter(view.state(), node) && isUp(view.state(), node)) {
                 unheard.add(node);
             }
-        });
+        }
         return unheard;
     }
 

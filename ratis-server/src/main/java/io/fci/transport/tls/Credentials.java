@@ -4,8 +4,8 @@ import io.fci.config.MemberDirectory;
 import io.fci.config.MemberEntry;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeConfig.Tls;
+import io.fci.core.placement.CertificateStatus;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Sorted;
 import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.grpc.netty.GrpcSslContexts;
@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -67,7 +66,7 @@ public final class Credentials implements AutoCloseable {
     private volatile String reportedKey = "";
     /// Written under the lock of this object.
     private volatile int keyChanges;
-    /// What is wrong with what is used since the start: later nothing wrong is taken.
+    /// The defect of the certificate in use. A reload keeps no defect but an unsupported key type.
     private volatile Optional<String> fault;
     /// Why the files as they are now are not used.
     private volatile Optional<String> rejected = Optional.empty();
@@ -93,7 +92,7 @@ public final class Credentials implements AutoCloseable {
         }
         this.used = Material.read(files);
         this.doorman = new Doorman(new MemberTrust(trust, () -> used, members), members, clock);
-        this.fault = wrong(used);
+        this.fault = wrong(used, true);
         use(used);
     }
 
@@ -230,13 +229,10 @@ public final class Credentials implements AutoCloseable {
         return concerns;
     }
 
-    /// Empty while the other members accept this node's certificate. Otherwise those whose own is known to stay valid
-    /// for some time, with the milliseconds since they showed it.
-    public SortedMap<NodeName, Long> validPeersIfExpired() {
+    public CertificateStatus status() {
         long now = clock.wallMillis();
-        return now > Term.of(used.own()).endMillis() && !isPinned()
-                ? doorman.validAt(now + MIN_PEER_VALIDITY.toMillis())
-                : Sorted.empty();
+        return new CertificateStatus(now > Term.of(used.own()).endMillis() && !isPinned(),
+                doorman.validAt(now + MIN_PEER_VALIDITY.toMillis()), doorman.expired());
     }
 
     private boolean isPinned() {
@@ -277,7 +273,8 @@ public final class Credentials implements AutoCloseable {
             if (present.equals(used)) {
                 wrong = Optional.empty();
             } else {
-                wrong = wrong(present);
+                // A single node works with any key type, so it must be able to renew the one that it has.
+                wrong = wrong(present, !used.isUnsupported(isPinned()));
                 if (wrong.isEmpty() && mustBeListedFirst(present)) {
                     pending = Optional.of(PeerIdentity.fingerprintOf(present.own()));
                 } else if (wrong.isEmpty()) {
@@ -286,7 +283,7 @@ public final class Credentials implements AutoCloseable {
                         keyChanges = keyChanges + 1;
                     }
                     used = present;
-                    fault = Optional.empty();
+                    fault = wrong(present, true);
                     LOG.info("Reloaded the TLS certificates: expires={}", present.own().getNotAfter().toInstant());
                 }
             }
@@ -326,10 +323,11 @@ public final class Credentials implements AutoCloseable {
     }
 
     /// Why others would turn this node away.
-    private Optional<String> wrong(Material material) {
+    private Optional<String> wrong(Material material, boolean checkKeyType) {
         return members.wrong(material.own(), self)
                 .or(() -> Optional.of("uses EdDSA or P-521, which the Raft port does not support; use RSA, P-256 or"
-                        + " P-384 keys for the node and its CAs").filter(_ -> material.isUnsupported(isPinned())))
+                        + " P-384 keys for the node and its CAs")
+                        .filter(_ -> checkKeyType && material.isUnsupported(isPinned())))
                 .or(() -> Term.of(material.own()).ended(clock.wallMillis()))
                 .or(() -> material.doubt()
                         .map(why -> "is not trusted by the CA certificates in " + files.ca() + ": " + why))

@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -33,7 +35,7 @@ final class Doorman extends X509ExtendedTrustManager {
 
     private record Accepted(Term term, long atNanos) {}
 
-    private record Refused(String why, long atNanos) {}
+    private record Refused(String why, boolean expired, long atNanos) {}
 
     Doorman(X509ExtendedTrustManager believing, NodeCertificates members, Clock clock) {
         this.members = members;
@@ -52,10 +54,26 @@ final class Doorman extends X509ExtendedTrustManager {
         return valid;
     }
 
-    /// For whom certificates were refused lately and why, in words that stay the same.
-    synchronized List<String> refused() {
+    /// The members that were recently refused for an expired certificate.
+    synchronized SortedSet<NodeName> expired() {
+        dropOldRefusals();
+        var expired = new TreeSet<NodeName>();
+        refused.forEach((name, each) -> {
+            if (each.expired() && members.has(name)) {
+                expired.add(new NodeName(name));
+            }
+        });
+        return expired;
+    }
+
+    private void dropOldRefusals() {
         long now = clock.monotonicNanos();
         refused.values().removeIf(each -> now - each.atNanos() > REMEMBERED.toNanos());
+    }
+
+    /// For whom certificates were refused lately and why, in words that stay the same.
+    synchronized List<String> refused() {
+        dropOldRefusals();
         var words = new ArrayList<String>();
         refused.forEach((name, each) -> {
             if (members.has(name)) {
@@ -74,15 +92,17 @@ final class Doorman extends X509ExtendedTrustManager {
             check.run();
         } catch (CertificateException e) {
             if (chain.length > 0) {
-                refuse(NodeCertificates.nameOf(chain[0]),
-                        Term.of(chain[0]).ended(clock.wallMillis())
-                                .orElse("is not trusted: " + Material.innermost(e)));
+                var expiry = Term.of(chain[0]).ended(clock.wallMillis());
+                refuse(NodeCertificates.nameOf(chain[0]), expiry.orElse("is not trusted: " + Material.innermost(e)),
+                        expiry.isPresent());
             }
             throw e;
         }
         var name = NodeCertificates.nameOf(chain[0]);
         forgive(name);
-        members.named(name).ifPresent(member -> accept(member.name(), Term.of(chain[0])));
+        // A user's certificate can have a node's name.
+        members.memberOf(chain[0], name, PeerIdentity.fingerprintOf(chain[0]), true)
+                .ifPresent(member -> accept(member.name(), Term.of(chain[0])));
     }
 
     private synchronized void accept(NodeName member, Term term) {
@@ -90,12 +110,12 @@ final class Doorman extends X509ExtendedTrustManager {
         accepted.put(member, new Accepted(term, clock.monotonicNanos()));
     }
 
-    private synchronized void refuse(String name, String why) {
+    private synchronized void refuse(String name, String why, boolean expired) {
         var before = refused.get(name);
         if (before == null && refused.size() >= MOST) {
             return;
         }
-        refused.put(name, new Refused(why, clock.monotonicNanos()));
+        refused.put(name, new Refused(why, expired, clock.monotonicNanos()));
         if (before == null || !before.why().equals(why)) {
             LOG.warn("Peer certificate rejected: name={} reason={}", name, why);
         }

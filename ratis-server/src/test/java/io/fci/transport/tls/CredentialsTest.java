@@ -1,8 +1,10 @@
 package io.fci.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeConfig.Tls;
 import io.fci.core.state.NodeName;
@@ -13,6 +15,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,15 +46,18 @@ class CredentialsTest {
     }
 
     private Credentials read() throws Unusable {
+        return Credentials.read(config(), new SystemClock()).orElseThrow();
+    }
+
+    private NodeConfig config() {
         var nodes = new TreeMap<NodeName, InetAddress>();
         nodes.put(new NodeName("n1"), InetAddress.ofLiteral("127.0.0.1"));
-        return Credentials.read(new NodeConfig(
+        return new NodeConfig(
                 new NodeConfig.Identity(new UUID(1, 1), "test", new NodeName("n1"), nodes),
                 new NodeConfig.Directories(directory, directory),
                 new NodeConfig.Network(NodeConfig.Ports.DEFAULT, List.of(), false), NodeConfig.Dns.of("fci.test"),
                 Profile.LAN, NodeConfig.SelfFencing.KILL,
-                new NodeConfig.Security(Optional.of(files), Optional.empty(), false), NodeConfig.Programs.DEFAULT),
-                new SystemClock()).orElseThrow();
+                new NodeConfig.Security(Optional.of(files), Optional.empty(), false), NodeConfig.Programs.DEFAULT);
     }
 
     private void put(Tls made) throws IOException {
@@ -138,6 +147,56 @@ class CredentialsTest {
                 "subjectAltName=IP:127.0.0.1", "-CA", files.ca().toString(), "-CAkey", signer, "-keyout",
                 files.key().toString(), "-out", files.certificate().toString());
         said(credentials, used, "uses EdDSA");
+    }
+
+    @Test
+    void onlyHandshakesOfNodesShowWhichCertificatesAreValidOrExpired() throws Exception {
+        put(authority.issue("n1"));
+        var doorman = new Doorman(jdkTrust(), new NodeCertificates(MemberDirectory.open(config())), new SystemClock());
+        var n1 = new NodeName("n1");
+        var user = chain(authority.issue("user", "n1", "127.0.0.9", Duration.ofDays(90)));
+        doorman.checkClientTrusted(user, "EC");
+        assertThat(doorman.validAt(0)).isEmpty();
+
+        var expired = chain(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
+        assertThatThrownBy(() -> doorman.checkClientTrusted(expired, "EC"))
+                .isInstanceOf(CertificateException.class);
+        assertThat(doorman.expired()).containsExactly(n1);
+
+        doorman.checkClientTrusted(chain(files), "EC");
+        assertThat(doorman.validAt(0)).containsOnlyKeys(n1);
+        assertThat(doorman.expired()).isEmpty();
+    }
+
+    private static X509Certificate[] chain(Tls files) throws Unusable {
+        return Material.read(files).chain().toArray(X509Certificate[]::new);
+    }
+
+    private X509ExtendedTrustManager jdkTrust() throws Exception {
+        var store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setCertificateEntry("ca", Material.read(files).authorities().getFirst());
+        var factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    @Test
+    void aNodeThatStartedWithAnUnsupportedKeyCanRenewIt() throws Exception {
+        var signer = directory.resolve("signer.key").toString();
+        TestCertificates.openssl("req", "-x509", "-newkey", "rsa", "-nodes", "-subj", "/CN=ca", "-days", "900",
+                "-keyout", signer, "-out", files.ca().toString());
+        TestCertificates.openssl("ecparam", "-genkey", "-noout", "-name", "secp521r1", "-out", files.key().toString());
+        String[] issue = {"req", "-x509", "-key", files.key().toString(), "-subj", "/CN=n1", "-days", "90", "-addext",
+                "subjectAltName=IP:127.0.0.1", "-CA", files.ca().toString(), "-CAkey", signer, "-out",
+                files.certificate().toString()};
+        TestCertificates.openssl(issue);
+        var credentials = read();
+        var before = shown(credentials);
+        TestCertificates.openssl(issue);
+        credentials.look();
+        assertThat(shown(credentials)).isNotEqualTo(before);
+        assertThat(credentials.concerns()).singleElement().asString().contains("P-521");
     }
 
     private static void said(Credentials credentials, X509Certificate used, String why) {
