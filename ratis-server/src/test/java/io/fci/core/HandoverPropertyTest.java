@@ -214,6 +214,9 @@ class HandoverPropertyTest {
         assertThat(Handover.wish(view)).as("all follow, and two voters would survive no failure").isEmpty();
         followers.put(b, new Follower(60_000, 0));
         assertThat(Handover.wish(view)).as("b is down").isEmpty();
+        valid.put(b, 5_000L);
+        followers.put(b, new Follower(2_000, 0));
+        assertThat(Handover.wish(view)).as("b crashed soon after a handshake").isEmpty();
         valid.put(b, 1_000L);
         assertThat(Handover.wish(view)).as("b runs, and refuses the leader")
                 .contains(new Wish(c, Reason.CERTIFICATE_EXPIRED, "its certificate has expired"));

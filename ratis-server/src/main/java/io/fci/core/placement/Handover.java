@@ -144,12 +144,14 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
         if (!stays(view.state(), view.self())) {
             return Optional.of(Reason.NOT_UP);
         }
-        boolean expired = view.certificates().ownExpired();
-        if (!unheard(view).isEmpty() && (!expired || canReplaceExpiredLeader(view))) {
+        if (view.certificates().ownExpired()) {
+            // No successor could connect to this node, and the remaining reasons are not worth the loss of a voter.
+            return Optional.empty();
+        }
+        if (!unheard(view).isEmpty()) {
             return Optional.of(Reason.DEAF);
         }
-        // No successor could connect to an expired leader, and a preference is not worth the loss of a voter.
-        if (expired || view.state().isWitness(to)) {
+        if (view.state().isWitness(to)) {
             return Optional.empty();
         }
         if (view.state().isWitness(view.self())) {
@@ -205,7 +207,15 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
     private static List<NodeName> validVoters(View view) {
         var valid = view.certificates().validPeers();
         return view.followers().keySet().stream().filter(node -> isVoter(view.state(), node) && valid.containsKey(node))
-                .filter(node -> follows(view, node) || valid.get(node) < RECENT_HANDSHAKE_MILLIS).toList();
+                .filter(node -> follows(view, node) || isReconnecting(view, node)).toList();
+    }
+
+    /// A handshake before its last answer does not show that it still runs.
+    private static boolean isReconnecting(View view, NodeName node) {
+        long handshakeMillisAgo = view.certificates().validPeers().get(node);
+        long heardMillisAgo = view.followers().get(node).heardMillisAgo();
+        return handshakeMillisAgo < RECENT_HANDSHAKE_MILLIS
+                && (heardMillisAgo < 0 || handshakeMillisAgo < heardMillisAgo);
     }
 
     private static boolean isQuorum(View view, int count) {

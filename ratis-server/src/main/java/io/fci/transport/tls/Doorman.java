@@ -94,7 +94,7 @@ final class Doorman extends X509ExtendedTrustManager {
             if (chain.length > 0) {
                 var expiry = Term.of(chain[0]).ended(clock.wallMillis());
                 refuse(NodeCertificates.nameOf(chain[0]), expiry.orElse("is not trusted: " + Material.innermost(e)),
-                        expiry.isPresent());
+                        expiry.isPresent() && members.isOfNode(chain[0]));
             }
             throw e;
         }
@@ -110,12 +110,16 @@ final class Doorman extends X509ExtendedTrustManager {
         accepted.put(member, new Accepted(term, clock.monotonicNanos()));
     }
 
-    private synchronized void refuse(String name, String why, boolean expired) {
-        var before = refused.get(name);
-        if (before == null && refused.size() >= MOST) {
-            return;
+    /// Logs outside the lock, because a blocked log must not block the leader's thread.
+    private void refuse(String name, String why, boolean expired) {
+        Refused before;
+        synchronized (this) {
+            before = refused.get(name);
+            if (before == null && refused.size() >= MOST) {
+                return;
+            }
+            refused.put(name, new Refused(why, expired, clock.monotonicNanos()));
         }
-        refused.put(name, new Refused(why, expired, clock.monotonicNanos()));
         if (before == null || !before.why().equals(why)) {
             LOG.warn("Peer certificate rejected: name={} reason={}", name, why);
         }

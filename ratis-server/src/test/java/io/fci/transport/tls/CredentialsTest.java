@@ -158,6 +158,10 @@ class CredentialsTest {
         doorman.checkClientTrusted(user, "EC");
         assertThat(doorman.validAt(0)).isEmpty();
 
+        var formerUser = chain(authority.issue("former", "n1", "127.0.0.9", Duration.ofMinutes(-1)));
+        assertThatThrownBy(() -> doorman.checkClientTrusted(formerUser, "EC")).isInstanceOf(CertificateException.class);
+        assertThat(doorman.expired()).isEmpty();
+
         var expired = chain(authority.issue("over", "n1", "127.0.0.1", Duration.ofMinutes(-1)));
         assertThatThrownBy(() -> doorman.checkClientTrusted(expired, "EC"))
                 .isInstanceOf(CertificateException.class);
