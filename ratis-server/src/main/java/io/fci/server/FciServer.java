@@ -443,8 +443,10 @@ public final class FciServer implements AutoCloseable {
 
     private LeadershipTransfer transfer(Shared shared, Losses losses) {
         return new LeadershipTransfer(config.node(), shared.journal(), shared.journal(), losses::unheard,
-                () -> shared.credentials().map(Credentials::status).orElse(CertificateStatus.NO_TLS), clock,
-                shared.journal().patience());
+                () -> shared.credentials()
+                        .map(tls -> new CertificateStatus(tls.isExpired(), tls.validPeers(), tls.expiredPeers()))
+                        .orElse(CertificateStatus.NO_TLS),
+                clock, shared.journal().patience());
     }
 
     private void open(Shared shared, MemberTasks members, MachineRecord machine)

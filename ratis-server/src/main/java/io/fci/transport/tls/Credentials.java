@@ -4,7 +4,6 @@ import io.fci.config.MemberDirectory;
 import io.fci.config.MemberEntry;
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeConfig.Tls;
-import io.fci.core.placement.CertificateStatus;
 import io.fci.core.state.NodeName;
 import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
@@ -22,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -229,10 +230,19 @@ public final class Credentials implements AutoCloseable {
         return concerns;
     }
 
-    public CertificateStatus status() {
-        long now = clock.wallMillis();
-        return new CertificateStatus(now > Term.of(used.own()).endMillis() && !isPinned(),
-                doorman.validAt(now + MIN_PEER_VALIDITY.toMillis()), doorman.expired());
+    /// Whether the other members refuse this node's certificate as expired.
+    public boolean isExpired() {
+        return clock.wallMillis() > Term.of(used.own()).endMillis() && !isPinned();
+    }
+
+    /// The members whose certificate is known to stay valid for some time, with the milliseconds since they showed it.
+    public SortedMap<NodeName, Long> validPeers() {
+        return doorman.validAt(clock.wallMillis() + MIN_PEER_VALIDITY.toMillis());
+    }
+
+    /// The members that this node recently refused for an expired certificate.
+    public SortedSet<NodeName> expiredPeers() {
+        return doorman.expired();
     }
 
     private boolean isPinned() {
