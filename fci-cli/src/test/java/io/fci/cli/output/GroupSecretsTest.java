@@ -38,6 +38,15 @@ class GroupSecretsTest {
     }
 
     @Test
+    void mountOptionsAreSplitAsInTheGuard() throws IOException {
+        var declaration = Files.readAllLines(Path.of("src/main/java/io/fci/cli/output/GroupSecrets.java")).stream()
+                .filter(line -> line.contains("Pattern OPTION = ")).toList();
+        assertThat(declaration).singleElement().asString().endsWith(");");
+        assertThat(Files.readAllLines(Path.of("../fci-guard/src/main/java/io/fci/guard/protocol/SecretValues.java")))
+                .containsAll(declaration);
+    }
+
+    @Test
     void noJsonHasThemUnlessItIsAskedFor() {
         assertThat(new Json().with("groups", List.of(orders())).toString()).doesNotContain("swordfish")
                 .contains("(secret orders/web/API_TOKEN)", "\"red\"", ",vers");
