@@ -14,7 +14,7 @@ function tone(state) {
   if (["STATE_ONLINE", "STATE_IN_SYNC"].includes(state)) return "good";
   if (["STATE_FAILED", "STATE_NODE_DOWN"].includes(state)) return "bad";
   if (state === "STATE_STOPPED") return "idle";
-  return ["STATE_KEPT", "STATE_EMPTY"].includes(state) ? "warn" : "busy";
+  return ["STATE_KEPT", "STATE_EMPTY", "STATE_UNKNOWN"].includes(state) ? "warn" : "busy";
 }
 
 /** @param {Api.Copy} [copy] */

@@ -32,7 +32,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
     /// The names are part of the API.
     public enum Condition {
         ONLINE, IN_SYNC, JOINING, CATCHING_UP, STARTING, REWINDING, CLONING, EMPTY, KEPT, STOPPING, STOPPED, FAILED,
-        NODE_DOWN
+        NODE_DOWN, UNKNOWN
     }
 
     public static List<CopyView> of(State state, Group group) {
@@ -54,6 +54,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
             condition = report.map(each -> ofData(group, copy, each)).orElse(Condition.STARTING);
         }
         var details = Stream.of(
+                state.nodes().get(node).quiet().filter(_ -> isUnknown(state, child)),
                 CopyStates.failure(child).filter(_ -> ChildGroups.isExpected(state, child)).map(Wording::of),
                 child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream())
                         .findFirst(),
@@ -82,6 +83,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         if (!state.nodes().get(ChildGroups.nodeOf(child)).isUp()) {
             return Condition.NODE_DOWN;
         }
+        if (isUnknown(state, child)) {
+            return Condition.UNKNOWN;
+        }
         if (child.resources().keySet().stream().anyMatch(name -> Overlooked.of(state, child, name).isPresent())) {
             return Condition.STOPPED;
         }
@@ -93,6 +97,11 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
             case FAILED, BLOCKED, RECOVERING -> ChildGroups.isExpected(state, child)
                     ? Condition.FAILED : Condition.STOPPED;
         };
+    }
+
+    /// The log has it as running or starting, but its node does not report.
+    private static boolean isUnknown(State state, Group child) {
+        return GroupStates.shown(state, child) != GroupStates.of(child);
     }
 
     private static Condition ofData(Group group, Copy copy, CopyReport report) {
@@ -128,6 +137,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         var words = switch (condition) {
             case NODE_DOWN -> "is down";
             case FAILED -> "has failed";
+            case UNKNOWN -> "is in an unknown state";
             case EMPTY -> "has no data";
             default -> "is " + condition.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         };

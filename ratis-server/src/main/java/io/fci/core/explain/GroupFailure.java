@@ -23,9 +23,7 @@ public record GroupFailure(Reason reason, String message) {
     public static Optional<GroupFailure> of(State state, Group group, GroupState summary) {
         if (group.spec().everyNode()) {
             return Optional.of(summary).filter(List.of(GroupState.FAILED, GroupState.BLOCKED)::contains)
-                    .map(_ -> new GroupFailure(
-                            summary == GroupState.FAILED ? Reason.RESOURCE_FAILED : Reason.NO_ELIGIBLE_NODE,
-                            "it runs on no node: " + String.join("; ", CopySummary.incomplete(state, group))));
+                    .map(_ -> onNoNode(state, group, summary));
         }
         var failure = switch (summary) {
             case BLOCKED -> blocked(state, group);
@@ -39,6 +37,15 @@ public record GroupFailure(Reason reason, String message) {
         };
         return failure.or(
                 () -> UnattendedText.ofOwner(state, group).map(why -> new GroupFailure(Reason.OWNER_UNATTENDED, why)));
+    }
+
+    private static GroupFailure onNoNode(State state, Group group, GroupState summary) {
+        boolean unknown = CopyView.of(state, group).stream()
+                .anyMatch(copy -> copy.condition() == CopyView.Condition.UNKNOWN);
+        var blocked = unknown ? Reason.OWNER_QUIET : Reason.NO_ELIGIBLE_NODE;
+        return new GroupFailure(summary == GroupState.FAILED ? Reason.RESOURCE_FAILED : blocked,
+                (unknown ? "it is not known to run on any node: " : "it runs on no node: ")
+                        + String.join("; ", CopySummary.incomplete(state, group)));
     }
 
     private static Optional<GroupFailure> blocked(State state, Group group) {

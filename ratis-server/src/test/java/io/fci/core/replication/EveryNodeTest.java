@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
+import io.fci.core.explain.CopyView;
+import io.fci.core.explain.GroupFailure;
 import io.fci.core.health.ObservedHealth;
 import io.fci.core.health.ProblemCode;
 import io.fci.core.placement.RequirementResults;
@@ -11,6 +13,7 @@ import io.fci.core.state.ChildGroups;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.ResourceKind;
+import io.fci.core.status.GroupStates;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -53,6 +56,20 @@ class EveryNodeTest {
         cluster.runFor(20_000);
         assertThat(programs()).containsOnly("/bin/v2");
         assertThat(cluster.state.operations().anyRuns()).isFalse();
+    }
+
+    @Test
+    void copiesWhoseGuardsDoNotRespondAreUnknownAndNotFailed() {
+        cluster.state.nodes().values().forEach(node -> cluster.apply(new Command.ReportGuard(node.name(),
+                node.guard().orElseThrow().guardUuid(), Optional.of("its guard has not responded for 1 s"))));
+
+        var proxy = cluster.state.group(PROXY).orElseThrow();
+        assertThat(CopyView.of(cluster.state, proxy)).extracting(CopyView::condition)
+                .containsOnly(CopyView.Condition.UNKNOWN);
+        var failure = GroupFailure.of(cluster.state, proxy, GroupStates.shown(cluster.state, proxy)).orElseThrow();
+        assertThat(failure.reason()).isEqualTo(GroupFailure.Reason.OWNER_QUIET);
+        assertThat(failure.message()).startsWith(
+                "it is not known to run on any node: a is in an unknown state (its guard has not responded for 1 s);");
     }
 
     @Test
