@@ -364,7 +364,7 @@ public final class FakeCluster implements AutoCloseable {
             }
             var group = group().toBuilder();
             if (shortLived) {
-                group.getStatusBuilder().setState(GroupStatus.State.STATE_FAILED).getLastChangeBuilder()
+                group.getStatusBuilder().setState(GroupStatus.State.STATE_FAILED).getFailureBuilder()
                         .setMessage("process failed on n1: it exited with status 1");
             }
             if (slow) {
