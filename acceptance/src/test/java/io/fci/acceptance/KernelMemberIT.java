@@ -68,7 +68,9 @@ class KernelMemberIT {
         try (var guest = new EmulatedMachine(suite)) {
             guest.awaitBoot();
             join(guest);
-            machines.on("n1", "cat > /tmp/web.yaml <<'END'\n" + GROUP + "END\nfci create -f /tmp/web.yaml").orFail();
+            // The emulated node can be late at any time, and a command that waits then fails with an unknown state.
+            machines.on("n1", "cat > /tmp/web.yaml <<'END'\n" + GROUP + "END\nfci create --no-wait -f /tmp/web.yaml")
+                    .orFail();
             moveToGuest();
             assertThat(guest.run("findmnt /srv/data; ip -br address show bond0.78")).contains("vg0-data", "10.78.0.50");
             guest.run("ip link set eth1 down");
