@@ -9,13 +9,16 @@ import io.fci.core.command.Proposal;
 import io.fci.core.explain.Waits;
 import io.fci.core.fencing.FencingOrders;
 import io.fci.core.fencing.FencingReach;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
 import io.fci.core.status.GroupStates;
+import java.util.HashMap;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
@@ -26,15 +29,22 @@ import net.jqwik.api.Tag;
 
 /// What a takeover policy asks for is there before anybody else may run the group.
 class TakeoverPropertyTest {
-    /// The end of a lease places groups of policy LEASE and no other.
+    /// The end of a lease places groups of policy LEASE and no other. From the level that suspends groups, the strongest
+    /// policy of the epoch counts.
     @Property(edgeCases = EdgeCasesMode.NONE)
     void aLostLeaseAloneMovesOnlyWhatIsContentWithIt(@ForAll("histories") History history) {
+        var strictEpochs = new HashMap<GroupName, Long>();
         for (var moment : history.moments()) {
+            if (!Feature.SUSPENSION.isIn(moment.before())) {
+                strictEpochs.clear();
+            }
+            moment.before().groups().values().stream().filter(group -> group.spec().takeover() != Takeover.LEASE)
+                    .forEach(group -> group.owner().ifPresent(owner -> strictEpochs.put(group.name(), owner.epoch())));
             if (moment.accepted() && moment.command() instanceof Command.NodeLost(var node, var k, var evidence)
                     && evidence instanceof Evidence.Attests) {
                 owned(moment.before(), node, k).forEach(group -> {
                     var after = moment.after().group(group.name());
-                    if (group.spec().takeover() == Takeover.LEASE) {
+                    if (strictEpochs.getOrDefault(group.name(), -1L) != group.owner().orElseThrow().epoch()) {
                         assertThat(after.flatMap(Group::waiting)).as(moment::toString).isEmpty();
                     } else {
                         assertThat(after.flatMap(Group::waiting)).as(moment::toString)
