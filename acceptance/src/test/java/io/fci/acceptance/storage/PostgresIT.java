@@ -261,6 +261,8 @@ class PostgresIT {
         try (var ledger = new Ledger(lab, database.name(), database.psql())) {
             for (var signal : List.of("KILL", "STOP", "KILL", "STOP")) {
                 ledger.awaitRows(ROWS);
+                // Rows can arrive before the first check has passed, and until then the long start timeout applies.
+                lab.online(Database.GROUP);
                 var processes = Places.ofResource(before.owner(), Database.GROUP, "db");
                 long struck = System.nanoTime();
                 processes.forEach(pid -> Shell.run(Map.of(), LIMIT, List.of("kill", "-" + signal, "" + pid)));
