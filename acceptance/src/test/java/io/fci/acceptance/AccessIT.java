@@ -40,7 +40,9 @@ class AccessIT {
         addIsSafeToRepeat();
         as("olga", "move", "web", "n2").orFail();
         assertThat(as("olga", "status", "-o", "json").orFail().out()).contains("(redacted)").doesNotContain("hunter2");
-        denied(as("olga", "delete", "web"), "'olga' has role OPERATOR, but DeleteGroup needs role ADMIN");
+        // If an attempt times out, a denial of the retry does not settle it, and the outcome is unknown.
+        denied(eventually("a definite answer", LIMIT, () -> as("olga", "delete", "web"), seen -> seen.code() != 6),
+                "'olga' has role OPERATOR, but DeleteGroup needs role ADMIN");
 
         assertThat(lab.fci("roles", "on").err()).contains("would lock you out", "--force");
         lab.fci("roles", "on", "--force").orFail();
