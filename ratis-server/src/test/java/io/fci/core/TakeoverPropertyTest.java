@@ -29,8 +29,8 @@ import net.jqwik.api.Tag;
 
 /// What a takeover policy asks for is there before anybody else may run the group.
 class TakeoverPropertyTest {
-    /// The end of a lease places groups of policy LEASE and no other. From the level that suspends groups, the strongest
-    /// policy of the epoch counts.
+    /// The end of a lease places groups of policy LEASE and no other. From the level that suspends groups, the
+    /// strongest policy of the epoch counts.
     @Property(edgeCases = EdgeCasesMode.NONE)
     void aLostLeaseAloneMovesOnlyWhatIsContentWithIt(@ForAll("histories") History history) {
         var strictEpochs = new HashMap<GroupName, Long>();
