@@ -15,6 +15,7 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-test-support</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -14,6 +14,8 @@
       <groupId>io.fci</groupId><artifactId>fci-server</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-core</artifactId></dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-copy</artifactId></dependency>
     <dependency><groupId>io.fci</groupId><artifactId>fci-guard</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
@@ -32,5 +34,6 @@
       <groupId>io.fci</groupId><artifactId>fci-cli</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-test-support</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

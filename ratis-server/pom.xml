@@ -9,7 +9,10 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
   <dependencies>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-core</artifactId></dependency>
     <dependency><groupId>io.fci</groupId><artifactId>fci-proto</artifactId></dependency>
+    <!-- Only io.fci.copy.wire: the messages between the daemon and a copy. -->
+    <dependency><groupId>io.fci</groupId><artifactId>fci-copy</artifactId></dependency>
     <!-- Only io.fci.guard.protocol: the records that travel between the daemon and its guard. -->
     <dependency><groupId>io.fci</groupId><artifactId>fci-guard</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
@@ -45,6 +48,7 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fci</groupId><artifactId>fci-test-support</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -165,21 +169,13 @@
         </plugins>
       </build>
     </profile>
+    <!-- A build that compiles no tests has no such jar. -->
     <profile>
-      <id>mutate</id>
-      <properties><mutate.tests>io.fci.core.ScenarioTest</mutate.tests></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <configuration>
-              <targetClasses><param>io.fci.core.rules.*</param><param>io.fci.core.placement.*</param><param>io.fci.core.status.*</param><param>io.fci.core.explain.*</param><param>io.fci.core.reconcile.Reconcile*</param><param>io.fci.core.reconcile.Orders*</param></targetClasses>
-              <targetTests><param>${mutate.tests}</param><param>io.fci.core.EveryRefusalTest</param><param>io.fci.core.reconcile.*</param><param>io.fci.core.placement.*</param><param>io.fci.core.rules.*</param></targetTests>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <id>core-fixtures</id>
+      <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+      <dependencies>
+        <dependency><groupId>io.fci</groupId><artifactId>fci-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

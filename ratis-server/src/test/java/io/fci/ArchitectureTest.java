@@ -53,7 +53,8 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("thorough")
 class ArchitectureTest {
     private static final Path SOURCES = Path.of("src/main/java");
-    private static final JavaClasses CLASSES = new ClassFileImporter().importPath(Path.of("target/classes"));
+    private static final JavaClasses CLASSES = new ClassFileImporter().importPaths("target/classes",
+            "../fci-core/target/classes", "../fci-copy/target/classes");
 
     /// Packages are written without `io.fci.`; a trailing `..` includes subpackages.
     ///
@@ -73,7 +74,7 @@ class ArchitectureTest {
     private static final List<Arrow> SUBSYSTEMS = List.of(
             new Arrow("core..", "", "decisions must not depend on how they are stored, requested or carried out"),
             new Arrow("time..", "", "every subsystem may use the clock and the task runner"),
-            new Arrow("copy..", "core.state core.replication time",
+            new Arrow("copy..", "core.state core.replication",
                     "a copy runs in its own process, which knows only its goal"),
             new Arrow("config..", "core.. time guard.protocol",
                     "the configuration file is read before anything starts"),
@@ -305,7 +306,7 @@ class ArchitectureTest {
     @Test
     void noTwoClassesShareAName() throws IOException {
         var homes = new TreeMap<String, List<Path>>();
-        for (var module : List.of("ratis-server", "fci-guard", "fci-cli")) {
+        for (var module : List.of("fci-core", "fci-copy", "ratis-server", "fci-guard", "fci-cli")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module).resolve(SOURCES))) {
                 files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("package-info.java"))
                         .forEach(file -> homes.computeIfAbsent(file.getFileName().toString(), _ -> new ArrayList<>())
@@ -317,7 +318,7 @@ class ArchitectureTest {
 
     private static Set<Path> packages() throws IOException {
         var folders = new TreeSet<Path>();
-        for (var module : List.of("ratis-server", "fci-guard", "fci-client", "fci-cli")) {
+        for (var module : List.of("fci-core", "fci-copy", "ratis-server", "fci-guard", "fci-client", "fci-cli")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module).resolve(SOURCES))) {
                 files.filter(file -> file.toString().endsWith(".java")).forEach(file -> folders.add(file.getParent()));
             }

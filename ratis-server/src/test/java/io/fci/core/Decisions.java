@@ -54,7 +54,7 @@ record Decisions(String log, int level, List<Decision> decisions) {
     /// file as its argument; never again for the same one.
     public static void main(String[] args) throws IOException {
         var logs = new ArrayList<Decisions>();
-        for (var scenario : Scenario.in(Path.of("src/test/resources/scenarios"))) {
+        for (var scenario : Scenario.in(Path.of("../fci-core/src/test/resources/scenarios"))) {
             var stage = scenario.play();
             logs.add(of(scenario.name(), stage.beginning(), stage.entries()));
         }

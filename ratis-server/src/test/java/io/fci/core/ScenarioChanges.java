@@ -20,7 +20,7 @@ public final class ScenarioChanges {
     /// By name. Omits the scenarios with a recovery, which changes the state outside the log.
     public static Map<String, List<Change.Advanced>> ofAllFiles() throws IOException {
         var all = new LinkedHashMap<String, List<Change.Advanced>>();
-        for (var scenario : Scenario.in(Path.of("src/test/resources/scenarios"))) {
+        for (var scenario : Scenario.in(Path.of("../fci-core/src/test/resources/scenarios"))) {
             if (scenario.head().stream().noneMatch(line -> line.startsWith("recover"))) {
                 all.put(scenario.name(), of(scenario));
             }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Markdown tables from descriptions in Java sources. A description may end with fields such as `Default: 53.`, which
 /// become columns.
 final class SourceTables {
-    private static final Path SOURCES = Path.of("src/main/java");
+    private static final List<String> MODULES = List.of("fci-core", "fci-copy", "ratis-server");
     private static final Pattern CONSTANT = Pattern
             .compile("((?: +///.*\n)+) +([A-Z_0-9]+)(?:\\((?:\"(.*)\"|Severity\\.(\\w+))\\))?[,;]?\n");
     private static final Pattern METRIC = Pattern
@@ -77,18 +77,23 @@ final class SourceTables {
         return cells.stream().collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 
-    /// Class names are unique in the module.
+    /// Class names are unique in these modules.
     static Path source(String type) {
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            return files.filter(file -> file.endsWith(type + ".java")).findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("no class " + type));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return MODULES.stream().flatMap(module -> sources(module).stream())
+                .filter(file -> file.endsWith(type + ".java")).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no class " + type));
     }
 
     static String className(String type) {
-        return SOURCES.relativize(source(type)).toString().replaceFirst("\\.java$", "").replace('/', '.');
+        return source(type).toString().replaceFirst(".*/src/main/java/(.*)\\.java$", "$1").replace('/', '.');
+    }
+
+    private static List<Path> sources(String module) {
+        try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+            return files.toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String read(Path file) {

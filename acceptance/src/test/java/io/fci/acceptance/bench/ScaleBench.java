@@ -19,6 +19,7 @@ final class ScaleBench implements Runnable {
     private static final String LONE_GROUP = "1 online";
     private static final String SIMULATOR = String.join(":", "ratis-server/target/test-classes",
             "ratis-server/target/classes", "fci-guard/target/classes", "proto/target/classes",
+            "fci-core/target/classes", "fci-core/target/test-classes", "fci-copy/target/classes",
             "ratis-server/target/core-lib/*");
 
     private static final BiConsumer<Targets, String> NO_TARGETS = (_, _) -> {};

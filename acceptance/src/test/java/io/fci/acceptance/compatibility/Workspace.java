@@ -20,7 +20,8 @@ final class Workspace implements AutoCloseable {
     private static final List<String> PROJECT_GROUPS = List.of("jakarta", "tools", "commons-logging", "io/micrometer",
             "io/projectreactor");
     private static final Map<String, String> MODULES = Map.of("fci-bom", "fci-bom", "fci-proto", "proto", "fci-client",
-            "fci-client", "fci-guard", "fci-guard", "fci-server", "ratis-server", "fci-testkit", "fci-testkit");
+            "fci-client", "fci-guard", "fci-guard", "fci-server", "ratis-server", "fci-testkit", "fci-testkit",
+            "fci-core", "fci-core", "fci-copy", "fci-copy");
     private static final Duration MAVEN_TIMEOUT = Duration.ofMinutes(15);
 
     private final Path directory;

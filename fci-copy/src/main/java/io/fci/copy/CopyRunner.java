@@ -6,32 +6,33 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Replication;
-import io.fci.time.Clock;
-import io.fci.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Repeats the steps of a driver, and tells the daemon what they observe.
 final class CopyRunner {
     /// A longer step was probably a pause of the whole copy, which must not use up its timeouts.
     private static final long MAX_TICK_MILLIS = 1_000;
 
-    private final Clock clock = new SystemClock();
+    private final LongSupplier monotonicNanos;
     private final CopyObservation seen = new CopyObservation();
     private final Semaphore wakeUp = new Semaphore(0);
     private final DaemonLink link;
     private volatile boolean stopping;
     private long now;
-    private long ticked = clock.monotonicNanos();
+    private long ticked;
 
     interface Factory {
         CopyDriver create(CopyObservation seen, Runnable wake) throws CopyFailure, IOException, InterruptedException;
     }
 
-    CopyRunner(Path socket) {
+    CopyRunner(Path socket, LongSupplier monotonicNanos) {
+        this.monotonicNanos = monotonicNanos;
+        ticked = monotonicNanos.getAsLong();
         link = new DaemonLink(socket, wakeUp::release);
     }
 
@@ -95,7 +96,7 @@ final class CopyRunner {
     }
 
     private long step(CopyDriver driver) throws InterruptedException, CopyFailure {
-        long elapsed = (clock.monotonicNanos() - ticked) / 1_000_000;
+        long elapsed = (monotonicNanos.getAsLong() - ticked) / 1_000_000;
         ticked += elapsed * 1_000_000;
         now += Math.min(elapsed, MAX_TICK_MILLIS);
         var goal = link.goal().filter(each -> !each.secret().equals(Replication.Secret.NONE));

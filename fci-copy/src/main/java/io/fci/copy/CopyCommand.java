@@ -31,7 +31,7 @@ public final class CopyCommand {
             System.err.println("fci-copy is run by the FCI daemon; see docs/replication.md");
             System.exit(USAGE);
         } else {
-            run(new CopyRunner(Path.of(socket)), words.getFirst(), words.subList(1, words.size()));
+            run(new CopyRunner(Path.of(socket), System::nanoTime), words.getFirst(), words.subList(1, words.size()));
         }
     }
 
