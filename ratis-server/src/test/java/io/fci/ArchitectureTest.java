@@ -173,12 +173,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void everySubsystemHasARule() throws IOException {
+    void everySubsystemHasARule() {
         var ruled = Stream.concat(SUBSYSTEMS.stream().map(arrow -> arrow.of().replace("..", "")), Stream.of("server"));
-        try (var children = Files.list(SOURCES.resolve("io/fci"))) {
-            assertThat(children.map(child -> child.getFileName().toString()))
-                    .containsExactlyInAnyOrderElementsOf(ruled.toList());
-        }
+        assertThat(CLASSES.stream().map(type -> type.getName().split("\\.")[2]).distinct())
+                .containsExactlyInAnyOrderElementsOf(ruled.toList());
     }
 
     @TestFactory
