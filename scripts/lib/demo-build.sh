@@ -11,8 +11,9 @@ build_if_needed() {
   local log started
   started=$(now)
   log=$(mktemp)
-  echo "building (the first time this takes about four minutes and downloads the libraries)"
-  (cd "$top" && mvn --batch-mode -DskipTests -DskipITs verify 2>&1) | tee "$log" | sed -un 's/^\[INFO\] Building fci-\([a-z]*\) .*\[\(.*\)\]/  \1 (\2)/p'
+  echo "building (the first time this takes about two minutes and downloads the libraries)"
+  (cd "$top" && mvn --batch-mode -Dmaven.test.skip -Dformatter.skip -pl packaging -am verify 2>&1) | tee "$log" \
+    | sed -un 's/^\[INFO\] Building fci-\([a-z-]*\) .*\[\(.*\)\]/  \1 (\2)/p'
   if [ "${PIPESTATUS[0]}" != 0 ] || ! grep -q 'BUILD SUCCESS' "$log"; then
     grep ERROR "$log" | head -n 20 >&2
     rm -f "$log"

@@ -93,7 +93,7 @@ need_build() {
   need mvn:maven python3:python3 || return 1
   # On an older JDK, Maven starts a new compiler process for every module, and each has to warm up again.
   JAVA_HOME=$(jdk25)
-  MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms768m ${MAVEN_OPTS:-}"
+  MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms1g ${MAVEN_OPTS:-}"
   export JAVA_HOME MAVEN_OPTS
 }
 

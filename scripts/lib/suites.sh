@@ -81,6 +81,8 @@ build_releases() {
     rm -rf "$tree" && mkdir -p "$tree" && git archive "$commit" | tar x -C "$tree" || return
     # Only the acceptance module has test programs that the upgrade test runs.
     rm -rf "$tree"/{fci-*,ratis-server}/src/test
+    # Maven's own JVM options do not affect what it builds, and these are faster.
+    cp .mvn/jvm.config "$tree/.mvn/" || return
     (cd "$tree" && mvn -q verify -DskipTests -DskipITs -Dformatter.skip) || return
     touch "$tree/built"
   done

@@ -142,6 +142,6 @@ final class Workspace implements AutoCloseable {
                 List.of("mvn", "--batch-mode", "--quiet", "--file", project.resolve("pom.xml").toString()));
         command.addAll(List.of(arguments));
         return Shell.run(Map.of("JAVA_HOME", System.getProperty("java.home"), "MAVEN_OPTS",
-                "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"), MAVEN_TIMEOUT, command);
+                "-XX:TieredStopAtLevel=1"), MAVEN_TIMEOUT, command);
     }
 }
