@@ -619,14 +619,24 @@ public final class Host {
         long now = steered.now();
         var times = LauncherDeadlines.of(now, left, profile.reactionNanos());
         long unslewed = (now + left) / LauncherTwin.HUNDREDTH;
-        long before = leaseEnd;
-        leaseEnd = clock.now() + left;
-        if (!watchesReaction || leaseEnd < before) {
-            watchReaction();
-        }
+        leaseEndsAt(nanos);
         deadlines.orElseThrow().deadline(world.keeps(Rule.A_SLOW_LAUNCHER_ENDS_IN_TIME)
                 ? times
                 : new LauncherDeadlines(unslewed, unslewed, unslewed + times.window(), times.window()));
+    }
+
+    /// The launcher's watch over the newest guard.
+    LauncherTwin launcherTwin() {
+        return deadlines.orElseThrow();
+    }
+
+    /// The true deadline, for the oracle. The launcher may have been sent a later one.
+    void leaseEndsAt(long nanos) {
+        long before = leaseEnd;
+        leaseEnd = clock.now() + nanos - leaseClock().now();
+        if (!watchesReaction || leaseEnd < before) {
+            watchReaction();
+        }
     }
 
     /// Has the oracle look at this machine M after the deadline.

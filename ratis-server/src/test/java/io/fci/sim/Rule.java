@@ -61,6 +61,8 @@ public enum Rule {
     A_LIFE_IS_FOR_WHO_CAN_HOLD_IT,
     /// When the guard sleeps past its deadline, its launcher ends the groups.
     THE_LAUNCHER_WATCHES_THE_DEADLINE,
+    /// An empty node's launcher has a relaxed deadline, so the first epoch opens only after the exact one is sent.
+    AN_OPEN_WAITS_FOR_THE_EXACT_DEADLINE,
     /// Past the deadline the kernel lets no address answer.
     THE_GATE_CLOSES_IN_TIME,
     /// A start that a stalled guard completes after the deadline finds its cgroup removed or frozen.
