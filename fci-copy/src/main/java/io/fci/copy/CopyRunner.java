@@ -5,7 +5,6 @@ import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.state.CopyReport;
-import io.fci.core.state.Replication;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -13,18 +12,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Repeats the steps of a driver, and tells the daemon what they observe.
+/// Runs a [DriverLoop] until the copy is stopped or fails.
 final class CopyRunner {
-    /// A longer step was probably a pause of the whole copy, which must not use up its timeouts.
-    private static final long MAX_TICK_MILLIS = 1_000;
-
     private final LongSupplier monotonicNanos;
     private final CopyObservation seen = new CopyObservation();
     private final Semaphore wakeUp = new Semaphore(0);
     private final DaemonLink link;
     private volatile boolean stopping;
-    private long now;
-    private long ticked;
 
     interface Factory {
         CopyDriver create(CopyObservation seen, Runnable wake) throws CopyFailure, IOException, InterruptedException;
@@ -32,7 +26,6 @@ final class CopyRunner {
 
     CopyRunner(Path socket, LongSupplier monotonicNanos) {
         this.monotonicNanos = monotonicNanos;
-        ticked = monotonicNanos.getAsLong();
         link = new DaemonLink(socket, wakeUp::release);
     }
 
@@ -79,33 +72,12 @@ final class CopyRunner {
     }
 
     private void repeat(CopyDriver driver) throws InterruptedException, CopyFailure {
-        var sent = seen.status();
-        long sentAt = 0;
+        var loop = new DriverLoop(driver, seen, monotonicNanos, link::send);
         while (!stopping) {
-            long pause = step(driver);
-            var status = seen.status();
-            if (!status.equals(sent) || now - sentAt >= CopyDriver.IDLE_MILLIS / 2) {
-                link.send(status);
-                sent = status;
-                sentAt = now;
-            }
+            long pause = loop.step(link.goal());
             if (pause > 0 && wakeUp.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
                 wakeUp.drainPermits();
             }
-        }
-    }
-
-    private long step(CopyDriver driver) throws InterruptedException, CopyFailure {
-        long elapsed = (monotonicNanos.getAsLong() - ticked) / 1_000_000;
-        ticked += elapsed * 1_000_000;
-        now += Math.min(elapsed, MAX_TICK_MILLIS);
-        var goal = link.goal().filter(each -> !each.secret().equals(Replication.Secret.NONE));
-        seen.trouble = "";
-        try {
-            return goal.isPresent() ? driver.step(goal.get(), now) : CopyDriver.IDLE_MILLIS;
-        } catch (IOException e) {
-            seen.trouble = describe(e);
-            return CopyDriver.BUSY_MILLIS;
         }
     }
 }

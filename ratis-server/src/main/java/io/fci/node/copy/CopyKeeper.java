@@ -1,21 +1,13 @@
 package io.fci.node.copy;
 
 import io.fci.consensus.Journal;
-import io.fci.core.command.Command;
-import io.fci.core.reconcile.Orders;
-import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.replication.CopyGoal;
-import io.fci.core.replication.CopyGoals;
-import io.fci.core.replication.CopyGoals.RoleStep;
 import io.fci.core.replication.CopyStatus;
-import io.fci.core.replication.CopySupervisor;
-import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceKind;
-import io.fci.core.state.State;
 import io.fci.resource.Ending;
 import io.fci.time.BackgroundTask;
 import io.fci.time.PausableClock;
@@ -33,30 +25,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the [CopySupervisor] of one group's copy on this node: it passes the goal to the copy, and the copy's reports
-/// and changes of the set to the log. Thread-safe.
+/// Gives a [CopyController] its thread and its socket, and lets the agents wait for it. Thread-safe.
 final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CopyKeeper.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final long RETRY_MILLIS = SerialProposer.RETRY_MILLIS;
-    private static final long MAX_PREPARATION_MILLIS = 30_000;
-    /// A copy connects within this time if it runs at all.
-    private static final long CONNECT_MILLIS = 1_000;
 
     private final Context context;
     private final GroupName name;
     private final CopyListener listener;
     private final BackgroundTask task;
-    private final Replication.Secret secret = newSecret();
-    private final SerialProposer reports;
-    private final SerialProposer changes;
-    private final SerialProposer preparations;
-    private final RoleProgress role;
-    private CopySupervisor supervisor;
-    private boolean connected;
-    private long pausedNanos;
-    private Optional<CopyGoal> sent = Optional.empty();
-    private Optional<Ending> process = Optional.empty();
+    private final CopyController controller;
 
     /// @param current whether the state is recent enough to act on
     record Context(NodeName self, Journal journal, Hands hands, Path sockets, PausableClock clock,
@@ -66,13 +43,10 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     CopyKeeper(Context context, GroupName name) {
         this.context = context;
         this.name = name;
-        this.supervisor = new CopySupervisor(context.self(), now());
         this.listener = new CopyListener(context.sockets(), name, this::users, this, context.fatal());
         this.task = new BackgroundTask("copy " + name, context.fatal());
-        this.reports = new SerialProposer(context.journal(), this::now, task::wake);
-        this.changes = new SerialProposer(context.journal(), this::now, task::wake);
-        this.preparations = new SerialProposer(context.journal(), this::now, task::wake);
-        this.role = new RoleProgress(context.self());
+        this.controller = new CopyController(new CopyController.Context(context.self(), context.journal()::state,
+                context.current(), context.journal()::propose, context.clock()), name, newSecret(), task::wake);
     }
 
     CopyKeeper start() {
@@ -100,142 +74,62 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         return context.journal().state().group(name.on(context.self()));
     }
 
-    private static Optional<Group> replicated(State state, GroupName name) {
-        return state.group(name).filter(group -> group.spec().role().isPresent());
-    }
-
-    private Optional<Group> group() {
-        return replicated(context.journal().state(), name);
-    }
-
     void wake() {
         task.wake();
     }
 
     synchronized Optional<CopyStatus> status() {
-        return supervisor.status().filter(_ -> connected);
+        return controller.status();
     }
 
     /// @return the socket to which the process connects
     synchronized Path supervise(Ending ending) {
-        process.flatMap(Ending::how).ifPresent(role::processReplaced);
-        process = Optional.of(ending);
-        if (!connected) {
-            supervisor = new CopySupervisor(context.self(), now());
-        }
+        controller.supervise(ending);
         return listener.path();
     }
 
     @Override
     public synchronized void connected(boolean next) {
-        connected = next;
-        sent = Optional.empty();
-        if (next) {
-            supervisor = new CopySupervisor(context.self(), now());
-        }
-        task.wake();
+        controller.connected(next);
     }
 
     @Override
     public synchronized void received(CopyStatus status) {
-        notePause();
-        group().ifPresent(group -> supervisor.observe(group, status, now()));
-        task.wake();
-    }
-
-    private void notePause() {
-        if (context.clock().pausedSince(pausedNanos)) {
-            pausedNanos = context.clock().pausedNanos();
-            supervisor.paused();
-        }
+        controller.received(status);
     }
 
     private Duration step() {
         // The socket may block, and the monitor must not wait for that.
         decide().ifPresent(listener::send);
-        return reports.awaitsRetry() || changes.awaitsRetry() ? Duration.ofMillis(RETRY_MILLIS) : INTERVAL;
+        synchronized (this) {
+            return controller.pause();
+        }
     }
 
-    /// @return a goal that the copy does not have yet
     private synchronized Optional<CopyGoal> decide() {
-        // Asked before the state is read, which then includes the proposals that are over.
-        boolean mayReport = reports.isFree();
-        boolean mayChange = changes.isFree();
-        var state = context.journal().state();
-        var found = replicated(state, name).filter(_ -> context.current().getAsBoolean());
         notifyAll();
-        if (found.isEmpty()) {
-            return Optional.empty();
-        }
-        var group = found.get();
-        notePause();
-        var step = role.stepOf(group);
-        if (mayReport) {
-            supervisor.report(state, group, secret, now()).ifPresent(report -> {
-                supervisor.reported(now());
-                reports.propose(report);
-            });
-        }
-        if (mayChange && connected && step != RoleStep.STOPPED) {
-            supervisor.changeOfSet(state, group, now()).ifPresent(changes::propose);
-        }
-        detectFailures(state, group);
-        var goal = Optional.of(CopyGoals.of(state, group, context.self(), step))
-                .filter(each -> status().isPresent() && !sent.equals(Optional.of(each)));
-        sent = goal.isPresent() ? goal : sent;
-        return goal;
-    }
-
-    private void detectFailures(State state, Group group) {
-        var child = ChildGroups.on(state, group, context.self()).filter(RoleProgress::runs);
-        var orders = Orders.of(state, context.self(), name.on(context.self()));
-        boolean maintained = child
-                .filter(each -> orders.maintains(new EpochKey(each.name(), each.owner().orElseThrow().epoch()),
-                        each.resources().firstKey()))
-                .isPresent();
-        if (child.isPresent() && !maintained && group.holds().maintained().isEmpty()) {
-            supervisor.hang(group, now()).ifPresent(why -> process.ifPresent(ending -> ending.end(why)));
-        }
-        if (role.shouldServe(group)) {
-            process.flatMap(Ending::how).filter(_ -> !supervisor.isDemoted(group))
-                    .or(() -> supervisor.roleFailure(state, group))
-                    .or(() -> Optional.of("its copy has stopped").filter(_ -> child.isEmpty()))
-                    .ifPresent(role::fail);
-        }
+        return controller.decide();
     }
 
     /// @param ending is ended if the role fails
     synchronized void beginRole(long epoch, Ending ending) {
-        role.begin(epoch, ending);
-        task.wake();
+        controller.beginRole(epoch, ending);
     }
 
-    /// Not bounded: the role waits for as long as the set needs a copy that is away. The supervisor bounds the
-    /// promotion.
     synchronized void awaitServing(Ending ending) throws InterruptedException {
-        while (ending.how().isEmpty() && group().filter(supervisor::isServing).isEmpty()) {
-            wait(INTERVAL.toMillis());
+        while (controller.isStarting(ending)) {
+            wait(CopyController.INTERVAL.toMillis());
         }
     }
 
     synchronized void prepareStop(long epoch, Duration limit) throws InterruptedException {
-        if (group().filter(group -> role.mayPrepare(context.journal().state(), group, epoch)).isEmpty()) {
-            return;
+        var deadline = controller.beginPreparation(epoch, limit);
+        if (deadline.isPresent()) {
+            while (controller.isPreparing(deadline.getAsLong())) {
+                wait(CopyController.INTERVAL.toMillis());
+            }
+            controller.finishPreparation(epoch);
         }
-        long deadline = role.leave(now()) + Math.min(limit.toMillis(), MAX_PREPARATION_MILLIS);
-        task.wake();
-        while (role.isLeaving() && now() < deadline && servingPrimary().filter(each -> !each.prepared()).isPresent()) {
-            wait(INTERVAL.toMillis());
-        }
-        if (role.isLeaving() && role.finishPreparation() && servingPrimary().isPresent()) {
-            // If this is lost, the recorded outage includes the preparation.
-            preparations.propose(new Command.PrimaryPrepared(name, context.self(), epoch));
-        }
-    }
-
-    private Optional<CopyStatus.Primary> servingPrimary() {
-        return status().filter(status -> status.trouble().isEmpty())
-                .flatMap(CopyStatus::primary).filter(CopyStatus.Primary::acknowledged);
     }
 
     /// Returns when the copy is demoted or killed.
@@ -254,23 +148,13 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     }
 
     private synchronized boolean awaitDemotion(long epoch) throws InterruptedException {
-        role.stop(epoch);
-        task.wake();
-        long began = now();
-        while (!role.hasExited(epoch)
-                && group().filter(group -> role.owns(group, epoch) && !supervisor.isDemoted(group)).isPresent()) {
-            if (process.flatMap(Ending::how).isPresent()
-                    || now() - began >= (connected ? CopySupervisor.FAILURE_MILLIS : CONNECT_MILLIS)) {
-                process.ifPresent(ending -> ending.end("it could not be demoted"));
-                return false;
-            }
-            wait(RETRY_MILLIS);
+        long began = controller.beginDemotion(epoch);
+        var demotion = controller.demotion(epoch, began);
+        while (demotion == CopyController.Demotion.PENDING) {
+            wait(CopyController.DEMOTION_POLL_MILLIS);
+            demotion = controller.demotion(epoch, began);
         }
-        return true;
-    }
-
-    private long now() {
-        return context.clock().monotonicNanos() / 1_000_000;
+        return demotion == CopyController.Demotion.DONE;
     }
 
     @Override

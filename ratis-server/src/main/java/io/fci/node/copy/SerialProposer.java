@@ -1,23 +1,24 @@
 package io.fci.node.copy;
 
-import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Has at most one proposal under way, and pauses after one that was not accepted. Thread-safe.
 final class SerialProposer {
     static final long RETRY_MILLIS = 50;
 
-    private final Journal journal;
+    private final Function<Proposal, CompletionStage<Outcome>> log;
     private final LongSupplier now;
     private final Runnable done;
     private volatile long freeAt = Long.MIN_VALUE;
 
     /// @param now in milliseconds
-    SerialProposer(Journal journal, LongSupplier now, Runnable done) {
-        this.journal = journal;
+    SerialProposer(Function<Proposal, CompletionStage<Outcome>> log, LongSupplier now, Runnable done) {
+        this.log = log;
         this.now = now;
         this.done = done;
     }
@@ -28,7 +29,7 @@ final class SerialProposer {
 
     void propose(Command command) {
         freeAt = Long.MAX_VALUE;
-        journal.propose(Proposal.of(command)).whenComplete((outcome, _) -> {
+        log.apply(Proposal.of(command)).whenComplete((outcome, _) -> {
             freeAt = outcome instanceof Outcome.Accepted ? Long.MIN_VALUE : now.getAsLong() + RETRY_MILLIS;
             done.run();
         });
