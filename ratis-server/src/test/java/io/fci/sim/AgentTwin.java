@@ -2,12 +2,14 @@ package io.fci.sim;
 
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.reconcile.Result;
+import io.fci.core.reconcile.Subject;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.node.Refusals;
+import io.fci.resource.Ending;
 import io.fci.resource.ProcessStop;
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.ArrayList;
@@ -52,7 +54,7 @@ final class AgentTwin {
             }
         }
 
-        final void interrupt() {
+        void interrupt() {
             end(GIVEN_UP);
         }
 
@@ -74,6 +76,8 @@ final class AgentTwin {
     private final Optional<AddressTwin> address;
     /// The answer to a group's start may follow the exit of one of its processes.
     private final List<Kernel.Process> exitedEarly = new ArrayList<>();
+    /// Shared with the controller of a copy, which learns of exits and reports failures through it.
+    private final Ending ending = new Ending(this::failed);
     private Kernel.@Nullable Process process;
     private boolean ended;
     private @Nullable Runnable onEnd;
@@ -87,6 +91,23 @@ final class AgentTwin {
         this.address = spec.kind() instanceof ResourceKind.Address kind
                 ? Optional.of(new AddressTwin(daemon, incarnation, key, spec.name(), kind, vacated))
                 : Optional.empty();
+        if (Database.isCopy(spec.kind())) {
+            keeper().controller.supervise(ending);
+        }
+    }
+
+    private CopyKeeperTwin keeper() {
+        return daemon.copy.orElseThrow();
+    }
+
+    private void failed(String how) {
+        if (!ended) {
+            ended = true;
+            daemon.monitor.failed(Subject.of(key, spec.name()), this, how);
+            if (onEnd != null) {
+                onEnd.run();
+            }
+        }
     }
 
     /// One request over the line; `lost` when that ends before the answer.
@@ -110,6 +131,11 @@ final class AgentTwin {
     void resume(Optional<Kernel.Process> running) {
         process = running.orElse(null);
         ended = running.isEmpty() && spec.kind() instanceof ResourceKind.Program;
+        if (ended) {
+            ending.end("its process ended");
+        } else if (spec.kind() instanceof Replicated) {
+            keeper().controller.beginRole(key.epoch(), ending);
+        }
     }
 
     /// It is taken for one that runs.
@@ -129,6 +155,7 @@ final class AgentTwin {
             return false;
         }
         ended = true;
+        ending.end("its process ended");
         if (onEnd != null) {
             onEnd.run();
         }
@@ -138,7 +165,8 @@ final class AgentTwin {
     Doing start() {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().start();
-            case ResourceKind.Ipv6Tunnel _,Replicated _ -> throw new IllegalStateException("not simulated: " + spec);
+            case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("not simulated: " + spec);
+            case Replicated _ -> keeper().startRole(key.epoch(), ending);
             case ResourceKind.NetworkName _ -> immediately();
             case ResourceKind.Program program -> new Doing() {
                 @Override
@@ -195,9 +223,15 @@ final class AgentTwin {
     }
 
     Doing stop(long allowedMillis) {
+        var stop = stopNow(allowedMillis);
+        return key.group().equals(Database.GROUP) ? keeper().afterPreparation(key.epoch(), allowedMillis, stop) : stop;
+    }
+
+    private Doing stopNow(long allowedMillis) {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().stop();
-            case ResourceKind.Ipv6Tunnel _,Replicated _ -> throw new IllegalStateException("not simulated: " + spec);
+            case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("not simulated: " + spec);
+            case Replicated _ -> keeper().stopRole(key.epoch());
             case ResourceKind.NetworkName _ -> immediately();
             case ResourceKind.Program program -> new Doing() {
                 private boolean killing;
@@ -243,9 +277,9 @@ final class AgentTwin {
     Doing check() {
         return switch (spec.kind()) {
             case ResourceKind.Address _ -> address.orElseThrow().check();
-            case ResourceKind.Ipv6Tunnel _,Replicated _ -> throw new IllegalStateException("not simulated: " + spec);
+            case ResourceKind.Ipv6Tunnel _ -> throw new IllegalStateException("not simulated: " + spec);
             case ResourceKind.NetworkName _ -> immediately();
-            case ResourceKind.Program _ -> new Doing() {
+            case ResourceKind.Program _,Replicated _ -> new Doing() {
                 @Override
                 void run() {
                     end(ended ? FAILED : Result.done());

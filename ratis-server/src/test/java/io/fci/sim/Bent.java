@@ -2,8 +2,10 @@ package io.fci.sim;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Copy;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Owned;
+import io.fci.core.state.Replication;
 import io.fci.core.state.State;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +32,41 @@ record Bent(Set<Rule> broken) {
                         .<Command>map(owned -> new Command.Released(r.node(), owned.incarnation(), r.group(),
                                 owned.epoch(), List.of(), r.byGuard()))
                         .orElse(r);
+            case Command.ConfirmCopy c when broken.contains(Rule.R4_A_CONFIRMATION_NAMES_ITS_VERSION) ->
+                new Command.ConfirmCopy(c.group(), c.node(), replication(state).version());
+            case Command.SetCopies c when broken.contains(Rule.R3_A_CHANGE_NAMES_ITS_VERSION) ->
+                new Command.SetCopies(c.group(), c.node(), replication(state).version(), c.fork(), c.members(),
+                        c.reconfirm());
+            case Command.SetCopies c when broken.contains(Rule.R8_A_NEW_ID_REPLACES_THE_OLD_ONE)
+                    && replacesId(state, c) ->
+                new Command.SetCopies(c.group(), c.node(), 0, c.fork(), c.members(), c.reconfirm());
             default -> command;
         };
+    }
+
+    /// The state to which it applies a command.
+    State of(State state) {
+        if (!broken.contains(Rule.R2_A_JOINING_COPY_IS_NOT_CHOSEN)) {
+            return state;
+        }
+        return state.group(Database.GROUP).filter(group -> group.owner().isEmpty()).map(group -> {
+            var next = group.replication();
+            for (var node : next.members().keySet()) {
+                next = next.with(node, next.copy(node).as(Copy.Membership.IN_SYNC, next.copy(node).dataId()));
+            }
+            return next.equals(group.replication())
+                    ? state
+                    : state.withGroups(state.groups().with(group.withReplication(next)));
+        }).orElse(state);
+    }
+
+    private static Replication replication(State state) {
+        return state.group(Database.GROUP).orElseThrow().replication();
+    }
+
+    private static boolean replacesId(State state, Command.SetCopies change) {
+        return replication(state).members().entrySet().stream()
+                .anyMatch(old -> !change.members().getOrDefault(old.getKey(), old.getValue()).equals(old.getValue()));
     }
 
     private static long last(State state, NodeName node) {

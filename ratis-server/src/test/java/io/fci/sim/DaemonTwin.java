@@ -27,6 +27,7 @@ public final class DaemonTwin {
     final LossesTwin losses;
     final FencerTwin fencer;
     final PausableClock timers;
+    final Optional<CopyKeeperTwin> copy;
     private final DepartureTwin departure;
     private final HandoverTwin handover;
     private int stalledBeats;
@@ -51,6 +52,7 @@ public final class DaemonTwin {
                 return world.time.now() / Timeline.MILLI;
             }
         });
+        this.copy = world.database.map(database -> new CopyKeeperTwin(database, this));
         this.handover = new HandoverTwin(this);
         this.life = new LifeTwin(world, host, this);
         this.monitor = new MonitorTwin(world, host, this);
@@ -81,6 +83,7 @@ public final class DaemonTwin {
     private void barrier() {
         replica.propose(Proposal.of(new Command.Barrier()), outcome -> {
             if (outcome.isPresent()) {
+                copy.ifPresent(CopyKeeperTwin::ready);
                 life.ready();
                 fencer.ready();
                 if (world.requirements) {

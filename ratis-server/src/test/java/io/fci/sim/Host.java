@@ -86,11 +86,15 @@ public final class Host {
             public void runs(Kernel.Process process, boolean thawed) {
                 world.oracle.suspension.runs(Host.this, process, thawed);
                 begins(process.of);
+                if (!thawed) {
+                    world.database.ifPresent(database -> database.started(Host.this, process));
+                }
             }
 
             @Override
             public void ended(Kernel.Process process) {
                 world.oracle.membership.interrupted(Host.this, "ends a process of " + process.of);
+                world.database.flatMap(database -> database.programOf(process)).ifPresent(CopyProgramTwin::exited);
                 guard.ifPresent(g -> g.alive.now("reaper", () -> g.hands.ended(process)));
             }
         }, world.keeps(Rule.THE_GATE_CLOSES_IN_TIME),

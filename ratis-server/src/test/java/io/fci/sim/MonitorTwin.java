@@ -201,6 +201,14 @@ public final class MonitorTwin {
         });
     }
 
+    /// A resource has failed without an exit.
+    void failed(Subject subject, AgentTwin agent, String how) {
+        world.note(host + ": " + subject.key() + " has failed: " + how);
+        input(() -> Optional.ofNullable(living.get(subject)).filter(it -> it.agent() == agent)
+                .ifPresent(it -> upkeep.exited(subject.key(), subject.resource().orElseThrow(), it.attempt(), how,
+                        daemon.replica.state(), now())));
+    }
+
     private void ended(Kernel.Process process) {
         Optional.ofNullable(living.get(Subject.of(process.of, process.resource)))
                 .filter(it -> it.agent().exited(process))

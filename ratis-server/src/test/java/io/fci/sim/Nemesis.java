@@ -436,7 +436,7 @@ final class Nemesis {
         propose(through, new Command.MoveGroup(group, Optional.empty(), Optional.empty(), OptionalLong.empty(), false));
     }
 
-    private static void propose(Host through, Command command) {
+    static void propose(Host through, Command command) {
         through.daemon().ifPresent(d -> d.alive.now("api", () -> d.replica.propose(Proposal.of(command), _ -> {})));
     }
 

@@ -47,6 +47,13 @@ public final class Operator {
     }
 
     public void begin() {
+        configure();
+        for (int i = 0; i < groups.size(); i++) {
+            ask(new Command.CreateGroup(groups.get(i), spec(i), new TreeMap<>(), Group.Desired.ONLINE), 30);
+        }
+    }
+
+    void configure() {
         if (Feature.SUSPENSION.isIn(Beginning.STATE)) {
             ask(setLimit(world.suspendLimitMillis), 30);
         }
@@ -57,9 +64,6 @@ public final class Operator {
             }
             devices.add(device("power", "fence_switch", devices.size() + 1));
             world.names().forEach(name -> ask(new Command.ConfigureFencing(name, devices, OptionalLong.empty()), 30));
-        }
-        for (int i = 0; i < groups.size(); i++) {
-            ask(new Command.CreateGroup(groups.get(i), spec(i), new TreeMap<>(), Group.Desired.ONLINE), 30);
         }
     }
 
@@ -147,7 +151,7 @@ public final class Operator {
         return world.dice.pick(world.names());
     }
 
-    private void ask(Command command, int tries) {
+    void ask(Command command, int tries) {
         var id = "r" + ++requests;
         var proposal = new Proposal(Optional.of(new Proposal.Request(id, command.toString())), "operator", command);
         ask(id, proposal, tries);
@@ -244,11 +248,11 @@ public final class Operator {
                 "", takeover);
     }
 
-    private static List<ResourceSpec.AnyOf> needs(String resource) {
+    static List<ResourceSpec.AnyOf> needs(String resource) {
         return List.of(new ResourceSpec.AnyOf(List.of(new ResourceName(resource))));
     }
 
-    private static ResourceSpec resource(String name, List<ResourceSpec.AnyOf> needs, ResourceKind kind) {
+    static ResourceSpec resource(String name, List<ResourceSpec.AnyOf> needs, ResourceKind kind) {
         return new ResourceSpec(new ResourceName(name), needs, new ResourcePolicy(
                 ResourcePolicy.OnFailure.RESTART_THEN_FAIL_OVER, 2, 60_000, 500, 2_000, 60_000, 2_000,
                 OptionalLong.of(45_000)), kind);

@@ -243,6 +243,10 @@ public final class Oracle {
     }
 
     private Optional<String> unrest(Group group, Optional<NodeName> apart) {
+        // Its children are judged instead.
+        if (group.spec().everyNode()) {
+            return Optional.empty();
+        }
         var shown = GroupStates.of(group);
         if (group.desired() == Group.Desired.OFFLINE) {
             boolean rests = group.owner().isEmpty()

@@ -144,10 +144,56 @@ public enum Rule {
     /// A demoted node runs Raft until Raft has dropped it. Without it the log can lose its quorum for ever.
     A_FORMER_VOTER_WAITS_FOR_RAFT,
     /// The log records that a node is a witness, and places no group on it.
-    A_WITNESS_GETS_NO_GROUP;
+    A_WITNESS_GETS_NO_GROUP,
+    /// A commit returns only when every member of the set has it, not just one.
+    R1_COMMITS_WAIT_FOR_ALL_MEMBERS,
+    /// A standby acknowledges only what is on its disk.
+    R1_A_STANDBY_FLUSHES_FIRST,
+    /// Only an in-sync copy gets the group.
+    R2_A_JOINING_COPY_IS_NOT_CHOSEN,
+    /// A copy is promoted only if its disk has the data ID that the log lists.
+    R2_ONLY_THE_CHOSEN_DATA_IS_PROMOTED,
+    /// No copy is in sync in a recovered cluster.
+    R2_A_RECOVERY_TRUSTS_NO_COPY,
+    /// A primary waits for a disconnected member until the log has dropped it.
+    R3_THE_LOG_DROPS_FIRST,
+    /// A late change of the set is refused.
+    R3_A_CHANGE_NAMES_ITS_VERSION,
+    /// The position that a joining copy has to reach is read after commits have begun to wait for it.
+    R4_THE_SET_IS_IN_FORCE_FIRST,
+    /// A copy is confirmed only when it has flushed that position.
+    R4_A_COPY_CATCHES_UP_FIRST,
+    /// A late confirmation is refused.
+    R4_A_CONFIRMATION_NAMES_ITS_VERSION,
+    /// A node that loses its data is no longer the member that it was.
+    R5_THE_ID_IS_STORED_WITH_THE_DATA,
+    /// A copy has no data ID during a rewind or a clone.
+    R5_A_REBUILD_REMOVES_THE_ID_FIRST,
+    /// A restarted primary needs a new epoch.
+    R6_EVERY_COPY_STARTS_AS_A_STANDBY,
+    /// A daemon that replays its log gives its copy no older primary, and no older set (R3).
+    R6_A_NEW_DAEMON_CATCHES_UP_FIRST,
+    /// A new primary completes no commit until it has applied the set.
+    R7_NO_COMMIT_RETURNS_BEFORE_THE_SET,
+    /// A new primary gets the address only after one commit of its own has returned.
+    R7_ONLINE_FOLLOWS_THE_FIRST_COMMIT,
+    /// The set never shrinks below `min_copies`.
+    R8_THE_SET_KEEPS_ITS_MINIMUM,
+    /// A rebuilt copy can rejoin a set that cannot shrink. Without it commits wait for ever.
+    R8_A_NEW_ID_REPLACES_THE_OLD_ONE,
+    /// A copy is rewound or cloned only from the primary that it follows.
+    R9_ONLY_THE_PRIMARY_IS_A_SOURCE;
+
+    /// Whether it is part of one of the rules R1 to R9 of `io.fci.core.replication`.
+    boolean concernsCopies() {
+        return isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, R9_ONLY_THE_PRIMARY_IS_A_SOURCE);
+    }
 
     /// Whether a run in this cluster is worth trying with the rule broken.
     boolean showsIn(World world) {
+        if (concernsCopies()) {
+            return world.database.isPresent();
+        }
         boolean membership = world.outfit == Outfit.MEMBERSHIP;
         boolean suspends = world.suspendLimitMillis > 0 && world.outfit != Outfit.WATCHED && !membership;
         if (isBetween(A_CHANGE_WAITS_FOR_EVERY_HOLDER, A_WITNESS_GETS_NO_GROUP)) {

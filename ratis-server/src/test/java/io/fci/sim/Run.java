@@ -48,7 +48,9 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
         var world = options.world(seed);
         Optional<String> violation = Optional.empty();
         try {
-            if (world.outfit == Outfit.MEMBERSHIP) {
+            if (world.database.isPresent()) {
+                new ReplicationScenario(world.database.get()).play();
+            } else if (world.outfit == Outfit.MEMBERSHIP) {
                 new MembershipScenario(world).play();
             } else {
                 play(world);

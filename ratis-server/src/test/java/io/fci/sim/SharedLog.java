@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -246,6 +247,9 @@ public final class SharedLog {
     private final Map<NodeName, ReplicaFault> faults = new HashMap<>();
     private final Set<NodeName> stalledDisks = new HashSet<>();
     private Replica leading;
+    /// The next deadline of a state is kept, because computing it at every tick would take a tenth of a run.
+    private State dueIn = Beginning.STATE;
+    private OptionalLong due = Deadlines.next(dueIn);
     private long terms;
     private long patience;
     private long lastGood;
@@ -384,7 +388,10 @@ public final class SharedLog {
             if (quorum.isChanging() && dice.oneIn(2)) {
                 quorum.finish();
             }
-            var due = Deadlines.next(leading.state());
+            if (dueIn != leading.state()) {
+                dueIn = leading.state();
+                due = Deadlines.next(dueIn);
+            }
             if (leading.mine && due.isPresent() && leading.clusterTime() >= due.getAsLong()) {
                 append(Proposal.of(new Command.TimePassed(new TreeSet<>())), 0);
             }
@@ -471,7 +478,7 @@ public final class SharedLog {
             var next = tail.removeFirst();
             var before = newest();
             var read = bent.of(before, next.proposal());
-            var applied = Cluster.apply(before, new Entry(next.clusterTime(), WALL + time.now() / 1_000_000,
+            var applied = Cluster.apply(bent.of(before), new Entry(next.clusterTime(), WALL + time.now() / 1_000_000,
                     List.of(read)));
             var entry = new Committed(read, next.ticket(), applied.state(), applied.outcomes().getFirst());
             entries.add(entry);

@@ -1,19 +1,26 @@
 package io.fci.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fci.core.Beginning;
+import io.fci.core.state.Feature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Seeds that every build runs, with their reasons, and a few fresh ones; `./scripts/dev sim` runs many. A failure says how to
 /// replay it.
 class SimulationTest {
     private static final long FRESH_NANOS = 3_000_000_000L;
+    private static final long REPLICATION_SEED = 6_003;
 
     /// @param why what the run met when its seed was written down
     record Kept(long seed, String why) {
@@ -51,6 +58,19 @@ class SimulationTest {
         } while (System.nanoTime() - begun < FRESH_NANOS);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aReplicatedGroupKeepsItsCommits(CopyLayout layout) {
+        // An older feature level has no such seeds.
+        assumeTrue(Feature.COPIES.isIn(Beginning.STATE));
+        var run = Run.of(LongStream.iterate(0, seed -> seed + 1).filter(World::hasReplication)
+                .filter(seed -> new World(seed, Set.of()).database.orElseThrow().layout == layout).findFirst()
+                .orElseThrow());
+
+        assertThat(run.violation()).as(run::told).isEmpty();
+        assertThat(run.changes()).containsKeys("commits", "promoted copies", "rebuilt copies");
+    }
+
     @Test
     @Tag("thorough")
     void theSameSeedIsTheSameRun() {
@@ -58,5 +78,6 @@ class SimulationTest {
         var second = Run.of(7);
         assertThat(second).isEqualTo(first);
         assertThat(Run.of(8).digest()).isNotEqualTo(first.digest());
+        assertThat(Run.of(REPLICATION_SEED)).isEqualTo(Run.of(REPLICATION_SEED));
     }
 }

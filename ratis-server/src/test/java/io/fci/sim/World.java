@@ -29,6 +29,10 @@ public final class World {
     private static final int MEMBERSHIP_REMAINDER = 2;
     private static final int REQUIREMENTS_EVERY = 12;
     private static final int REQUIREMENTS_REMAINDER = 11;
+    private static final int REPLICATION_PERIOD = 24;
+    /// One seed in six. No seed that is kept for another reason has one of these remainders.
+    private static final Set<Long> REPLICATION_REMAINDERS = Set.of(3L, 7L, 13L, 15L);
+    private static final int COPIES = 15_485_863;
     private static final int PORTS = 7_919;
     private static final int STEERING = 104_729;
     private static final int CHECKS = 424;
@@ -52,6 +56,8 @@ public final class World {
     public final boolean services;
     /// Whether groups have `placement.requires`.
     final boolean requirements;
+    /// Present if the run has a replicated group.
+    final Optional<Database> database;
     /// In one of six runs the processes have health checks; empty: in this one they have none.
     private final Optional<Dice> answers;
     /// Before the power switches there are devices that close the ports of machines and leave them running.
@@ -100,7 +106,12 @@ public final class World {
         this.shape = shape;
         this.services = shape.isEmpty() && hasServices(seed);
         this.requirements = shape.isEmpty() && hasRequirements(seed);
-        this.outfit = shape.isPresent() || changesMembers(seed)
+        this.database = shape.isEmpty() && hasReplication(seed) && broken.stream().allMatch(Rule::concernsCopies)
+                ? Optional.of(new Database(this, new Dice(seed * 31 + COPIES)))
+                : Optional.empty();
+        var layout = database.map(it -> it.layout);
+        boolean witness = layout.equals(Optional.of(CopyLayout.TWO_HOSTS_AND_A_WITNESS));
+        this.outfit = shape.isPresent() || changesMembers(seed) || witness
                 ? Outfit.MEMBERSHIP
                 : services ? Outfit.FENCED : Outfit.of(extras);
         this.ports = outfit == Outfit.FENCED && new Dice(seed * 31 + PORTS).oneIn(3);
@@ -111,9 +122,10 @@ public final class World {
         this.timeService = clocks < 2 ? Optional.of(new TimeService(time, steering)) : Optional.empty();
         boolean longLease = clocks == 0;
         this.wire = new Wire(time, dice);
-        int nodes = dice.oneIn(2) ? 3 : 3 + dice.roll(5);
+        int nodes = layout.isPresent() || dice.oneIn(2) ? 3 : 3 + dice.roll(5);
         boolean grows = outfit == Outfit.MEMBERSHIP;
-        int founding = shape.map(Shape::voters).orElseGet(() -> grows ? extras.pick(List.of(1, 2, 3, 3, 3)) : nodes);
+        int founding = shape.map(Shape::voters).or(() -> layout.map(CopyLayout::founders))
+                .orElseGet(() -> grows ? extras.pick(List.of(1, 2, 3, 3, 3)) : nodes);
         this.maxMembers = shape.map(Shape::nodes).orElse(grows ? nodes + 1 : nodes);
         this.founders = IntStream.rangeClosed(1, founding).mapToObj(i -> new NodeName("n" + i)).toList();
         this.log = new SharedLog(time, dice, wire, founders, new Bent(broken));
@@ -186,6 +198,11 @@ public final class World {
                 && Feature.REQUIREMENTS.isIn(Beginning.STATE);
     }
 
+    static boolean hasReplication(long seed) {
+        return seed >= FIRST_WITH_SERVICES && REPLICATION_REMAINDERS.contains(seed % REPLICATION_PERIOD)
+                && Feature.COPIES.isIn(Beginning.STATE);
+    }
+
     static boolean hasServices(long seed) {
         return seed >= FIRST_WITH_SERVICES && seed % SERVICES_EVERY == 0;
     }
@@ -213,7 +230,10 @@ public final class World {
 
     List<ClusterInit.Member> foundingMembers() {
         return founders.stream()
-                .map(name -> new ClusterInit.Member(name, new Node.Addresses("a:1", "a:2", "a:3"), true)).toList();
+                .map(name -> new ClusterInit.Member(name, database.isPresent()
+                        ? host(name).identity.addresses()
+                        : new Node.Addresses("a:1", "a:2", "a:3"), true))
+                .toList();
     }
 
     /// Whether somebody else is heard when an address is asked for on the wire.

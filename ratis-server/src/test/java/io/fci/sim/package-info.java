@@ -29,6 +29,20 @@
 ///
 /// One seed in twelve has flapping requirements; `--requirements` runs only those.
 ///
+/// One seed in six has a synchronously replicated group; `--replication` runs only those. It has three copies, or two
+/// and a third host or a witness, and any `min_copies`. Some runs add a service on every node, and groups that follow
+/// it or a standby. The real `CopyController` and `DriverLoop` run a modelled driver and server, whose process is
+/// frozen and killed like any other. Copies also lag, hang, restart and lose their disks, old changes of the set
+/// arrive again, and an operator moves, drains, updates and rebuilds. `CommitOracle` checks that:
+///
+/// - a commit that a client has had acknowledged, or has read, has reached `min_copies` disks, and is on every in-sync
+///   copy and every later primary;
+/// - only the run and the data that the log chose are promoted, once, and no copy is given an older set or primary;
+/// - commits resume while a copy stays away, if `min_copies` allows it, and all copies are in sync after the faults.
+///
+/// The real drivers, asynchronous groups, `--accept-data-loss` and settings that were changed by hand are not
+/// simulated. The rules `r1-...` to `r9-...` break the parts of R1 to R9.
+///
 /// `--break RULE` disables one rule, and the simulator must then find the fault that the rule prevents. It makes the
 /// revealing situation more frequent than in ordinary runs. Regression seeds are in
 /// `ratis-server/src/test/resources/sim/seeds.txt`.

@@ -1,7 +1,7 @@
 /// What a node tells its copy of replicated data to do, and what it proposes from the status of that copy.
 ///
 /// `InSyncSetPropertyTest` checks these rules with a toy database and without leases, and checks that breaking them
-/// loses a write.
+/// loses a write. The simulator does the same in whole clusters (`./scripts/dev sim --replication`).
 ///
 /// - R1: A commit returns only when all copies of the set, joining or in sync, have flushed it.
 /// - R2: Only an in-sync copy gets the group. It is promoted only if its run and its data ID are those in the log.

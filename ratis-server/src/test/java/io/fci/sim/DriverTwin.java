@@ -1,0 +1,188 @@
+package io.fci.sim;
+
+import io.fci.copy.driver.CopyDriver;
+import io.fci.copy.driver.CopyObservation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyReport;
+import java.util.List;
+import java.util.Optional;
+
+/// The driver of a [ServerTwin]. It keeps the contract of `docs/replication.md`, and each of its actions takes time.
+/// Like the real drivers, it trusts its goals: it would apply an older set, or return to an older primary.
+final class DriverTwin implements CopyDriver {
+    private final Database database;
+    private final World world;
+    private final ServerTwin server;
+    private final CopyDisk disk;
+    private final CopyObservation seen;
+    private Optional<Action> action = Optional.empty();
+    private Optional<CopyGoal.Follow> upstream = Optional.empty();
+    private long now;
+    private long version;
+    private boolean prepared;
+    private boolean needsRebuild;
+
+    /// @param phase that the copy reports meanwhile
+    private record Action(CopyReport.Phase phase, long dueMillis, Runnable effect) {}
+
+    DriverTwin(Database database, ServerTwin server, CopyObservation seen) {
+        this.database = database;
+        this.world = database.world;
+        this.server = server;
+        this.disk = server.disk;
+        this.seen = seen;
+        newRun();
+        var former = disk.lastProgram().flatMap(program -> program.server.promotedBy())
+                .filter(_ -> !world.keeps(Rule.R6_EVERY_COPY_STARTS_AS_A_STANDBY));
+        begin(CopyReport.Phase.STARTING, () -> former.ifPresent(this::promote));
+    }
+
+    /// A fault: the standby cannot use what its primary sends, as after the loss of its slot.
+    void breakStream() {
+        needsRebuild = server.hasUpstream();
+    }
+
+    /// A fault, or a demotion: the server restarts while the program keeps running.
+    void restartServer() {
+        stop();
+        begin(CopyReport.Phase.STARTING, this::newRun);
+    }
+
+    @Override
+    public void stop() {
+        server.seal();
+        upstream = Optional.empty();
+        action = Optional.empty();
+    }
+
+    @Override
+    public long step(CopyGoal goal, long nowMillis) {
+        now = nowMillis;
+        if (upstream.filter(primary -> !primary.equals(goal.task())).isPresent()) {
+            stop();
+        }
+        action.filter(each -> now >= each.dueMillis()).ifPresent(due -> {
+            action = Optional.empty();
+            due.effect().run();
+        });
+        seen.dataId = disk.dataId();
+        if (action.isEmpty()) {
+            if (server.isPrimary()) {
+                stepPrimary(goal);
+            } else {
+                stepStandby(goal);
+            }
+        }
+        observe();
+        return action.map(each -> Math.clamp(each.dueMillis() - now, URGENT_MILLIS, IDLE_MILLIS)).orElse(IDLE_MILLIS);
+    }
+
+    private void begin(CopyReport.Phase phase, Runnable effect) {
+        action = Optional.of(new Action(phase, now + database.dice.delay(150, 1_200), effect));
+    }
+
+    private void newRun() {
+        seen.run = database.newId("run");
+    }
+
+    private Optional<CopyGoal.Lead> lead(CopyGoal goal) {
+        return !world.keeps(Rule.R2_ONLY_THE_CHOSEN_DATA_IS_PROMOTED) && goal.task() instanceof CopyGoal.Lead lead
+                ? Optional.of(lead).filter(_ -> lead.run().equals(seen.run))
+                : seen.lead(goal);
+    }
+
+    private void stepPrimary(CopyGoal goal) {
+        var lead = lead(goal).filter(each -> server.isPrimaryOf(each.epoch()));
+        if (lead.isEmpty()) {
+            begin(CopyReport.Phase.PRIMARY, this::restartServer);
+        } else if (lead.get().set().version() != version) {
+            var set = lead.get().set();
+            version = world.keeps(Rule.R4_THE_SET_IS_IN_FORCE_FIRST) ? version : set.version();
+            begin(CopyReport.Phase.PRIMARY, () -> {
+                version = set.version();
+                server.waitFor(set.asynchronous() ? List.of() : set.dataIds());
+            });
+        } else if (lead.get().leaving() && !prepared) {
+            begin(CopyReport.Phase.PRIMARY, () -> prepared = true);
+        }
+    }
+
+    private void stepStandby(CopyGoal goal) {
+        if (seen.run.equals(goal.retiredRun())) {
+            newRun();
+        }
+        var lead = lead(goal);
+        if (lead.isPresent()) {
+            begin(CopyReport.Phase.PRIMARY, () -> promote(lead.get()));
+        } else if (goal.adopt() && disk.dataId().isEmpty()) {
+            disk.replace(database.newId("data"), disk.end());
+        } else if (goal.task() instanceof CopyGoal.Follow primary) {
+            upstream = Optional.of(primary);
+            source(primary).ifPresent(source -> follow(source, goal));
+        }
+    }
+
+    private void promote(CopyGoal.Lead lead) {
+        database.oracle.promoted(disk, seen.run, lead);
+        version = 0;
+        prepared = false;
+        server.promote(lead);
+        if (!world.keeps(Rule.R7_NO_COMMIT_RETURNS_BEFORE_THE_SET)) {
+            server.waitFor(List.of());
+        }
+    }
+
+    private Optional<ServerTwin> source(CopyGoal.Follow primary) {
+        var source = database.diskAt(primary.host()).program().map(program -> program.server)
+                .filter(other -> other.isPrimaryOf(primary.epoch()) && server.reaches(other));
+        return source.isPresent() || world.keeps(Rule.R9_ONLY_THE_PRIMARY_IS_A_SOURCE)
+                ? source
+                : database.servers().stream().filter(other -> other != server && server.reaches(other)).findFirst();
+    }
+
+    private void follow(ServerTwin source, CopyGoal goal) {
+        if (needsRebuild || disk.dataId().isEmpty() || disk.dataId().equals(goal.discard())) {
+            rebuild(CopyReport.Phase.CLONING, source);
+        } else if (!source.disk.end().contains(disk.end())) {
+            rebuild(CopyReport.Phase.REWINDING, source);
+        } else if (!server.hasUpstream() && source.isPrimary()) {
+            server.follow(source);
+        }
+    }
+
+    private void rebuild(CopyReport.Phase phase, ServerTwin source) {
+        database.oracle.rebuilds(disk, source.disk);
+        needsRebuild = false;
+        server.seal();
+        disk.replace(world.keeps(Rule.R5_A_REBUILD_REMOVES_THE_ID_FIRST) ? "" : disk.dataId(), Commit.NONE);
+        var snapshot = source.disk.end();
+        begin(phase, () -> {
+            if (server.reaches(source)) {
+                disk.replace(database.newId("data"), snapshot);
+                // PostgreSQL restarts for a rebuild, and the server of a driver program does not.
+                if (database.dice.oneIn(3)) {
+                    newRun();
+                }
+            }
+        });
+    }
+
+    private void observe() {
+        seen.dataId = disk.dataId();
+        seen.position = disk.end().position;
+        seen.enter(action.map(Action::phase).orElse(server.isPrimary()
+                ? CopyReport.Phase.PRIMARY
+                : seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STANDBY));
+        if (seen.phase == CopyReport.Phase.STANDBY && !server.hasUpstream()) {
+            seen.offer = Optional.of(new CopyReport.Offer(seen.position, seen.position.term()));
+        }
+        server.promotedBy().ifPresent(order -> {
+            boolean acknowledged = server.visible() != server.fork()
+                    || !world.keeps(Rule.R7_ONLINE_FOLLOWS_THE_FIRST_COMMIT);
+            seen.commitsWait = server.visible() != disk.end();
+            seen.primary = Optional.of(new CopyStatus.Primary(order.epoch(), server.fork().position, version,
+                    acknowledged, false, prepared, server.followers()));
+        });
+    }
+}

@@ -1,0 +1,152 @@
+package io.fci.sim;
+
+import io.fci.core.command.Command;
+import io.fci.core.explain.Explain;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// The course of a run with a replicated group: faults of its copies, then of everything, recovery, and the lasting
+/// loss of single copies.
+final class ReplicationScenario {
+    private static final long COPY_FAULTS = 40 * Timeline.SECOND;
+    private static final long ALL_FAULTS = 32 * Timeline.SECOND;
+    /// No proposal is under way for longer.
+    private static final long MAX_PROPOSAL_DELAY = 12 * Timeline.SECOND;
+    /// A copy that has failed repeatedly is restarted after 30 s, and a slow one is held down for up to a minute.
+    private static final long RECOVERY = 120 * Timeline.SECOND;
+    /// Stuck commits fail a primary after 10 s, a lost proposal takes as long, and fencing may need a person.
+    private static final long FAILOVER = 45 * Timeline.SECOND;
+    private static final long POLL = 200 * Timeline.MILLI;
+    private static final long STEADY = 4 * Timeline.SECOND;
+
+    private final Database database;
+    private final World world;
+    private final Dice dice;
+
+    ReplicationScenario(Database database) {
+        this.database = database;
+        this.world = database.world;
+        this.dice = database.dice;
+    }
+
+    void play() {
+        found();
+        database.install();
+        var operator = new DatabaseOperator(database);
+        new Caretaker(world);
+        restore(operator);
+        // In the other runs, the faults also meet the adoption and the first clones.
+        if (world.ridesThrough) {
+            settle();
+            new RideThrough(world).play();
+        }
+        world.makeFragile();
+        var copyNemesis = new CopyNemesis(database, operator);
+        pass(COPY_FAULTS);
+        var nemesis = new Nemesis(world).start();
+        pass(ALL_FAULTS);
+        copyNemesis.heal();
+        nemesis.heal();
+        world.mend();
+        pass(MAX_PROPOSAL_DELAY);
+        restore(operator);
+        settle();
+        if (database.minCopies < database.layout.copies()) {
+            loseCopies();
+            settle();
+        }
+        world.oracle.nothingLost();
+    }
+
+    private void found() {
+        world.mend();
+        world.hosts().forEach(Host::boot);
+        Run.rest(world, Optional.empty(), RECOVERY);
+        if (database.layout == CopyLayout.TWO_HOSTS_AND_A_WITNESS) {
+            world.hosts().forEach(Host::migrate);
+            Run.rest(world, Optional.empty(), RECOVERY);
+            var administrator = new MemberAdministrator(world);
+            administrator.join(true);
+            await("the witness was added", RECOVERY, 0, () -> {
+                administrator.request(new Command.ChangeVoters(new TreeSet<>(world.names()), new TreeSet<>()));
+                return Optional.of("it does not vote").filter(_ -> world.log.newest().voters().size() < 3);
+            });
+            Run.rest(world, Optional.empty(), RECOVERY);
+        }
+    }
+
+    private void restore(DatabaseOperator operator) {
+        await("the operator's requests", RECOVERY, 0,
+                () -> Optional.of("the log does not have them").filter(_ -> !operator.restore()));
+    }
+
+    /// Commits resume while one copy stays away, and again when it returns and a standby leaves instead.
+    private void loseCopies() {
+        var first = dice.pick(database.disks());
+        lose(first);
+        bringBack(first);
+        var owner = database.group().owner().orElseThrow().node();
+        for (var disk : database.disks()) {
+            if (disk != first && !disk.host.name.equals(owner)) {
+                world.note(disk + " reaches no other copy from now on");
+                disk.isolated = true;
+                awaitCommitsWithout(disk, RECOVERY);
+                bringBack(disk);
+            }
+        }
+    }
+
+    private void lose(CopyDisk disk) {
+        world.note(disk + " is lost while all else is well");
+        switch (dice.roll(3)) {
+            case 0 -> disk.host.crash();
+            case 1 -> world.wire.silence(disk.host.name, world.names(), true, true);
+            default -> disk.program().orElseThrow().hangs = true;
+        }
+        awaitCommitsWithout(disk, FAILOVER);
+    }
+
+    private void awaitCommitsWithout(CopyDisk disk, long bound) {
+        pass(STEADY);
+        await("the loss of " + disk, bound, STEADY, () -> database.oracle.unrest(Optional.of(disk.host.name)));
+    }
+
+    private void bringBack(CopyDisk disk) {
+        disk.isolated = false;
+        disk.host.boot();
+        world.wire.heal();
+    }
+
+    private void settle() {
+        await("everything was healed", RECOVERY, STEADY,
+                () -> database.oracle.unrest(Optional.empty()).or(() -> world.oracle.unrest(Optional.empty())));
+    }
+
+    /// Waits until there has been no problem for `steady` nanoseconds.
+    private void await(String after, long bound, long steady, Supplier<Optional<String>> problem) {
+        long deadline = world.time.now() + bound;
+        long calmFrom = world.time.now();
+        do {
+            pass(POLL);
+            var found = problem.get();
+            if (found.isPresent() && world.time.now() > deadline) {
+                throw new Violation(found.get() + ", " + bound / Timeline.SECOND + " s after " + after + details());
+            }
+            calmFrom = found.isPresent() ? world.time.now() : calmFrom;
+        } while (world.time.now() - calmFrom <= steady);
+    }
+
+    private String details() {
+        var state = world.log.newest();
+        var text = new StringBuilder("\n  " + database.layout + ", min_copies " + database.minCopies);
+        state.groups().values()
+                .forEach(group -> text.append("\n  ").append(Explain.of(state, group, state.clusterTime()).headline()));
+        database.disks().forEach(disk -> text.append("\n  " + disk + ": " + disk.program()));
+        return text.toString();
+    }
+
+    private void pass(long nanos) {
+        Run.pass(world, world.time.now() + nanos);
+    }
+}
