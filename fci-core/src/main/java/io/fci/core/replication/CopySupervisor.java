@@ -161,6 +161,10 @@ public final class CopySupervisor {
             return Optional
                     .of(status.get().phase() == Phase.STOPPED && !note.isEmpty() ? note : "its server has restarted");
         }
+        // A rebuild need not restart the server. Such a copy refuses its promotion, and no timeout would end the wait.
+        if (status.filter(each -> !each.dataId().equals(group.replication().copy(self).dataId())).isPresent()) {
+            return Optional.of("its copy no longer has the data for which it was chosen");
+        }
         // Another primary helps only if the other copies could commit without this one.
         var others = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
                 .filter(node -> !node.equals(self) && mayFollowAnother(state, group, node)).toList();

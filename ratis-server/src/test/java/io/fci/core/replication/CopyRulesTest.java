@@ -88,6 +88,18 @@ class CopyRulesTest {
     }
 
     @Test
+    void aChosenCopyWhoseDataWasReplacedWithoutARestartIsPassedOver() {
+        cluster.hosts.get(B).cutOff = true;
+        cluster.move(B);
+        cluster.runUntil("b is chosen", () -> cluster.owner(DB).filter(B::equals).isPresent());
+        cluster.hosts.get(B).copy.wipe();
+        cluster.boot(B);
+        cluster.awaitComplete();
+        assertThat(cluster.commits()).isTrue();
+        assertThat(cluster.hasLostAWrite()).isFalse();
+    }
+
+    @Test
     void commitsWaitRatherThanGoToOneCopy() {
         cluster.crash(B);
         cluster.crash(C);
