@@ -3,12 +3,15 @@ package io.fci.sim;
 import io.fci.core.RecoveredState;
 import io.fci.core.command.Command;
 import io.fci.core.command.RecoveryDecision;
+import io.fci.core.placement.Placement;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Replication;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,9 +163,23 @@ final class CommitOracle {
                 }
             }
         }
+        checkEligibility(entry.after(), group);
         requiredDisks = Math.clamp(is.inSync().size(), requiredDisks, database.minCopies);
         if (recovered.isEmpty() && is.inSync().size() == database.disks().size()) {
             recovered = Optional.of(database.world.keeps(Rule.R2_A_RECOVERY_TRUSTS_NO_COPY) ? recover(entry) : is);
+        }
+    }
+
+    /// A copy that is behind rarely wins among the offers, so that would hide its being eligible.
+    private void checkEligibility(State state, Group group) {
+        for (var disk : database.disks()) {
+            boolean reported = CopyStates.report(state, group, disk.host.name)
+                    .filter(report -> report.phase() == CopyReport.Phase.STANDBY)
+                    .filter(report -> report.dataId().equals(disk.dataId())).isPresent();
+            if (reported && !disk.isInSync(group.replication())
+                    && Placement.eligible(state, group.name(), group.spec(), disk.host.name)) {
+                throw new Violation(disk + " could get the group, although its data is not in sync");
+            }
         }
     }
 

@@ -24,6 +24,16 @@ final class CopyNemesis {
         this.world = database.world;
         this.dice = database.dice;
         this.operator = operator;
+        }
+
+    /// Faults to strike one at a time in a healthy group, so that no later fault repairs what one has left stuck.
+    List<Runnable> singleFaults() {
+        return List.of(() -> rebuildUnreported(standby()), () -> primary().ifPresent(this::restartServer),
+                () -> wipe(dice.pick(database.disks())), this::failOverWithUnequalCopies);
+    }
+
+    /// Faults follow each other until [#heal].
+    void start() {
         world.log.entries().forEach(this::remember);
         world.log.observe(this::committed);
         next();
@@ -60,7 +70,7 @@ final class CopyNemesis {
             case 5 -> wipe(disk);
             case 6 -> hang(disk);
             case 7 -> restartDaemonBehind(disk.host);
-            case 8 -> rebuildUnreported(disk);
+            case 8 -> rebuildUnreported(standby());
             case 9 -> dropAllStandbys();
             case 10 -> primary().ifPresent(this::interrupt);
             case 11 -> disk.program().ifPresent(program -> program.driver.breakStream());
@@ -70,6 +80,19 @@ final class CopyNemesis {
 
     private Optional<CopyDisk> primary() {
         return database.group().owner().map(owner -> database.disk(owner.node()));
+    }
+
+    private CopyDisk standby() {
+        return dice.pick(database.disks().stream().filter(disk -> !primary().equals(Optional.of(disk))).toList());
+    }
+
+    /// The next primary has commits that have not returned, and that a standby lacks.
+    private void failOverWithUnequalCopies() {
+        var behind = standby();
+        world.note(behind + " is slow during a failover");
+        behind.lagNanos = 3 * Timeline.SECOND / 2;
+        within(800, () -> primary().ifPresent(this::kill));
+        world.time.after(3 * Timeline.SECOND, () -> behind.lagNanos = 0);
     }
 
     private void slowDown(CopyDisk disk) {
@@ -110,11 +133,15 @@ final class CopyNemesis {
             case 0 -> crash(disk.host);
             case 1 -> kill(disk);
             case 2 -> restartDaemonBehind(disk.host);
-            default -> disk.program().filter(CopyProgramTwin::acts).ifPresent(program -> {
-                world.note("the server of " + disk + " restarts");
-                program.driver.restartServer();
-            });
+            default -> restartServer(disk);
         }
+    }
+
+    private void restartServer(CopyDisk disk) {
+        disk.program().filter(CopyProgramTwin::acts).ifPresent(program -> {
+            world.note("the server of " + disk + " restarts");
+            program.driver.restartServer();
+        });
     }
 
     private void wipe(CopyDisk disk) {
@@ -151,7 +178,10 @@ final class CopyNemesis {
     private void rebuildUnreported(CopyDisk disk) {
         disk.program().ifPresent(program -> program.driver.breakStream());
         disk.host.killDaemon(Timeline.SECOND);
-        within(800, () -> operator.move(disk.host.name));
+        // A request may go to the missing daemon, or find no leader.
+        for (int i = 0; i < 4; i++) {
+            within(800, () -> operator.move(disk.host.name));
+        }
     }
 
     /// Safety must not depend on which set a promoted owner asks for.

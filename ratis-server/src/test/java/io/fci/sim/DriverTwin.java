@@ -161,7 +161,7 @@ final class DriverTwin implements CopyDriver {
             if (server.reaches(source)) {
                 disk.replace(database.newId("data"), snapshot);
                 // PostgreSQL restarts for a rebuild, and the server of a driver program does not.
-                if (database.dice.oneIn(3)) {
+                if (database.dice.oneIn(4)) {
                     newRun();
                 }
             }

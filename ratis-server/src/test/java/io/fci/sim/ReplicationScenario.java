@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The course of a run with a replicated group: faults of its copies, then of everything, recovery, and the lasting
-/// loss of single copies.
+/// The course of a run with a replicated group: single faults, many faults of its copies and then of everything,
+/// recovery, and the lasting loss of single copies.
 final class ReplicationScenario {
-    private static final long COPY_FAULTS = 40 * Timeline.SECOND;
+    private static final long COPY_FAULTS = 24 * Timeline.SECOND;
     private static final long ALL_FAULTS = 32 * Timeline.SECOND;
     /// No proposal is under way for longer.
     private static final long MAX_PROPOSAL_DELAY = 12 * Timeline.SECOND;
@@ -36,13 +36,13 @@ final class ReplicationScenario {
         var operator = new DatabaseOperator(database);
         new Caretaker(world);
         restore(operator);
+        var copyNemesis = new CopyNemesis(database, operator);
         // In the other runs, the faults also meet the adoption and the first clones.
-        if (world.ridesThrough) {
-            settle();
-            new RideThrough(world).play();
+        if (!dice.oneIn(5)) {
+            strikeSingleFaults(copyNemesis);
         }
         world.makeFragile();
-        var copyNemesis = new CopyNemesis(database, operator);
+        copyNemesis.start();
         pass(COPY_FAULTS);
         var nemesis = new Nemesis(world).start();
         pass(ALL_FAULTS);
@@ -73,6 +73,19 @@ final class ReplicationScenario {
                 return Optional.of("it does not vote").filter(_ -> world.log.newest().voters().size() < 3);
             });
             Run.rest(world, Optional.empty(), RECOVERY);
+        }
+    }
+
+    private void strikeSingleFaults(CopyNemesis nemesis) {
+        settle();
+        if (world.ridesThrough) {
+            new RideThrough(world).play();
+            settle();
+        }
+        for (var fault : nemesis.singleFaults()) {
+            fault.run();
+            pass(STEADY);
+            await("a single fault", FAILOVER, 0, () -> database.oracle.unrest(Optional.empty()));
         }
     }
 
