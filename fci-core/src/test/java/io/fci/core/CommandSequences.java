@@ -29,16 +29,29 @@ public final class CommandSequences {
 
     /// @param longest how many commands after the one that begins the cluster
     public static Arbitrary<History> histories(int longest) {
+        return histories(longest, false);
+    }
+
+    /// Also logs with replicated data and groups on every node, for properties that hold for any kind of group.
+    public static Arbitrary<History> historiesWithCopies() {
+        return Arbitraries.oneOf(histories(), histories(160, true));
+    }
+
+    private static Arbitrary<History> histories(int longest, boolean copies) {
         return Combinators.combine(Arbitraries.integers().between(3, 5),
                 Arbitraries.longs()
                         .dontShrink()
                         .list()
                         .ofMaxSize(longest)
                         .withSizeDistribution(RandomDistribution.uniform()))
-                .as(CommandSequences::of);
+                .as((nodes, choices) -> of(nodes, choices, copies));
     }
 
     static History of(int nodes, List<Long> choices) {
+        return of(nodes, choices, false);
+    }
+
+    static History of(int nodes, List<Long> choices, boolean copies) {
         var entries = new ArrayList<Entry>();
         entries.add(new Entry(0, WALL, List.of(Proposal.of(init(nodes)))));
         var state = Cluster.apply(State.EMPTY, entries.getFirst()).state();
@@ -52,7 +65,7 @@ public final class CommandSequences {
             }
             var random = new Random(choices.get(i));
             long time = state.clusterTime() + pause(random);
-            var entry = new Entry(time, WALL + time, List.of(proposal(random, state, entries)));
+            var entry = new Entry(time, WALL + time, List.of(proposal(random, state, entries, copies)));
             entries.add(entry);
             state = Cluster.apply(state, entry).state();
         }
@@ -80,11 +93,12 @@ public final class CommandSequences {
         };
     }
 
-    private static Proposal proposal(Random random, State state, List<Entry> entries) {
+    private static Proposal proposal(Random random, State state, List<Entry> entries, boolean copies) {
         if (random.nextInt(12) == 0) {
             return entries.get(random.nextInt(entries.size())).proposals().getFirst();
         }
-        var command = new PlausibleCommands(random, state).next();
+        var ofCopies = copies ? new PlausibleCopies(random, state).next() : Optional.<Command>empty();
+        var command = ofCopies.orElseGet(new PlausibleCommands(random, state)::next);
         var request = random.nextInt(3) == 0
                 ? Optional.of(new Proposal.Request("r" + random.nextInt(200), digest(command)))
                 : Optional.<Proposal.Request>empty();

@@ -13,6 +13,9 @@ import io.fci.core.state.AddressRouting;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Conditions;
+import io.fci.core.state.Copy;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.Event;
@@ -56,6 +59,8 @@ import io.fci.core.state.ProbeState;
 import io.fci.core.state.Provision;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.Receipt;
+import io.fci.core.state.Replicated;
+import io.fci.core.state.Replication;
 import io.fci.core.state.Requests;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.RequirementState;
@@ -140,7 +145,7 @@ public final class CoreRandom {
     private NotificationTarget.Spec notificationSpec() {
         return new NotificationTarget.Spec(text(),
                 flag() ? new NotificationTarget.Webhook(text()) : new NotificationTarget.Program(some(this::text)),
-                Event.Severity.values()[random.nextInt(Event.Severity.values().length)]);
+                of(Event.Severity.values()), flag());
     }
 
     private Command notificationCommand() {
@@ -220,22 +225,23 @@ public final class CoreRandom {
         var facts = new TreeMap<String, String>();
         some(this::text).forEach(key -> facts.put(key, text()));
         return new Event(natural(), number(), natural(), of(Event.Severity.values()), text(), text(),
-                maybe(this::nodeName), message(), maybeNatural(), facts);
+                maybe(this::nodeName), message(), maybeNatural(), facts, maybeNatural());
     }
 
     Entry entry() {
         return new Entry(natural(), natural(), some(this::proposal));
     }
 
-    Proposal proposal() {
+    public Proposal proposal() {
         return new Proposal(maybe(() -> new Proposal.Request(text(), text())), text(), command(),
                 maybe(() -> new Proposal.Target(groupName(), maybe(this::text))));
     }
 
     Command command() {
-        return switch (random.nextInt(43)) {
+        return switch (random.nextInt(53)) {
+            case 43, 44, 45, 46 -> copyCommand();
             case 42 -> new Command.RecordRefusal(new Requests.Refused(text(), text()));
-            case 39, 40, 41 -> suspensionCommand();
+            case 39, 40, 41, 47, 48, 49, 50, 51, 52 -> suspensionCommand();
             case 38 -> new Command.ReportRequirements(nodeName(), natural(), groupName(), text(), natural(),
                     named(this::requirementFailure, _ -> number()));
             case 37 -> notificationCommand();
@@ -281,7 +287,8 @@ public final class CoreRandom {
                     () -> new Command.StoppedResource(resourceName(), number(), natural())),
                     maybe(() -> new Command.GuardStop(of(StopReason.values()), of(LossReason.values()), natural())),
                     maybe(this::natural).map(OptionalLong::of).orElse(OptionalLong.empty()));
-            case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text), maybe(this::conditions));
+            case 12 -> new Command.ReportConcerns(nodeName(), natural(), some(this::text), maybe(this::conditions),
+                    some(this::text));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding),
                             named(this::text, _ -> resourceName()))));
@@ -301,6 +308,7 @@ public final class CoreRandom {
         return ProbeState.NONE.withResult(nodeName(), some(this::probeFinding))
                 .withRequests(some(this::nodeName), natural()).withStartHeld(flag())
                 .withHeldResources(new TreeSet<>(some(this::resourceName))).withFormerOwner(nodeName())
+                .withUncleanNode(nodeName())
                 .withFingerprint(resourceName(), text());
     }
 
@@ -327,7 +335,7 @@ public final class CoreRandom {
             case 3 -> new Command.Report.Mended(text());
             case 0 -> new Command.Report.Online(maybe(this::text));
             case 5 -> new Command.Report.Checked(flag(), text());
-            case 1 -> new Command.Report.Stopped();
+            case 1 -> new Command.Report.Stopped(flag());
             case 2 -> new Command.Report.Stuck(text());
             default -> new Command.Report.Failed(text(), maybe(this::text));
         };
@@ -353,7 +361,8 @@ public final class CoreRandom {
                 new Node.Health(some(this::text), maybe(this::text), conditions(),
                         maybe(() -> new Node.Unattended(of(LossReason.values()), text()))),
                 flag() ? Fencing.NONE : fencing(),
-                new Node.Administration(flag() ? new PauseState.Open(0, 0) : paused(), maybe(this::hold)));
+                new Node.Administration(flag() ? new PauseState.Open(natural(), natural()) : paused(),
+                        maybe(this::hold)));
     }
 
     private Moment moment() {
@@ -408,15 +417,16 @@ public final class CoreRandom {
     private Group group() {
         var resources = new TreeMap<ResourceName, ResourceState>();
         some(this::resourceName).forEach(r -> resources.put(r, resourceState()));
+        var name = random.nextInt(FEW) == 0 ? groupName().on(nodeName()) : groupName();
         var versions = new Group.Versions(natural(), natural(), natural(), natural(), natural(), text());
-        return new Group(new Group.Meta(groupName(), text(), versions, labels(), flag()),
+        return new Group(new Group.Meta(name, text(), versions, labels(), flag()),
                 new Group.Specified(spec(), of(Group.Desired.values()), former(), lacks()), ownership(), resources,
                 new Group.Administration(new TreeSet<>(some(this::resourceName)),
                         flag() ? Holds.NONE : new Holds(maybe(this::hold), holds(), holds())),
                 new Group.History(maybe(this::nodeName), some(this::natural), maybeNatural(), maybeNatural(),
                         some(() -> new Reservation(resourceName(), text(), natural())), epochState(),
                         new FailbackExclusions(maybe(this::nodeName), new TreeSet<>(some(this::nodeName)))),
-                probes(), requirementState());
+                probes(), requirementState(), flag() ? Replication.NONE : replication());
     }
 
     private Command.Terms terms() {
@@ -481,7 +491,7 @@ public final class CoreRandom {
     private Operation operation() {
         return new Operation(natural(), of(Operation.Kind.values()),
                 flag() ? new Operation.About.OfGroup(groupName()) : new Operation.About.OfNode(nodeName()),
-                new Operation.Trigger(text(), of(Operation.Cause.values()), message()),
+                new Operation.Trigger(text(), of(Operation.Cause.values()), message(), maybeNatural()),
                 new Operation.Route(maybe(this::nodeName), maybe(this::nodeName)),
                 new Operation.Course(progress(), some(this::step), moment(), natural(),
                         new Operation.Outage(maybeNatural(), maybeNatural())));
@@ -517,12 +527,13 @@ public final class CoreRandom {
         return new GroupSpec(some(this::nodeName), some(this::nodeName),
                 new GroupSpec.FailoverPolicy(flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural()),
                 some(this::resource), text(), of(Takeover.values()), failback(),
-                new GroupSpec.Apart(some(this::text), flag()), number(), some(this::requirement), maybeNatural());
+                new GroupSpec.Apart(some(this::text), flag()), number(), some(this::requirement), maybeNatural(),
+                flag());
     }
 
     private GroupRequirement requirement() {
         if (random.nextInt(FEW) == 0) {
-            return new GroupRequirement.OnlineGroup(groupName());
+            return new GroupRequirement.OnlineGroup(groupName(), of(GroupRequirement.Where.values()));
         }
         var way = check().way();
         return new NodeRequirement(switch (random.nextInt(7)) {
@@ -580,7 +591,8 @@ public final class CoreRandom {
     }
 
     private ResourceKind kind() {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
+            case 7 -> replicated();
             case 6 -> new ResourceKind.SystemdUnit(text());
             case 0 ->
                 new ResourceKind.IpAddress(text(), number(), maybe(this::text), announce(), flag(), clients(), flag(),
@@ -593,9 +605,54 @@ public final class CoreRandom {
                     : ResourceKind.Ipv6Tunnel.Protocol.SIX_TO_FOUR, maybe(this::text), maybe(this::text), flag());
             case 5 -> new FileSystem(text(), text(), text(), text(), flag(), flag());
             case 4 -> new OcfAgent("x:" + text(), labels(), some(this::text), natural(),
-                    some(() -> new OcfAgent.DeepMonitor(number(), natural())), flag());
-            default -> new ResourceKind.Process(some(this::text), labels(), maybe(this::text), maybe(this::text),
-                    number(), some(this::text), readiness(), provision());
+                    some(() -> new OcfAgent.DeepMonitor(number(), natural())), flag(), flag());
+            default -> process();
+        };
+    }
+
+    private ResourceKind.Process process() {
+        return new ResourceKind.Process(some(this::text), labels(), maybe(this::text), maybe(this::text), number(),
+                some(this::text), readiness(), provision());
+    }
+
+    private Replicated replicated() {
+        var engine = flag()
+                ? new Replicated.Postgresql(text(), text(), text(), text(), text(), natural())
+                : new Replicated.Driven(process(), some(this::text));
+        return new Replicated(engine, new Replicated.Policy(nodeName(),
+                flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural(), flag()));
+    }
+
+    private Replication replication() {
+        return new Replication(named(this::copy, _ -> nodeName()), natural(),
+                new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName)),
+                new Replication.Secret(text()));
+    }
+
+    private Copy copy() {
+        return new Copy(of(Copy.Membership.values()), text(), maybe(this::message), maybe(this::text),
+                maybe(this::copyReport), natural());
+    }
+
+    private CopyReport copyReport() {
+        return new CopyReport(natural(), number(), text(), of(CopyReport.Phase.values()), text(),
+                maybe(() -> new CopyReport.Offer(position(), natural())),
+                new CopyReport.Details(number(), natural(), flag(), text(), text()));
+    }
+
+    private CopyPosition position() {
+        return new CopyPosition(natural(), natural());
+    }
+
+    private Command copyCommand() {
+        return switch (random.nextInt(8)) {
+            case 0 -> new Command.SetCopies(groupName(), nodeName(), natural(), position(),
+                    named(this::text, _ -> nodeName()), flag());
+            case 1 -> new Command.ConfirmCopy(groupName(), nodeName(), natural());
+            case 2 -> new Command.PrimaryPrepared(groupName(), nodeName(), natural());
+            case 3 -> new Command.AcceptDataLoss(groupName(), nodeName(), maybeNatural());
+            case 4 -> new Command.RebuildCopy(groupName(), nodeName());
+            default -> new Command.ReportCopy(groupName(), nodeName(), copyReport(), new Replication.Secret(text()));
         };
     }
 
@@ -656,12 +713,14 @@ public final class CoreRandom {
 
     /// Whole characters only: half of a surrogate pair is no text.
     private String text() {
-        int length = random.nextInt(6);
-        return random.ints(0, 0x11000)
-                .filter(c -> c < Character.MIN_SURROGATE || c > Character.MAX_SURROGATE)
-                .limit(length)
-                .mapToObj(Character::toString)
-                .reduce("", String::concat);
+        var text = new StringBuilder();
+        for (int left = random.nextInt(6); left > 0; left--) {
+            int c = random.nextInt(0x11000);
+            if (c < Character.MIN_SURROGATE || c > Character.MAX_SURROGATE) {
+                text.appendCodePoint(c);
+            }
+        }
+        return text.toString();
     }
 
     private long natural() {

@@ -22,7 +22,7 @@ import net.jqwik.api.Tag;
 class DeadlinesPropertyTest {
     @Provide
     Arbitrary<History> histories() {
-        return CommandSequences.histories();
+        return CommandSequences.historiesWithCopies();
     }
 
     private static State pass(State state, long now) {

@@ -119,6 +119,6 @@ class DeterminismPropertyTest {
 
     @Provide
     Arbitrary<History> histories() {
-        return CommandSequences.histories();
+        return CommandSequences.historiesWithCopies();
     }
 }

@@ -90,6 +90,6 @@ class IndexesPropertyTest {
 
     @Provide
     Arbitrary<History> histories() {
-        return CommandSequences.histories();
+        return CommandSequences.historiesWithCopies();
     }
 }

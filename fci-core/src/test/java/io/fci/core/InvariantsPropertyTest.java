@@ -16,6 +16,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// Whatever is asked in whatever order, the state stays sound.
 class InvariantsPropertyTest {
@@ -47,6 +48,13 @@ class InvariantsPropertyTest {
                 assertThat(Wording.of(event)).isNotBlank().doesNotContain("Optional", "[", "NaN", "null");
             }
         }
+    }
+
+    @Property(edgeCases = EdgeCasesMode.NONE)
+    @Tag("thorough")
+    void statesAndStepsAreSoundWithCopiesToo(@ForAll("historiesWithCopies") History history) {
+        everyStateIsSound(history);
+        everyStepFollowsFromTheOneBefore(history);
     }
 
     /// Programs go by these words.
@@ -85,6 +93,11 @@ class InvariantsPropertyTest {
                 "GROUP_OFFLINE", "GROUP_BLOCKED", "GROUP_FAILED", "GROUP_FAILING_OVER", "GROUP_DELETED",
                 "GROUP_RELEASED", "GROUP_RETRIED", "RESOURCE_RESTARTING", "REQUEST_ID_REUSED", "OWNER_CHANGED",
                 "WOULD_DISRUPT", "ADDRESS_IN_USE", "NODE_NOT_ELIGIBLE", "NO_ELIGIBLE_NODE", "OPERATION_IN_PROGRESS");
+    }
+
+    @Provide
+    Arbitrary<History> historiesWithCopies() {
+        return CommandSequences.historiesWithCopies();
     }
 
     @Provide

@@ -11,25 +11,33 @@ import io.fci.core.membership.VoterStep;
 import io.fci.core.state.Access;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
+import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Event;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.HealthCheck;
 import io.fci.core.state.Message;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeFinding;
+import io.fci.core.state.Requests;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,13 +48,15 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// A random log for the recordings of a release. It mixes [PlausibleCommands] with what they leave out: members, users,
-/// notifications, requirements, probes, routes, storage, masks and preconditions.
+/// notifications, requirements, probes, routes, storage, masks and preconditions. The last part adds
+/// [PlausibleCopies].
 public final class MixedLog {
     private static final long WALL = 1_700_000_000_000L;
-    private static final int COMMANDS = 400;
+    private static final int COMMANDS = 240;
 
     private final Random random;
     private final List<Entry> entries = new ArrayList<>();
@@ -62,18 +72,19 @@ public final class MixedLog {
         CommandSequences.allUp(3 + seed % 3).entries().forEach(log::append);
         if (seed % 4 == 3) {
             log.propose(new Command.RaiseLevel(Feature.NEWEST - 1));
-            log.run(COMMANDS / 4);
+            log.run(COMMANDS / 4, log::nextWithCopies);
         }
         log.propose(new Command.RaiseLevel(Feature.NEWEST));
         log.state.nodes().values().forEach(node -> log.propose(log.enrol(node)));
-        log.run(COMMANDS);
+        log.run(COMMANDS, log::next);
+        log.run(COMMANDS, log::nextWithCopies);
         return new History(log.entries);
     }
 
-    private void run(int commands) {
+    private void run(int commands, Supplier<Command> generator) {
         // PlausibleCommands needs two nodes.
         for (int i = 0; i < commands && state.nodes().size() > 1; i++) {
-            var command = next();
+            var command = generator.get();
             if (!(command instanceof Command.RemoveNode) || state.nodes().size() > 3) {
                 propose(command);
             }
@@ -95,11 +106,17 @@ public final class MixedLog {
         state = Cluster.apply(state, entry).state();
     }
 
+    private Command nextWithCopies() {
+        return new PlausibleCopies(random, state).next().orElseGet(this::next);
+    }
+
     private Command next() {
         var node = pick(state.nodes().values());
         return switch (random.nextInt(20)) {
-            case 0 -> access();
-            case 1 -> notification();
+            case 0 -> random.nextInt(6) == 0
+                    ? new Command.RecordRefusal(new Requests.Refused("NOT_FOUND", "there is no such group"))
+                    : access();
+            case 1 -> state.groups().isEmpty() || random.nextInt(4) > 0 ? notification() : rename();
             case 2, 3 -> membership(node);
             case 4, 5 -> leaderStep().orElseGet(this::plausible);
             case 6, 7, 8, 9, 10, 11, 12 -> state.groups().isEmpty()
@@ -117,6 +134,11 @@ public final class MixedLog {
                     .withMask(maybe(new UpdateMask(some(List.of(UpdateMask.Part.values())), some(List.of("tier")))));
             case Command.DrainNode c -> new Command.DrainNode(c.node(), c.reason(), c.target(), c.keepGroups(),
                     random.nextBoolean(), 2, random.nextBoolean());
+            case Command.GuardUp c -> new Command.GuardUp(c.node(), c.guardUuid(), c.previousIncarnation(), c.profile(),
+                    c.concerns(), c.networks(), c.tunnels(), c.teardown(), random.nextInt(2) * 700L,
+                    random.nextInt(8) == 0);
+            case Command.ChangeSettings c when random.nextBoolean() ->
+                new Command.ChangeSettings(Sorted.with(c.values(), ClusterSetting.COLD_START_WAIT, 10_000L));
             case Command other -> other;
         };
     }
@@ -127,9 +149,20 @@ public final class MixedLog {
             resources.add(new ResourceSpec(new ResourceName("disk" + resources.size()), List.of(),
                     resources.getFirst().policy(), storage()));
         }
+        if (random.nextInt(6) == 0) {
+            resources.add(new ResourceSpec(new ResourceName("unit" + resources.size()), List.of(),
+                    ResourcePolicy.DEFAULT, new ResourceKind.SystemdUnit(pick(List.of("web.service", "job.timer")))));
+        }
         return spec.withResources(resources).withRequires(random.nextBoolean()
                 ? List.of()
-                : Words.requirements(pick(List.of("eth1", "eth1!", "eth2,eth1!", "group:sql", "group:mail,eth1"))));
+                : requirements());
+    }
+
+    private List<GroupRequirement> requirements() {
+        return random.nextInt(4) == 0
+                ? List.of(new NodeRequirement(new NodeRequirement.Link("eth3"), 1_000, 3_000, 3, 2, false,
+                        maybe("uplink"), 20 * random.nextInt(3)))
+                : Words.requirements(pick(List.of("eth1", "eth1!", "eth2,eth1!", "group:sql", "group:mail,eth1")));
     }
 
     private ResourceSpec extend(ResourceSpec resource) {
@@ -164,30 +197,50 @@ public final class MixedLog {
     private Command report(Node node, Group group) {
         var owner = group.owner().filter(_ -> random.nextBoolean());
         return owner.flatMap(each -> progress(group, each)).orElseGet(() -> switch (random.nextInt(8)) {
-            case 0 -> new Command.ReportConcerns(node.name(), node.life().last(), List.of(), Optional.of(
-                    new Conditions(List.of(), random.nextInt(3) == 0 ? List.of("10.77.0.0/24") : List.of())));
+            case 0 -> concerns(node);
             case 1, 2, 3 -> probes(node, group);
             default -> requirements(node, group);
         });
     }
 
+    private Command concerns(Node node) {
+        var warning = maybe(new NodeWarning(pick(List.of(NodeWarning.Kind.values())), "it needs attention"));
+        var conditions = new Conditions(List.of(), random.nextInt(3) == 0 ? List.of("10.77.0.0/24") : List.of(),
+                warning.stream().toList());
+        return new Command.ReportConcerns(node.name(), node.life().last(),
+                warning.map(NodeWarning::text).stream().toList(), Optional.of(conditions),
+                List.copyOf(some(node.concerns())));
+    }
+
     /// What an owner reports when it carries out its orders.
     private Optional<Command> progress(Group group, Ownership.Owned owner) {
         if (owner.intent() instanceof Ownership.Intent.Stop) {
-            return Optional.of(new Command.Released(owner.node(), owner.incarnation(), group.name(), owner.epoch()));
+            var released = new Command.Released(owner.node(), owner.incarnation(), group.name(), owner.epoch());
+            return Optional.of(random.nextBoolean() ? released : released.probed(group.versions().generation()));
         }
-        return group.resources().keySet().stream()
-                .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE).findFirst()
+        if (random.nextInt(12) == 0) {
+            return Optional.of(new Command.ReportWatchdogUnits(owner.node(), owner.incarnation(), group.name(),
+                    owner.epoch(), some(group.resources().keySet())));
+        }
+        var pending = group.resources().keySet().stream()
+                .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE).toList();
+        var startedBefore = pending.stream().skip(1).filter(_ -> random.nextInt(3) == 0)
+                .map(name -> new Command.StartedResource(name, group.resource(name).attempt(), 1, 2)).toList();
+        return pending.stream().findFirst()
                 .map(name -> new Command.ReportResource(owner.node(), owner.incarnation(), group.name(), owner.epoch(),
                         name, group.resource(name).attempt(),
-                        random.nextInt(8) == 0 ? new Report.Stopped(true) : new Report.Online(), 1));
+                        random.nextInt(8) == 0 ? new Report.Stopped(true) : new Report.Online(), 1, startedBefore));
     }
 
     private Command probes(Node node, Group group) {
         var findings = group.resources().keySet().stream().filter(_ -> random.nextInt(12) == 0)
                 .map(name -> new ProbeFinding(name, pick(List.of(ProbeFinding.Kind.values())), "runs it")).toList();
+        var fingerprints = new TreeMap<ResourceName, String>();
+        if (random.nextInt(4) == 0) {
+            some(group.resources().keySet()).forEach(name -> fingerprints.put(name, "command" + random.nextInt(3)));
+        }
         return new Command.ReportProbes(node.name(), node.life().last(), Optional
-                .of(new Command.ProbeResult(group.name(), state.revision(), findings))
+                .of(new Command.ProbeResult(group.name(), state.revision(), findings, fingerprints))
                 .filter(_ -> random.nextInt(8) > 0));
     }
 
@@ -196,6 +249,11 @@ public final class MixedLog {
         group.spec().nodeRequirements().forEach(each -> results.put(group.spec().indexOfCheck(each),
                 Optional.of(RequirementResult.Failure.of("no carrier", "")).filter(_ -> random.nextInt(4) == 0)));
         return Command.ReportRequirements.of(node, group, results);
+    }
+
+    private Command rename() {
+        return new Command.RenameGroup(pick(state.groups().keySet()), new GroupName(pick(List.of("old", "sql"))),
+                OptionalLong.empty());
     }
 
     private Command access() {
@@ -216,7 +274,7 @@ public final class MixedLog {
             return new Command.SetNotificationTarget(new NotificationTarget.Spec(name, random.nextBoolean()
                     ? new NotificationTarget.Webhook("http://127.0.0.1/hook")
                     : new NotificationTarget.Program(List.of("/usr/bin/true")),
-                    pick(List.of(Event.Severity.values()))));
+                    pick(List.of(Event.Severity.values())), random.nextBoolean()));
         }
         var pending = target.pending(state);
         var failure = maybe("HTTP 500");

@@ -45,6 +45,7 @@ import java.util.function.Consumer;
 final class Stage {
     /// Each step of a resource takes this long here.
     private static final long STEP_MILLIS = 20;
+    private static final int MAX_SETTLE_STEPS = 200;
 
     private final StringBuilder transcript = new StringBuilder();
     private final List<Entry> entries = new ArrayList<>();
@@ -161,24 +162,42 @@ final class Stage {
                 var founding = Proposal.founding(init(line));
                 submit(founding.request(), founding.command());
             }
+            case "copies" -> transcript.append(CopyScript.status(state, group(line.word())));
+            case "settle" -> settle(line.word());
             case "terms" -> transcript.append(SuspensionScript.terms(state, group(line.word())));
             case "handovers" -> transcript.append(SuspensionScript.handOvers(state, new NodeName(line.word())));
             default -> submit(request, SuspensionScript.parse(state, word, line)
+                    .or(() -> CopyScript.parse(state, word, line))
                     .orElseGet(() -> MembershipScript.parse(state, word, line)));
         }
         line.end();
     }
 
+    /// The group and its copies carry out their orders until none is left.
+    private void settle(String name) {
+        for (int step = 0; step < MAX_SETTLE_STEPS; step++) {
+            var due = CopyProgress.due(state, group(name));
+            if (due.isEmpty()) {
+                return;
+            }
+            time += STEP_MILLIS;
+            submitQuietly(due.getFirst());
+        }
+        throw new IllegalStateException(name + " does not settle:\n" + transcript);
+    }
+
+    /// For reports, which often have no events of their own.
+    private void submitQuietly(Command command) {
+        int length = transcript.length();
+        submit(Optional.empty(), command);
+        if (transcript.indexOf("nothing changes", length) == length) {
+            transcript.setLength(length);
+        }
+    }
+
     private void lead(NodeName leader, Set<NodeName> stale) {
         Consumer<String> say = text -> transcript.append("  the leader ").append(text).append('\n');
-        say.accept(MembershipScript.lead(() -> state, leader, stale, time, command -> {
-            int length = transcript.length();
-            submit(Optional.empty(), command);
-            // Reports have no events of their own.
-            if (transcript.indexOf("nothing changes", length) == length) {
-                transcript.setLength(length);
-            }
-        }, say));
+        say.accept(MembershipScript.lead(() -> state, leader, stale, time, this::submitQuietly, say));
     }
 
     /// A node, a group, or a resource of one: sql/db.
@@ -460,7 +479,8 @@ final class Stage {
             case Outcome.Accepted(var revision, var group, var operation, var _) -> {
                 applied.events().forEach(e -> transcript.append(e.revision()).append(' ').append(Wording.of(e))
                         .append('\n'));
-                if (applied.events().isEmpty()) {
+                boolean recorded = command instanceof Command.ReportCopy && state.revision() > before.revision();
+                if (applied.events().isEmpty() && !recorded) {
                     transcript.append("nothing changes (answered as of revision ").append(revision).append(")\n");
                 }
             }

@@ -107,7 +107,9 @@ final class Words {
 
     /// [requires eth1] [takeover fence|manual] [owners a b] [preferred a] [failovers 1] [failback now] [apart KEY [soft]] [priority N] resources ip=10.77.0.50/24 name=sql.fci.test<-ip app<-name
     /// [policy app restarts 2] ...
+    /// The word every-node may precede all of these.
     static GroupSpec spec(Line line) {
+        boolean everyNode = line.next("every-node");
         var requires = line.next("requires") ? requirements(line.word()) : List.<GroupRequirement>of();
         var takeover = line.next("takeover") ? takeover(line.word()) : Takeover.LEASE;
         var owners = list(line, "owners");
@@ -132,17 +134,26 @@ final class Words {
         }
         return new GroupSpec(owners, preferred,
                 new GroupSpec.FailoverPolicy(max, GroupSpec.FailoverPolicy.DEFAULT.periodMillis()),
-                order.stream().map(resources::get).toList(), "", takeover, failback, apart, priority, requires);
+                order.stream().map(resources::get).toList(), "", takeover, failback, apart, priority, requires)
+                .withEveryNode(everyNode);
     }
 
     /// eth1,eth2!,eth3*20,group:db: a link, a link that is required strictly, one with a weight, and a group.
+    /// local:proxy and standby:db require a copy on the same node.
     static List<GroupRequirement> requirements(String word) {
-        return Arrays.stream(word.split(",", -1)).<GroupRequirement>map(each -> each.startsWith("group:")
-                ? new GroupRequirement.OnlineGroup(new GroupName(each.substring("group:".length())))
+        return Arrays.stream(word.split(",", -1)).<GroupRequirement>map(each -> each.contains(":")
+                ? requiredGroup(each)
                 : new NodeRequirement(new NodeRequirement.Link(each.replaceFirst("[!*].*", "")), 1_000, 3_000, 3, 2,
                         each.endsWith("!"), Optional.empty(),
                         each.contains("*") ? Integer.parseInt(each.substring(each.indexOf('*') + 1)) : 0))
                 .toList();
+    }
+
+    private static GroupRequirement requiredGroup(String word) {
+        var group = new GroupName(word.substring(word.indexOf(':') + 1));
+        return Arrays.stream(GroupRequirement.Where.values())
+                .map(where -> new GroupRequirement.OnlineGroup(group, where))
+                .filter(each -> each.description().equals(word)).findFirst().orElseThrow();
     }
 
     /// "now", "after 5min", or a window: "22:00-04:00" of UTC; the scenario says when it is open.
@@ -251,6 +262,12 @@ final class Words {
     }
 
     private static ResourceKind published(String value, List<AnyOf> dependsOn) {
+        if (value.startsWith("postgresql:") || value.startsWith("redis:")) {
+            return CopyScript.replicated(value);
+        }
+        if (value.startsWith("run:")) {
+            return process(value.substring("run:".length()));
+        }
         if (value.equals("notify")) {
             return new ResourceKind.Process(List.of("/usr/bin/notify"), new TreeMap<>(), Optional.empty(),
                     Optional.empty(), ResourceKind.Process.SIGTERM, List.of(), new Readiness.Notified(0),

@@ -64,7 +64,7 @@ class OverviewWriterTest {
             compare(overview, "nodes", NODE_FIELDS,
                     state.nodes().values().stream().map(node -> NodeWriter.write(state, node, Optional.empty())));
             compare(overview, "groups", GROUP_FIELDS,
-                    state.groups().values().stream().map(group -> GroupWriter.write(state, group)));
+                    state.groups().withoutChildren().map(group -> GroupWriter.write(state, group)));
             compare(overview, "health", HEALTH_FIELDS, Stream.of(ClusterHealthWriter.write(ObservedHealth.of(state))));
             compare(overview, "events", EVENT_FIELDS,
                     state.events().reversed().values().stream().limit(10).map(EventWriter::write));

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 @net.jqwik.api.Tag("thorough")
 class HealthAgreementTest {
+    private static final String NO_STANDBY = " is online, but no other node may run it";
+
     @Test
     void inEveryStateOfTheScenarios() throws IOException {
         ScenarioChanges.ofAllFiles().values().stream().flatMap(List::stream).forEach(change -> agree(change.after()));
@@ -47,16 +49,19 @@ class HealthAgreementTest {
 
     @Test
     void whileAVoterIsFencedAndAnotherIsDown() {
-        List.of(118, 132, 255).forEach(this::inEveryStateOfAGeneratedLog);
+        var state = ScenarioChanges.of(List.of("nodes a b c", "up a b c", "group web owners a c resources app",
+                "online-all web", "fencing b ipmi fence_ipmilan", "lost c", "fence b")).getLast().after();
+        assertThat(agree(state)).as("missing standbys that only the released rules list").isPositive();
     }
 
-    private static void agree(State state) {
+    /// @return how many problems of the released rules a quorum at risk stands for
+    private static long agree(State state) {
         var health = ObservedHealth.of(state);
         var header = ResponseHeader.newBuilder().setFailuresTolerated(Majority.failuresTolerated(state)).build();
         var members = new MembershipSummary(
                 state.nodes().values().stream().map(node -> NodeWriter.write(state, node, Optional.empty())).toList(),
                 MembershipWriter.write(state));
-        var groups = state.groups().values().stream().map(group -> GroupWriter.overview(state, group)).toList();
+        var groups = state.groups().withoutChildren().map(group -> GroupWriter.overview(state, group)).toList();
         var screen = new StatusScreen(header, members, groups, true, ClusterHealthWriter.write(health));
         var metrics = new MetricWriter();
         ClusterMetrics.write(metrics, health);
@@ -67,17 +72,22 @@ class HealthAgreementTest {
         assertThat(health.problems()).allMatch(problem -> !problem.remedy().isEmpty());
         // The rules of the released command, which read the same state through the API.
         var released = new StatusScreen(header, members, groups, true).health();
-        if (released.getVerdict() == Verdict.VERDICT_DEGRADED) {
+        // They are older than groups on every node, which need no standby.
+        var falseAlarms = state.groups().withoutChildren().filter(group -> group.spec().everyNode())
+                .map(group -> group.name() + NO_STANDBY).toList();
+        var problems = released.getProblemsList().stream()
+                .filter(problem -> !falseAlarms.contains(problem.getMessage())).toList();
+        if (released.getVerdict() == Verdict.VERDICT_DEGRADED && !problems.isEmpty()) {
             assertThat(CheckCode.of(screen.health())).as("%s", released).isIn(CheckCode.WARNING, CheckCode.CRITICAL);
             // A quorum at risk stands for the missing standbys. The released rules fold them too, but not during
             // fencing.
             boolean atRisk = health.problems().stream()
                     .anyMatch(problem -> problem.code() == ProblemCode.QUORUM_AT_RISK);
-            long expected = released.getProblemsList().stream()
-                    .filter(problem -> !(atRisk
-                            && problem.getMessage().contains(" is online, but no other node may run it")))
+            long expected = problems.stream().filter(problem -> !(atRisk && problem.getMessage().contains(NO_STANDBY)))
                     .count();
             assertThat(health.problems()).as("%s", released).hasSizeGreaterThanOrEqualTo((int) expected);
+            return problems.size() - expected;
         }
+        return 0;
     }
 }

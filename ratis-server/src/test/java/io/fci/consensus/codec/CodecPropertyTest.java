@@ -3,7 +3,9 @@ package io.fci.consensus.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.codec.StateCodec.Snapshot;
+import io.fci.core.CommandSequences;
 import io.fci.core.CoreArbitraries;
+import io.fci.core.History;
 import io.fci.core.command.Entry;
 import io.fci.core.command.Outcome;
 import io.fci.core.reconcile.Memo;
@@ -107,7 +109,7 @@ class CodecPropertyTest {
 
     @Provide
     Arbitrary<State> reachedStates() {
-        return CoreArbitraries.reachedStates();
+        return CommandSequences.historiesWithCopies().map(History::end);
     }
 
     @Provide

@@ -1,0 +1,94 @@
+package io.fci.core;
+
+import io.fci.core.Words.Line;
+import io.fci.core.command.Command;
+import io.fci.core.explain.CopySummary;
+import io.fci.core.explain.CopyView;
+import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Replicated;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The words of scenarios for replicated data.
+final class CopyScript {
+    private CopyScript() {}
+
+    /// postgresql:a, postgresql:a:3 or redis:a:async: the engine, `data_from`, and `min_copies` or the mode.
+    static Replicated replicated(String value) {
+        var parts = value.split(":", -1);
+        boolean asynchronous = value.endsWith(":async");
+        var minCopies = parts.length == 2 || asynchronous
+                ? OptionalInt.empty()
+                : OptionalInt.of(Integer.parseInt(parts[2]));
+        var engine = parts[0].equals("postgresql")
+                ? new Replicated.Postgresql("15/main", "", "", "", "postgres", 0)
+                : new Replicated.Driven(new ResourceKind.Process(List.of("/usr/bin/redis-server"), Sorted.empty(),
+                        Optional.empty(), Optional.empty(), ResourceKind.Process.SIGTERM), Replicated.Driven.REDIS);
+        return new Replicated(engine, new Replicated.Policy(new NodeName(parts[1]), minCopies,
+                Replicated.Policy.STANDBY_TIMEOUT_MILLIS, asynchronous));
+    }
+
+    /// Empty for a word of another script.
+    static Optional<Command> parse(State state, String word, Line line) {
+        return Optional.ofNullable(switch (word) {
+            case "copy" -> report(state, group(state, line), node(line), line);
+            case "set-copies" -> set(group(state, line), line);
+            case "confirm-copy" -> {
+                var group = group(state, line);
+                yield new Command.ConfirmCopy(group.name(), node(line), version(group, line));
+            }
+            case "prepared" -> CopyProgress.prepared(group(state, line));
+            case "accept-data-loss" ->
+                new Command.AcceptDataLoss(new GroupName(line.word()), node(line), OptionalLong.empty());
+            case "rebuild" -> new Command.RebuildCopy(new GroupName(line.word()), node(line));
+            default -> null;
+        });
+    }
+
+    /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait]. A standby or a primary keeps its
+    /// data ID by default.
+    private static Command report(State state, Group group, NodeName node, Line line) {
+        var phase = CopyReport.Phase.valueOf(line.word().toUpperCase(Locale.ROOT));
+        boolean hasData = phase == CopyReport.Phase.STANDBY || phase == CopyReport.Phase.PRIMARY;
+        var dataId = line.next("data") ? line.word() : hasData ? CopyProgress.dataId(group, node) : "";
+        var offset = line.next("offers") ? Optional.of(Long.parseLong(line.word())) : Optional.<Long>empty();
+        long backlog = line.next("backlog") ? Long.parseLong(line.word()) << 20 : 0;
+        return CopyProgress.report(group, ChildGroups.on(state, group, node).orElseThrow(), phase, dataId, offset,
+                new CopyReport.Details(0, backlog, line.next("commits-wait"), "", ""));
+    }
+
+    /// set-copies db [stale] [reconfirm] a b c: the owner proposes these members.
+    private static Command set(Group group, Line line) {
+        return CopyProgress.set(group, version(group, line), line.next("reconfirm"),
+                line.words().stream().map(NodeName::new).toList());
+    }
+
+    private static long version(Group group, Line line) {
+        return group.replication().version() - (line.next("stale") ? 1 : 0);
+    }
+
+    static String status(State state, Group group) {
+        return Stream.concat(CopyView.of(state, group).stream().map(CopyView::sentence),
+                CopySummary.of(state, group).stream()).map(text -> "  " + text + "\n").collect(Collectors.joining());
+    }
+
+    private static Group group(State state, Line line) {
+        return state.group(new GroupName(line.word())).orElseThrow();
+    }
+
+    private static NodeName node(Line line) {
+        return new NodeName(line.word());
+    }
+}
