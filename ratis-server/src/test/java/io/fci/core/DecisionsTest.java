@@ -2,12 +2,14 @@ package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.command.Outcome;
 import io.fci.core.state.State;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// What a release decided is decided by this one, too: its nodes share a log with these while a cluster is upgraded, and what they
@@ -30,6 +32,22 @@ class DecisionsTest {
     @Tag("thorough")
     Stream<DynamicTest> theThirdReleaseDecidedAlike() throws IOException {
         return replayAll("third-release.decisions");
+    }
+
+    @TestFactory
+    @Tag("thorough")
+    Stream<DynamicTest> theFourthReleaseDecidedAlike() throws IOException {
+        return replayAll("fourth-release.decisions");
+    }
+
+    @Test
+    @Tag("thorough")
+    void theFourthReleaseAcceptedEachOfItsCommands() throws IOException {
+        var accepted = Decisions.read(GOLDEN.resolve("fourth-release.decisions")).stream()
+                .flatMap(log -> log.decisions().stream())
+                .filter(decision -> decision.outcomes().getFirst() instanceof Outcome.Accepted)
+                .map(decision -> decision.entry().proposals().getFirst().command().getClass().getSimpleName());
+        assertThat(accepted.distinct()).hasSize(62);
     }
 
     private static Stream<DynamicTest> replayAll(String file) throws IOException {

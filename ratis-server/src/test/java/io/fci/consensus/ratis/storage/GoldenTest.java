@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.codec.BackupFormat;
 import io.fci.consensus.codec.EntryCodec;
+import io.fci.consensus.codec.LogSchema;
 import io.fci.consensus.codec.StateDigest;
 import io.fci.core.Invariants;
 import io.fci.core.RecoveredState;
@@ -17,6 +18,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.State;
+import io.fci.proto.journal.EntryProto;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -27,6 +29,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What was recorded once is understood for ever. A failure here means that a node could not read its own disk after an
 /// upgrade: change the code, never the files or the digests.
@@ -207,15 +211,45 @@ class GoldenTest {
                 .isEqualTo("d6c7f0653f7a6ff5628ba962a190e937e734dd650c944c07abdf07c756528294");
     }
 
-    /// Format 1, written by commit 8e47cbb4.
+    /// Recorded by commit 6bcf2058, at feature level 4.
     @Test
-    void theBackupOfTheThirdReleaseRestores() throws IOException {
+    void theLogAndSnapshotOfTheFourthReleaseAreUnchanged() throws IOException {
+        assertThat(digest(log("fourth-release")))
+                .isEqualTo("535112c11a42ffb791969a8e8def6647b2963f1ed285ea5c73cdd1e88f2307c2");
+        var state = SnapshotFile.read(GOLDEN.resolve("fourth-release.snapshot"), 7, 4_711).state();
+        assertThat(StateDigest.of(state).hex())
+                .isEqualTo("e04ebc92e489178efb601ef71f1a0a96ff36070410bb2ff613ca50cd9c5cd63d");
+        assertThat(state.groups().values()).anyMatch(group -> group.spec().everyNode())
+                .anyMatch(group -> !group.replication().inSync().isEmpty());
+    }
+
+    @Test
+    void theLogOfTheFourthReleaseHasEveryCommandFieldAndValueOfItsLevel() throws IOException {
+        var released = LogSchema.released();
+        var missing = LogSchema.declared(EntryProto.Entry.getDescriptor());
+        missing.removeIf(element -> released.getOrDefault(element, Feature.NEWEST) > 4
+                || LogSchema.isOnlyInSnapshots(element));
+        assertThat(missing).anyMatch(element -> element.startsWith("GroupSpec.every_node="))
+                .anyMatch(element -> element.startsWith("Command.change_copies="));
+        var entries = log("fourth-release");
+        for (var entry : entries) {
+            missing.removeAll(LogSchema.used(EntryProto.Entry.parseFrom(EntryCodec.encode(entry))));
+        }
+        assertThat(missing).isEmpty();
+        assertThat(entries.stream().flatMap(e -> e.proposals().stream()).map(Proposal::command).map(Object::getClass)
+                .collect(Collectors.toSet())).hasSize(62);
+    }
+
+    /// Format 1, written by the commits 8e47cbb4 and 6bcf2058.
+    @ParameterizedTest
+    @CsvSource({"third-release, 5729f1cd6bbee57db292c74ed774655862814f747a758014d145c2be07cae951",
+            "fourth-release, 9e510f4d7cd356f381f9449b543a4e2c4e2853100b0db234472455c7a51b9783"})
+    void theBackupOfAReleaseRestores(String release, String digest) throws IOException {
         final State before;
-        try (var in = Files.newInputStream(GOLDEN.resolve("third-release.backup"))) {
+        try (var in = Files.newInputStream(GOLDEN.resolve(release + ".backup"))) {
             before = BackupFormat.read(in).state();
         }
-        assertThat(StateDigest.of(before).hex())
-                .isEqualTo("5729f1cd6bbee57db292c74ed774655862814f747a758014d145c2be07cae951");
+        assertThat(StateDigest.of(before).hex()).isEqualTo(digest);
 
         var node = new NodeName("new");
         var member = new Command.ClusterInit.Member(node, new Node.Addresses("new:1", "new:2", "new:3"), true);
