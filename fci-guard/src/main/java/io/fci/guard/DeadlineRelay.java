@@ -7,13 +7,27 @@ import java.util.function.IntSupplier;
 
 /// Passes the lease's deadlines to the launcher and the gate. A node without an open epoch has nothing to stop, so it
 /// wakes them less often. Used by the lease thread only; never blocks.
-final class DeadlineRelay {
+public final class DeadlineRelay {
+    /// The lines of [LauncherLine] that the relay sends.
+    public interface Launcher {
+        void heldUntil(long deadlineNanos);
+
+        void emptyUntil(long deadlineNanos);
+
+        /// @return false if the line was not sent
+        boolean tighten(long deadlineNanos);
+
+        void verifyingFreeze();
+
+        void freezeVerified();
+    }
+
     private static final long RELAXED_INTERVAL_NANOS = 1_000_000_000;
     /// Outlasts the interval, so that a relaxed deadline passes only if the guard hangs.
     private static final long RELAXED_MARGIN_NANOS = 2 * RELAXED_INTERVAL_NANOS;
     private static final long NONE = Long.MIN_VALUE;
 
-    private final LauncherLine launcher;
+    private final Launcher launcher;
     private final Gate gate;
     private final DeadlineDemand demand;
     private final IntSupplier openEpochs;
@@ -24,7 +38,7 @@ final class DeadlineRelay {
     private long gateDeadline = NONE;
     private long sentGateDeadline = NONE;
 
-    DeadlineRelay(LauncherLine launcher, Gate gate, DeadlineDemand demand, IntSupplier openEpochs, Profile profile) {
+    public DeadlineRelay(Launcher launcher, Gate gate, DeadlineDemand demand, IntSupplier openEpochs, Profile profile) {
         this.openEpochs = openEpochs;
         this.launcher = launcher;
         this.gate = gate;
@@ -33,7 +47,7 @@ final class DeadlineRelay {
     }
 
     /// @param held false during a suspension
-    void endAt(long nanos, boolean held) {
+    public void endAt(long nanos, boolean held) {
         deadline = nanos;
         if (demand.isRelaxed()) {
             if (!held) {
@@ -53,7 +67,7 @@ final class DeadlineRelay {
         launcher.emptyUntil(deadline + RELAXED_MARGIN_NANOS);
     }
 
-    void openGateUntil(long nanos) {
+    public void openGateUntil(long nanos) {
         gateDeadline = nanos;
         if (!demand.isRelaxed() || nanos < sentGateDeadline || nanos >= sentGateDeadline + gateIntervalNanos) {
             sendToGate();
@@ -65,21 +79,31 @@ final class DeadlineRelay {
         gate.openUntil(gateDeadline);
     }
 
-    void closeGate() {
+    public void closeGate() {
         gateDeadline = NONE;
         sentGateDeadline = NONE;
         gate.close();
     }
 
+    public void verifyingFreeze() {
+        enforce();
+        launcher.verifyingFreeze();
+    }
+
+    public void freezeVerified() {
+        enforce();
+        launcher.freezeVerified();
+    }
+
     /// Called in every round.
-    void serveDemand() {
+    public void serveDemand() {
         if (demand.isAwaited()) {
             enforce();
         }
     }
 
     /// Makes the deadlines exact. Must precede every other line to the launcher, which a later deadline would undo.
-    void enforce() {
+    public void enforce() {
         if (!demand.isRelaxed() || !launcher.tighten(deadline)) {
             return;
         }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// | `V` | The guard has suspended the groups and verified the freeze. Valid until the next `D`. |
 /// | `Q` | Nothing is held. |
 /// | `A` | Nothing new; sent once a second. A guard without a valid lease that stays silent is replaced. |
-final class LauncherLine {
+final class LauncherLine implements DeadlineRelay.Launcher {
     private static final long ALIVE_NANOS = 1_000_000_000;
 
     private final Optional<PipeEnd> pipe;
@@ -39,13 +39,15 @@ final class LauncherLine {
     }
 
     /// The lease ends at `deadlineNanos` of [BootClock].
-    void heldUntil(long deadlineNanos) {
+    @Override
+    public void heldUntil(long deadlineNanos) {
         var times = times(deadlineNanos);
         pipe.ifPresent(to -> count(to.write('D', times.kill(), times.freeze(), times.escalate(), times.window())));
     }
 
     /// No group is open, and none will be before the next [#heldUntil].
-    void emptyUntil(long deadlineNanos) {
+    @Override
+    public void emptyUntil(long deadlineNanos) {
         var times = times(deadlineNanos);
         pipe.ifPresent(to -> count(to.write('D', times.kill(), times.freeze(), times.escalate(), times.window(), 1)));
     }
@@ -54,7 +56,8 @@ final class LauncherLine {
     /// only with the next one, so a second line follows.
     ///
     /// @return false if the pipe is full
-    boolean tighten(long deadlineNanos) {
+    @Override
+    public boolean tighten(long deadlineNanos) {
         long lost = unsaid.get();
         heldUntil(deadlineNanos);
         pipe.ifPresent(to -> count(to.write('A')));
@@ -66,11 +69,13 @@ final class LauncherLine {
         return LauncherDeadlines.of(steered, deadlineNanos - BootClock.now(), reactionNanos);
     }
 
-    void verifyingFreeze() {
+    @Override
+    public void verifyingFreeze() {
         pipe.ifPresent(to -> count(to.write('S')));
     }
 
-    void freezeVerified() {
+    @Override
+    public void freezeVerified() {
         pipe.ifPresent(to -> count(to.write('V')));
     }
 

@@ -270,14 +270,8 @@ final class LeaseLoop {
             case Effect.Supersede m -> m.daemon().supersede();
             case Effect.HangUp m -> m.daemon().close(m.why());
             case Effect.Log m -> log.warn(m.message(), "incarnation", m.incarnation(), "reason", m.reason());
-            case Effect.Plain.VERIFYING_FREEZE -> {
-                relay.enforce();
-                launcher.verifyingFreeze();
-            }
-            case Effect.Plain.FREEZE_VERIFIED -> {
-                relay.enforce();
-                launcher.freezeVerified();
-            }
+            case Effect.Plain.VERIFYING_FREEZE -> relay.verifyingFreeze();
+            case Effect.Plain.FREEZE_VERIFIED -> relay.freezeVerified();
             case Effect.Plain.WITHDRAW -> {
                 permission.withdraw();
                 relay.enforce();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.guard.executor.ownership.DeadlineDemand;
+import io.fci.guard.executor.ownership.EpochOpening;
 import io.fci.guard.host.Gate;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.BootClock;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -75,13 +77,16 @@ class DeadlineRelayTest {
             throws ExecutionException, IOException, InterruptedException {
         for (int round = 0; round < 200; round++) {
             var open = new FutureTask<>(() -> {
-                demand.beginOpen();
-                // The lease thread may be writing the next line.
-                var seen = Files.readString(lines).replaceFirst("[^\n]*\\z", "").lines()
-                        .filter(line -> line.startsWith("D")).toList();
-                epochs.set(1);
-                demand.endOpen();
-                return seen;
+                try (var opening = new EpochOpening(demand, () -> 0)) {
+                    while (!opening.isReady()) {
+                        LockSupport.parkNanos(EpochOpening.POLL_NANOS);
+                    }
+                    // The lease thread may be writing the next line.
+                    var seen = Files.readString(lines).replaceFirst("[^\n]*\\z", "").lines()
+                            .filter(line -> line.startsWith("D")).toList();
+                    epochs.set(1);
+                    return seen;
+                }
             });
             renew(1);
             Thread.ofPlatform().start(open);
@@ -98,9 +103,15 @@ class DeadlineRelayTest {
     }
 
     @Test
-    void anOpenIsRefusedIfTheLeaseThreadDoesNotRun() {
+    void anOpenIsRefusedIfTheLeaseThreadDoesNotRun() throws RefusedException {
         renew(1);
-        assertThatThrownBy(demand::beginOpen).isInstanceOf(RefusedException.class);
+        var clock = new AtomicLong();
+        try (var opening = new EpochOpening(demand, clock::get)) {
+            clock.set(1_000_000_000);
+            assertThat(opening.isReady()).isFalse();
+            clock.incrementAndGet();
+            assertThatThrownBy(opening::isReady).isInstanceOf(RefusedException.class);
+        }
         assertThat(demand.isAwaited()).isFalse();
     }
 

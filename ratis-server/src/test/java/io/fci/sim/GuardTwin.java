@@ -1,7 +1,9 @@
 package io.fci.sim;
 
 import io.fci.core.state.NodeName;
+import io.fci.guard.DeadlineRelay;
 import io.fci.guard.executor.ownership.LeaseGrant;
+import io.fci.guard.host.Gate;
 import io.fci.guard.lease.Acceptor;
 import io.fci.guard.lease.Effect;
 import io.fci.guard.lease.LeaseKeeper;
@@ -35,12 +37,36 @@ public final class GuardTwin {
 
     private record Received(Host from, Datagram message) {}
 
+    private record KernelGate(Host host) implements Gate {
+        @Override
+        public void openUntil(long deadlineNanos) {
+            host.openUntil(deadlineNanos);
+        }
+
+        @Override
+        public void close() {
+            host.kernel.gateUntil(Long.MIN_VALUE);
+        }
+
+        @Override
+        public void forgetAddresses() {
+            throw new UnsupportedOperationException("the relay only opens and closes the gate");
+        }
+
+        @Override
+        public void remove() {
+            throw new UnsupportedOperationException("the relay only opens and closes the gate");
+        }
+    }
+
     private final World world;
     private final Host host;
     public final Alive alive;
     final UUID uuid;
     final HandsTwin hands;
     private final LeaseKeeper keeper;
+    private final LauncherLineTwin launcher;
+    private final DeadlineRelay relay;
     private final Bending bending;
     private final GuardPeers peers;
     private final ArrayDeque<Received> inbox = new ArrayDeque<>();
@@ -66,6 +92,11 @@ public final class GuardTwin {
                 new Vitals(host.name.value(), host.profile, others),
                 Optional.empty(), hands.suspension, looked);
         this.bending = new Bending(world, keeper);
+        this.launcher = new LauncherLineTwin(world, host);
+        var demand = hands.authority.lease().deadlineDemand();
+        this.relay = new DeadlineRelay(launcher, new KernelGate(host), demand, hands.authority.epochs()::count,
+                host.profile);
+        demand.onDemand(() -> alive.after(LEASE, late(), this::round));
         alive.now(LEASE, this::round);
     }
 
@@ -128,6 +159,8 @@ public final class GuardTwin {
         bending.forgedContacts(host).forEach((voter, message) -> perform(keeper.receive(now(), voter, message)));
         perform(keeper.round(now()));
         bending.replayedAcks().forEach((voter, ack) -> perform(keeper.receive(now(), voter, ack)));
+        relay.serveDemand();
+        launcher.alive(now());
         looked = now();
         plan();
     }
@@ -146,6 +179,7 @@ public final class GuardTwin {
     private void plan() {
         // One that does not see that its lease has ended would look for what follows from that without a pause.
         long next = mayLose() ? keeper.next() : Math.max(keeper.next(), now() + SHORT_SIGHTED);
+        next = Math.min(next, launcher.nextAlive());
         if (next < planned) {
             planned = next;
             alive.after(LEASE, Math.max(0, next - now()) + late(), this::round);
@@ -258,7 +292,10 @@ public final class GuardTwin {
     private void perform(Effect effect) {
         switch (effect) {
             case Effect.Send(var to, var message) -> send(to, message);
-            case Effect.EndAt(var nanos) -> host.endAt(nanos);
+            case Effect.EndAt(var nanos) -> {
+                host.leaseEndsAt(nanos);
+                relay.endAt(nanos, keeper.holder().state() == LeaseState.HELD);
+            }
             case Effect.Permit(var incarnation, var until) -> {
                 if (world.outfit == Outfit.MEMBERSHIP && holds(incarnation)) {
                     world.oracle.membership.leased(host, keeper.holder());
@@ -270,7 +307,7 @@ public final class GuardTwin {
                 }
                 hands.changeLease(lease -> lease.until(incarnation, until));
             }
-            case Effect.OpenUntil(var nanos) -> host.openUntil(nanos);
+            case Effect.OpenUntil(var nanos) -> relay.openGateUntil(nanos);
             case Effect.PetUntil(var nanos) -> host.petUntil(nanos, keeper.holder().state() == LeaseState.HELD);
             case Effect.TearDown down -> tearDown(down);
             case MachineEffect.RemoveAddresses removal when !world.keeps(Rule.SUSPENDED_IS_NOT_STOPPED) -> {
@@ -288,15 +325,18 @@ public final class GuardTwin {
                 world.note(host + ": " + message + ": " + reason);
                 world.oracle.suspension.count(holds(keeper.holder().incarnation()) ? "resumptions" : "suspensions");
             }
-            case Effect.Plain.VERIFYING_FREEZE -> host.verifyingFreeze();
-            case Effect.Plain.FREEZE_VERIFIED -> host.freezeVerified();
-            case Effect.Plain.WITHDRAW -> hands.changeLease(LeaseGrant::withdraw);
+            case Effect.Plain.VERIFYING_FREEZE -> relay.verifyingFreeze();
+            case Effect.Plain.FREEZE_VERIFIED -> relay.freezeVerified();
+            case Effect.Plain.WITHDRAW -> {
+                hands.changeLease(LeaseGrant::withdraw);
+                relay.enforce();
+            }
             case Effect.Plain.STARVE -> {
                 // Whoever pets says until when; nobody does now.
             }
             case Effect.Plain.KILL_ALL -> hands.kernel.killAll();
-            case Effect.Plain.CLOSE_GATE -> host.kernel.gateUntil(Long.MIN_VALUE);
-            case Effect.Plain.NOTHING_HELD -> host.nothingHeld();
+            case Effect.Plain.CLOSE_GATE -> relay.closeGate();
+            case Effect.Plain.NOTHING_HELD -> launcher.nothingHeld();
             case Effect.Plain.REPLACE_DAEMON -> host.replaceDaemon();
             case Effect.Plain.UNWATCHED -> host.giveUp(this);
             case Effect.Plain.STOPPED -> stopped.run();

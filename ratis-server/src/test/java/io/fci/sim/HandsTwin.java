@@ -11,6 +11,8 @@ import io.fci.guard.executor.DaemonChange;
 import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.Authorization;
 import io.fci.guard.executor.ownership.AuthorizedSteps;
+import io.fci.guard.executor.ownership.DeadlineDemand;
+import io.fci.guard.executor.ownership.EpochOpening;
 import io.fci.guard.executor.ownership.EpochTable;
 import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
@@ -232,9 +234,30 @@ final class HandsTwin {
     }
 
     void open(long incarnation, EpochKey of, GroupTerms terms, Reply answer) {
-        perform(claim(incarnation, of), Optional.empty(), answer, (authorization, reply) -> {
-            suspension.opened(steps.open(claim(incarnation, of), terms, authorization));
-            reply.done();
+        var claim = claim(incarnation, of);
+        var demand = world.keeps(Rule.AN_OPEN_WAITS_FOR_THE_EXACT_DEADLINE)
+                ? authority.lease().deadlineDemand()
+                : new DeadlineDemand();
+        perform(claim, Optional.empty(), answer, (authorization, reply) -> {
+            var opening = new EpochOpening(demand, guard::now);
+            tryOpen(opening, claim, terms, authorization, (refused, process) -> {
+                opening.close();
+                reply.accept(refused, process);
+            });
+        });
+    }
+
+    private void tryOpen(EpochOpening opening, Claim claim, GroupTerms terms, Authorization authorization,
+            Reply reply) {
+        attempt(reply, () -> {
+            var open = opening.tryOpen(steps, claim, terms, authorization);
+            if (open.isPresent()) {
+                suspension.opened(open.get());
+                reply.done();
+            } else {
+                guard.alive.after(opening, EpochOpening.POLL_NANOS,
+                        () -> tryOpen(opening, claim, terms, authorization, reply));
+            }
         });
     }
 

@@ -7,6 +7,7 @@ import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.CleanupRecords;
 import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.LeaseFiles;
+import io.fci.guard.executor.ownership.EpochOpening;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PendingStarts;
 import io.fci.guard.executor.ownership.Requester;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Turns each request for an epoch of a group into authorised steps. A new request needs one case in [#submit].
@@ -178,16 +180,18 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
 
     private HandsAnswer open(HandsRequest.Open request, Authorization authorization)
             throws IOException, RefusedException {
-        var demand = authority.lease().deadlineDemand();
-        demand.beginOpen();
-        try {
-            synchronized (authority.epochs()) {
-                suspension.opened(steps.open(request.claim(), request.terms(), authorization));
+        try (var opening = new EpochOpening(authority.lease().deadlineDemand(), authority.lease()::now)) {
+            while (true) {
+                synchronized (authority.epochs()) {
+                    var open = opening.tryOpen(steps, request.claim(), request.terms(), authorization);
+                    if (open.isPresent()) {
+                        suspension.opened(open.get());
+                        return DONE;
+                    }
+                }
+                LockSupport.parkNanos(EpochOpening.POLL_NANOS);
             }
-        } finally {
-            demand.endOpen();
         }
-        return DONE;
     }
 
     private HandsAnswer close(Claim claim, Authorization authorization)

@@ -32,8 +32,8 @@ public final class AuthorizedSteps {
     }
 
     /// Lists the epoch before any start can be authorised for it, so the lease thread finds every group that can have a
-    /// process.
-    public OpenEpoch open(Claim claim, GroupTerms terms, Authorizer authorizer) throws IOException, RefusedException {
+    /// process. Only for [EpochOpening].
+    OpenEpoch open(Claim claim, GroupTerms terms, Authorizer authorizer) throws IOException, RefusedException {
         return authorizer.call(() -> {
             var open = epochs.open(claim, terms);
             places.open(open.id());

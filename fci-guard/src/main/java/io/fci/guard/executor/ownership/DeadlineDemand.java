@@ -1,10 +1,6 @@
 package io.fci.guard.executor.ownership;
 
-import io.fci.guard.host.RefusedException;
-import io.fci.guard.linux.BootClock;
-import io.fci.guard.protocol.HandsReason;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 
 /// Ensures that the launcher has the lease's exact deadline whenever an epoch is open. Without an open epoch, the lease
@@ -13,9 +9,6 @@ import java.util.function.IntSupplier;
 /// Each side writes its own flag before it reads the other's, so at least one of them sees the other. The lease thread
 /// never waits.
 public final class DeadlineDemand {
-    private static final long TIMEOUT_NANOS = 1_000_000_000;
-    private static final long POLL_NANOS = 100_000;
-
     private final AtomicInteger opening = new AtomicInteger();
     private volatile boolean relaxed;
     private volatile Runnable wakeLeaseThread = () -> {};
@@ -25,23 +18,15 @@ public final class DeadlineDemand {
         wakeLeaseThread = wake;
     }
 
-    /// Returns when the deadline is exact. The caller then lists its epoch, and calls [#endOpen] whatever the result.
-    public void beginOpen() throws RefusedException {
+    /// Asks for the exact deadline. Once [#isRelaxed] is false, the deadline stays exact until [#endOpen].
+    void beginOpen() {
         opening.incrementAndGet();
-        long end = BootClock.now() + TIMEOUT_NANOS;
         if (relaxed) {
             wakeLeaseThread.run();
         }
-        while (relaxed) {
-            if (BootClock.now() > end) {
-                endOpen();
-                throw new RefusedException(HandsReason.BUSY, "the launcher has not been given the lease's deadline");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
-    public void endOpen() {
+    void endOpen() {
         opening.decrementAndGet();
     }
 
