@@ -104,10 +104,27 @@ final class RedisVerbs implements DriverVerbs {
         calls(TIMEOUT,
                 List.of(List.of("REPLICAOF", "NO", "ONE"), List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast())));
         follow(Optional.of(primary));
-        while (!"up".equals(info().get("master_link_status"))) {
-            Thread.sleep(POLL_MILLIS);
-        }
+        awaitStored();
         adopt();
+    }
+
+    /// Returns when a restart would load the primary's data. The link is up earlier: Redis rewrites its append-only
+    /// file in the background, and a diskless load leaves the old dump in place.
+    private void awaitStored() throws IOException, InterruptedException {
+        var info = info();
+        while (!"up".equals(info.get("master_link_status")) || isWritingFiles(info)) {
+            Thread.sleep(POLL_MILLIS);
+            info = info();
+        }
+        if ("0".equals(info.get("aof_enabled")) && !setting("repl-diskless-load").equals("disabled")) {
+            call(SAVE_TIMEOUT, "SAVE");
+        }
+    }
+
+    /// Redis schedules the rewrite again if it fails.
+    private static boolean isWritingFiles(Map<String, String> info) {
+        return Stream.of("aof_rewrite_in_progress", "aof_rewrite_scheduled", "rdb_bgsave_in_progress")
+                .anyMatch(field -> "1".equals(info.get(field)));
     }
 
     /// Also a dump that the server has not loaded, as with `appendonly`: `SAVE` and the synchronisation replace it.
