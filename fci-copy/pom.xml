@@ -6,7 +6,8 @@
   <properties>
     <module.name>io.fci.copy</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.moduleForks>1</test.moduleForks>
+    <!-- The driver tests spend much of their time waiting for servers. -->
+    <test.moduleForks>2</test.moduleForks>
   </properties>
   <!-- packaging/bin/fci-copy lists the jars of the class path. -->
   <dependencies>

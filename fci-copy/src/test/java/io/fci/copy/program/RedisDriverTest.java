@@ -1,0 +1,99 @@
+package io.fci.copy.program;
+
+import static io.fci.copy.testing.DiskStep.Operation.RENAME;
+import static io.fci.core.state.CopyReport.Phase.STANDBY;
+import static io.fci.core.state.CopyReport.Phase.STARTING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.testing.ServerTest;
+import io.fci.copy.testing.TestCopy;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The roles and the files of Redis copies.
+@ServerTest
+class RedisDriverTest {
+    @RegisterExtension
+    private final RedisGroup group = new RedisGroup();
+    private final TestCopy n1 = group.addCopy();
+    private final TestCopy n2 = group.addCopy();
+
+    /// If root runs the test, the dump belongs to root, so that the driver can rename it but cannot link it.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDumpThatTheServerHasNotLoadedIsSetAside(boolean hasKeys) throws Exception {
+        group.start(n1, "replicated");
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        var dump = n2.disk.resolve("dump.rdb");
+        if (hasKeys) {
+            group.createData(n2, "earlier");
+            Files.delete(dump);
+        }
+        Files.writeString(dump, "not loaded");
+        group.attach(n2.start());
+        assertThat(group.dumpsSetAside(n2)).contains("not loaded").filteredOn(each -> each.contains("earlier"))
+                .hasSize(hasKeys ? 1 : 0);
+    }
+
+    @Test
+    void aCloneHasNoIdWhileItsAppendOnlyFileHasTheOldData() throws Exception {
+        group.start(n1, "replicated");
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        group.createData(n2, "earlier");
+        try (var rewrite = n2.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
+            n2.start().order(group.follow());
+            rewrite.awaitHeld();
+            n2.settle();
+            n2.crash();
+        }
+        var found = n2.start().seal().dataId();
+        assertThat(group.keys(n2)).containsExactly("earlier");
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void aMoveKeepsTheKeysAndTheIds() throws Exception {
+        group.start(n1, "first");
+        group.attach(n2.start());
+        var ids = List.of(n1.dataId(), n2.dataId());
+        n1.seal();
+        assertThat(group.call(n1, "SET", "late", "")).startsWith("READONLY");
+        group.promote(n2);
+        group.put(n2, "second");
+        group.attach(n1);
+        assertThat(group.keys(n1)).containsExactly("first", "second");
+        assertThat(List.of(n1.dataId(), n2.dataId())).isEqualTo(ids);
+    }
+
+    @Test
+    void aSealedCopyReceivesNothing() throws Exception {
+        group.start(n1, "first");
+        group.attach(n2.start());
+        n2.seal();
+        group.put(n1, "second");
+        n2.settle();
+        assertThat(group.keys(n2)).containsExactly("first");
+    }
+
+    @Test
+    void aRestartedPrimaryIsAStandbyDespiteItsOldOrder() throws Exception {
+        group.start(n1, "first");
+        n1.crash();
+        n1.start().order(group.lead(List.of()));
+        n1.await("has started", status -> status.phase() != STARTING);
+        assertThat(n1.settle().phase()).isEqualTo(STANDBY);
+        assertThat(group.call(n1, "SET", "late", "")).startsWith("READONLY");
+    }
+
+    @Test
+    void aDiskFromAnotherNodeHasNoId() throws Exception {
+        n1.start().adopt();
+        n1.stop();
+        n2.restore(n1.snapshot());
+        assertThat(n2.start().seal().dataId()).isEmpty();
+    }
+}

@@ -1,0 +1,116 @@
+package io.fci.copy.program;
+
+import static io.fci.copy.testing.Installation.words;
+import static io.fci.core.state.CopyReport.Phase.STANDBY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.driver.DurableFile;
+import io.fci.copy.driver.ToolRun;
+import io.fci.copy.testing.Await;
+import io.fci.copy.testing.CopyGroup;
+import io.fci.copy.testing.Installation;
+import io.fci.copy.testing.TestCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Copies of a Redis database. A test's data is the names of its keys.
+final class RedisGroup extends CopyGroup {
+    enum Persistence {
+        SNAPSHOTS("appendonly no"), APPEND_ONLY("appendonly yes"), DISKLESS_LOAD("repl-diskless-load swapdb");
+
+        private final String setting;
+
+        Persistence(String setting) {
+            this.setting = setting;
+        }
+    }
+
+    RedisGroup() {
+        super(true);
+    }
+
+    @Override
+    protected void configure(TestCopy copy) throws IOException {
+        // The server looks for finished child processes `hz` times a second.
+        Files.writeString(config(copy), """
+                dir %s
+                port %s
+                hz 100
+                appendfsync always
+                repl-diskless-sync no
+                """.formatted(copy.disk, port()));
+    }
+
+    @Override
+    protected List<String> arguments(TestCopy copy) {
+        return words("program", 1, "redis", "redis-server", config(copy));
+    }
+
+    private static Path config(TestCopy copy) {
+        return copy.directory.resolve("redis.conf");
+    }
+
+    void use(Persistence persistence, TestCopy copy) throws IOException {
+        Files.writeString(config(copy), persistence.setting + "\n", StandardOpenOption.APPEND);
+    }
+
+    /// Leaves data that FCI has never seen on a stopped copy's disk.
+    void createData(TestCopy copy, String key) throws Exception {
+        // Without a goal, the driver leaves its server alone.
+        copy.start();
+        Await.until(copy + " answers", () -> attempt(copy, "PING").output().equals("PONG"));
+        call(copy, "REPLICAOF", "NO", "ONE");
+        put(copy, key);
+        call(copy, "SAVE");
+        copy.crash();
+    }
+
+    /// Makes the copy the primary of a database with this key.
+    void start(TestCopy source, String key) throws Exception {
+        source.start().adopt();
+        promote(source);
+        put(source, key);
+    }
+
+    /// Makes the copy follow the primary, and returns when it has the same keys.
+    void attach(TestCopy copy) throws Exception {
+        copy.order(follow());
+        awaitCaughtUp(copy);
+    }
+
+    void awaitCaughtUp(TestCopy copy) throws Exception {
+        copy.await("follows", status -> status.phase() == STANDBY && status.position().term() == term());
+        Await.until(copy + " catches up", () -> keys(copy).equals(keys(primary())));
+    }
+
+    void put(TestCopy copy, String key) throws Exception {
+        assertThat(call(copy, "SET", key, "")).isEqualTo("OK");
+    }
+
+    List<String> keys(TestCopy copy) throws Exception {
+        return call(copy, "KEYS", "*").lines().sorted().toList();
+    }
+
+    /// The contents of the dumps that the driver has set aside. Short keys appear in them literally.
+    List<String> dumpsSetAside(TestCopy copy) throws IOException {
+        var dumps = new ArrayList<String>();
+        try (var files = Files.newDirectoryStream(copy.disk, "dump.rdb.before-fci*")) {
+            for (var file : files) {
+                dumps.add(DurableFile.read(file));
+            }
+        }
+        return dumps;
+    }
+
+    String call(TestCopy copy, String... command) throws Exception {
+        return attempt(copy, command).require();
+    }
+
+    private ToolRun attempt(TestCopy copy, String... command) throws Exception {
+        return Installation.attempt("redis-cli", "-h", copy.address, "-p", port(), List.of(command));
+    }
+}
