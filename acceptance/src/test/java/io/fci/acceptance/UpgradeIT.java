@@ -10,12 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A cluster of an earlier release is upgraded node by node while it works, and each node, of whichever release, tells the same story.
 /// The command line is that of the earlier release throughout, and so are the programs.
@@ -32,8 +33,15 @@ class UpgradeIT {
     private Path old;
     private int programs;
 
+    /// The short form leaves the last release to `ReplicatedUpgradeIT`. `-Dupgrade.release=COMMIT` selects one.
+    static List<String> releases() {
+        var all = List.of("6eb0f17", "18084d3", "8e47cbb4", "6bcf2058");
+        return Optional.ofNullable(System.getProperty("upgrade.release")).map(List::of)
+                .orElse(FULL ? all : all.subList(0, all.size() - 1));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"6eb0f17", "18084d3", "8e47cbb4"})
+    @MethodSource("releases")
     @Timeout(1_200)
     void aClusterIsUpgradedNodeByNodeAndBackAsLongAsOneNodeIsOld(String release) {
         old = RELEASES.resolve(release);
@@ -43,7 +51,7 @@ class UpgradeIT {
         if (FULL) {
             work("n3");
         }
-        // The short form fails over and rolls back only with the oldest and the newest release.
+        // The short form fails over and rolls back only with the oldest and the newest of its releases.
         if (FULL || !release.equals("18084d3")) {
             failOverAndRollBack();
         }
@@ -56,11 +64,12 @@ class UpgradeIT {
         assertThat(raised()).as("new rules with an old node").isFalse();
         install("n3", NEW);
         eventually("new rules apply", SOON, this::raised, done -> done);
-        assertThat(suspendLimit()).as("an upgrade does not enable suspension").isEqualTo("0s");
+        assertThat(suspendLimit()).as("an upgrade neither enables nor disables suspension")
+                .isEqualTo(release.equals("6bcf2058") ? "30s" : "0s");
         work("n2");
         assertThat(orders.diary().overlaps()).isEmpty();
         assertThat(containment(orders)).as("a group from before the upgrade")
-                .isEqualTo(release.equals("8e47cbb4") ? "FCI_CONTAINMENT=enforce" : "FCI_CONTAINMENT=warn");
+                .isEqualTo("FCI_CONTAINMENT=" + (List.of("6eb0f17", "18084d3").contains(release) ? "warn" : "enforce"));
         assertThat(containment(Instance.create(lab, "later", 51))).isEqualTo("FCI_CONTAINMENT=enforce");
 
         if (FULL) {
@@ -157,10 +166,10 @@ class UpgradeIT {
     }
 
     private boolean raised() {
-        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 4");
+        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 5");
     }
 
-    /// Only the new command line has this command.
+    /// Releases before 0.3.0 lack this command.
     private String suspendLimit() {
         return Answer.of(lab.onNode("n1", NEW.resolve("dist/bin/fci").toString(), "settings", "-o", "json", "-e",
                 lab.plan.address("n1") + ":7400").orFail()).json().get("suspendLimit").getAsString();

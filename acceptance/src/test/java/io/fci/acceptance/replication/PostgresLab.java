@@ -34,9 +34,17 @@ final class PostgresLab implements AutoCloseable {
 
     /// @param witness two hosts and a witness instead of three hosts
     PostgresLab(boolean witness) {
-        lab = Lab.up(witness
+        this(witness
                 ? new Plan(List.of("n1", "n2"), "10.77.0", "fci.test", false, List.of("--init", "--names", "n1"))
-                : Plan.DEFAULT);
+                : Plan.DEFAULT, witness);
+    }
+
+    PostgresLab(Plan plan) {
+        this(plan, false);
+    }
+
+    private PostgresLab(Plan plan, boolean witness) {
+        lab = Lab.up(plan);
         try {
             if (witness) {
                 lab.threeNodes("join", "n2");
