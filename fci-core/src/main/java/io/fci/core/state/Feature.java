@@ -153,7 +153,7 @@ public enum Feature {
     public static final int FIRST = 1;
 
     /// The highest that this program knows. What is added belongs to it until a release has it; then the next one begins.
-    public static final int NEWEST = 4;
+    public static final int NEWEST = 5;
 
     private final int level;
 
