@@ -128,7 +128,7 @@ public final class Cluster {
                 throw Refused.because(NOT_INITIALIZED,
                         "the cluster is not initialised yet; wait until its nodes are up");
             }
-            var refusal = early(turn.state(), proposal)
+            var refusal = LevelRules.early(turn.state(), proposal)
                     .or(() -> proposal.target().flatMap(target -> mismatch(turn.state(), target)));
             if (refusal.isPresent()) {
                 return new Outcome.Refused(refusal.get());
@@ -314,7 +314,7 @@ public final class Cluster {
 
     /// Why the command may not even be in the log: some node may run a release that could not read it.
     public static Optional<Refusal> early(State state, Proposal proposal) {
-        return LevelRules.early(state, proposal);
+        return LevelRules.early(state, proposal).or(() -> LevelRules.earlyChildName(state, proposal));
     }
 
     /// Everything that is wrong with a specification, each as it would be refused; empty: it could be stored.

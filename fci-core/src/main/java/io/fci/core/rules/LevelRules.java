@@ -9,6 +9,7 @@ import io.fci.core.command.Refusal;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.LegacyText;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
@@ -26,10 +27,22 @@ public final class LevelRules {
             // Saves a walk through the whole definition of a group.
             return Optional.empty();
         }
-        return proposal.needs().filter(feature -> !feature.isIn(state)).map(feature -> Refusal.of(UPGRADE_UNFINISHED,
+        return proposal.needs().filter(feature -> !feature.isIn(state)).map(feature -> unfinished(state, feature));
+    }
+
+    /// A release without copies stops at an entry with a name such as "db@n1". This is not part of `needs()`, because
+    /// an entry that is in a log already must keep its outcome.
+    public static Optional<Refusal> earlyChildName(State state, Proposal proposal) {
+        return !Feature.COPIES.isIn(state) && NamedGroups.in(proposal).anyMatch(GroupName::isChild)
+                ? Optional.of(unfinished(state, Feature.COPIES))
+                : Optional.empty();
+    }
+
+    private static Refusal unfinished(State state, Feature feature) {
+        return Refusal.of(UPGRADE_UNFINISHED,
                 "not every node knows this yet; it is possible as soon as all of them run this release", "feature",
                 feature.name(), "needed_level", Integer.toString(feature.level()), "level",
-                Integer.toString(state.featureLevel())));
+                Integer.toString(state.featureLevel()));
     }
 
     public static void raise(Turn turn, Command.RaiseLevel c) {

@@ -22,9 +22,12 @@ import io.fci.proto.journal.StateProto;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,42 @@ class ReleasedSchemaTest {
         var spec = new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT, List.of(resource), "");
         var create = new Command.CreateGroup(new GroupName("jobs"), spec, Sorted.empty(), Group.Desired.ONLINE);
         assertThat(admittedFrom(Proposal.of(create))).isEqualTo(level);
+    }
+
+    /// Earlier releases parse such a name, but their decoder refuses it as it does any invalid name.
+    @Test
+    void theNameOfACopyNeedsLevelFourInEveryField() {
+        var tried = new HashSet<String>();
+        var checked = new ArrayList<String>();
+        proposals().forEach(proposal -> forEachText(proposal, 3, "", message -> message, (path, withText) -> {
+            if (!tried.contains(path) && isWellFormed((EntryProto.Proposal) withText.apply("db"))) {
+                tried.add(path);
+                var withCopy = (EntryProto.Proposal) withText.apply("db@n1");
+                if (isWellFormed(withCopy) && !isWellFormed((EntryProto.Proposal) withText.apply("db@@n1"))) {
+                    assertThat(admittedFrom(EntryCodec.decode(withCopy))).as(path).isEqualTo(4);
+                    checked.add(path);
+                }
+            }
+        }));
+        assertThat(checked).contains("/target/group", "/command/take_offline/group",
+                "/command/update_group/spec/requires/online_group");
+    }
+
+    /// Visits each text of the level, with a function that returns the reduced outer message with another text there.
+    private void forEachText(Message message, int level, String path, Function<Message, Message> outer,
+            BiConsumer<String, Function<Object, Message>> visitor) {
+        LogSchema.forEachValue(message, (field, value) -> {
+            if (level(LogSchema.element(field, value)) > level) {
+                return;
+            }
+            Function<Object, Message> with = other -> outer
+                    .apply(put(reduced(message, level).clearField(field), field, other).build());
+            if (value instanceof Message nested) {
+                forEachText(nested, level, path + "/" + field.getName(), with::apply, visitor);
+            } else if (value instanceof String) {
+                visitor.accept(path + "/" + field.getName(), with);
+            }
+        });
     }
 
     /// `RaiseLevel` is exempt, because the leader first asks every node for its level.

@@ -71,6 +71,15 @@ class GroupCommitTest {
     }
 
     @Test
+    void theNameOfACopyStaysOutOfALogThatOlderNodesRead() {
+        var answer = commit.offer(offline("db@n1"));
+        assertThat(entries).isEmpty();
+        assertThat(answer.join()).isInstanceOfSatisfying(Decision.Decided.class,
+                decided -> assertThat(((Outcome.Refused) decided.outcome()).refusal().reason())
+                        .isEqualTo(Refusal.Reason.UPGRADE_UNFINISHED));
+    }
+
+    @Test
     void whatWaitsCanBeTakenBackButNotWhatIsInFlight() {
         var first = commit.offer(offline("first"));
         var second = commit.offer(offline("second"));
