@@ -171,7 +171,7 @@ class UpgradeIT {
 
     /// Releases before 0.3.0 lack this command.
     private String suspendLimit() {
-        return Answer.of(lab.onNode("n1", NEW.resolve("dist/bin/fci").toString(), "settings", "-o", "json", "-e",
+        return Answer.of(lab.onClient(NEW.resolve("dist/bin/fci").toString(), "settings", "-o", "json", "-e",
                 lab.plan.address("n1") + ":7400").orFail()).json().get("suspendLimit").getAsString();
     }
 
