@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The real launcher and the simulator's model agree on the state, the actions and the next wait in every round.
 class LauncherReplayTest {
-    private static final int GUARDS = 40;
+    private static final int GUARDS = 48;
+    private static final int SLOW_GUARDS = 8;
 
     @TempDir
     Path home;
@@ -48,7 +49,7 @@ class LauncherReplayTest {
         var script = new ScriptedLauncher();
         var expected = new ArrayList<String>();
         for (int guard = 1; guard <= GUARDS; guard++) {
-            var trace = new LauncherTrace(dice, script);
+            var trace = new LauncherTrace(dice, script, guard > GUARDS - SLOW_GUARDS);
             trace.generate();
             if (guard == GUARDS) {
                 script.terminate();

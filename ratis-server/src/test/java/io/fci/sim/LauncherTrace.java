@@ -26,6 +26,7 @@ final class LauncherTrace implements LauncherModel.Machine {
     final Set<String> transitions = new TreeSet<>();
     /// Each boundary that was met in a state where it matters, with the distance from it: -1, 0 or 1.
     final Set<String> boundariesMet = new TreeSet<>();
+    private final boolean slowFreeze;
     private final Dice dice;
     private final ScriptedLauncher script;
     private final ScriptedLauncher.Guard guard;
@@ -41,7 +42,9 @@ final class LauncherTrace implements LauncherModel.Machine {
     private boolean removing;
     private boolean silent;
 
-    LauncherTrace(Dice dice, ScriptedLauncher script) {
+    /// @param slowFreeze each freeze lasts until about the time of the escalation
+    LauncherTrace(Dice dice, ScriptedLauncher script, boolean slowFreeze) {
+        this.slowFreeze = slowFreeze;
         this.dice = dice;
         this.script = script;
         this.guard = new ScriptedLauncher.Guard(60, dice.oneIn(2), dice.oneIn(2), dice.between(1, 30),
@@ -227,6 +230,9 @@ final class LauncherTrace implements LauncherModel.Machine {
     @Override
     public void freeze() {
         expect("freezers 1");
+        if (slowFreeze) {
+            now = Math.max(now, model.memory().escalate() + dice.between(-1, 1));
+        }
     }
 
     @Override
