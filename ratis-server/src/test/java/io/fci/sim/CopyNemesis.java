@@ -18,13 +18,14 @@ final class CopyNemesis {
     private final DatabaseOperator operator;
     private final List<Command.OfCopies> accepted = new ArrayList<>();
     private boolean active = true;
+    private long repeatedAt;
 
     CopyNemesis(Database database, DatabaseOperator operator) {
         this.database = database;
         this.world = database.world;
         this.dice = database.dice;
         this.operator = operator;
-        }
+    }
 
     /// Faults to strike one at a time in a healthy group, so that no later fault repairs what one has left stuck.
     List<Runnable> singleFaults() {
@@ -205,9 +206,7 @@ final class CopyNemesis {
         var was = before.group(Database.GROUP).orElseThrow().replication();
         var is = database.group().replication();
         if (is.version() != was.version()) {
-            // Late duplicates, which a new owner or a joining copy could make look valid.
-            accepted.reversed().stream().limit(12).filter(_ -> dice.oneIn(3))
-                    .forEach(old -> within(10, () -> propose(old)));
+            repeatOldChanges();
             if (dice.oneIn(6)) {
                 within(dice.oneIn(2) ? 10 : 400, () -> primary().ifPresent(this::interrupt));
             }
@@ -219,6 +218,16 @@ final class CopyNemesis {
                     dice.oneIn(2) ? () -> slowDown(database.disk(report.node())) : () -> operator.move(report.node()));
         }
         remember(entry);
+    }
+
+    /// Late duplicates, which a new owner or a joining copy could make look valid. The rate is limited, because they
+    /// would multiply without end if a broken log accepted them.
+    private void repeatOldChanges() {
+        if (world.time.now() - repeatedAt >= 200 * Timeline.MILLI) {
+            repeatedAt = world.time.now();
+            accepted.reversed().stream().limit(12).filter(_ -> dice.oneIn(3))
+                    .forEach(old -> within(10, () -> propose(old)));
+        }
     }
 
     private void propose(Command command) {
